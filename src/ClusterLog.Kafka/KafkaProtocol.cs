@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using ClusterLog.Broker.Connections;
 using ClusterLog.Broker.Services;
 using ClusterLog.Kafka.Admin;
+using ClusterLog.Kafka.Configs;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Data;
 using ClusterLog.Kafka.Groups;
@@ -25,7 +26,8 @@ internal sealed class KafkaProtocol : IClientProtocol
             .. Data(new(services), new(services), new(services)),
             .. GroupApis.Of(services),
             .. TransactionApis.Of(services),
-            .. Admin(new(services), new(services), new(services), new(services)),
+            .. Admin(new(services), new(services), new(services)),
+            .. ConfigApis.Of(services),
         ];
         Apis = apis.ToFrozenDictionary(static api => api.Versions.Key);
     }
@@ -51,16 +53,13 @@ internal sealed class KafkaProtocol : IClientProtocol
         KafkaApi.Of<DeleteRecordsRequest, DeleteRecordsResponse>(offsets.DeleteRecordsAsync),
     ];
 
-    private static KafkaApi[] Admin(MetadataHandler metadata, TopicHandler topics, ConfigHandler configs, AclHandler acls) =>
+    private static KafkaApi[] Admin(MetadataHandler metadata, TopicHandler topics, AclHandler acls) =>
     [
         KafkaApi.Of<MetadataRequest, MetadataResponse>(metadata.DescribeAsync, QuotaClass.Essential),
         KafkaApi.Of<DescribeClusterRequest, DescribeClusterResponse>(metadata.DescribeClusterAsync),
         KafkaApi.Of<CreateTopicsRequest, CreateTopicsResponse>(topics.CreateAsync),
         KafkaApi.Of<DeleteTopicsRequest, DeleteTopicsResponse>(topics.DeleteAsync),
         KafkaApi.Of<CreatePartitionsRequest, CreatePartitionsResponse>(topics.GrowAsync),
-        KafkaApi.Of<DescribeConfigsRequest, DescribeConfigsResponse>(configs.DescribeAsync),
-        KafkaApi.Of<AlterConfigsRequest, AlterConfigsResponse>(configs.ReplaceAsync),
-        KafkaApi.Of<IncrementalAlterConfigsRequest, AlterConfigsResponse>(configs.ChangeAsync),
         KafkaApi.Of<DescribeAclsRequest, DescribeAclsResponse>(acls.DescribeAsync),
         KafkaApi.Of<CreateAclsRequest, CreateAclsResponse>(acls.CreateAsync),
         KafkaApi.Of<DeleteAclsRequest, DeleteAclsResponse>(acls.DeleteAsync),

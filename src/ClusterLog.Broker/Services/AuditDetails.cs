@@ -118,6 +118,7 @@ internal static class AuditDetails
     // An unknown setting may be another product's, such as a password, so its value is omitted.
     private static string Describe(KeyValuePair<string, string> setting) =>
         TopicDescriptors.Table.Find(setting.Key) is not null
+        || KafkaTopicSettings.FindGiven(setting.Key) is not null
         || SubscriptionDescriptors.Table.Find(setting.Key) is not null
             ? $"{setting.Key}={setting.Value}"
             : $"the unknown setting '{PrintableText.Shorten(setting.Key)}'";

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Admin;
+using ClusterLog.Kafka.Configs;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
 
@@ -53,12 +54,11 @@ internal sealed class TopicHandler(ClientServices services)
         RefuseAssignments(topic.Assignments.Length);
         var partitions = CountOf(topic.Partitions, KafkaError.InvalidPartitions);
         var replicas = CountOf(topic.Replicas, KafkaError.InvalidReplicationFactor);
-        var expected = replicas > 0 ? replicas : Math.Min(services.Options.Topics.ReplicasDefault, services.Metadata.Snapshot.Brokers.Count);
-        var settings = TopicConfigs.ToSettings(topic.Configs, expected);
+        var settings = TopicConfigs.ToSettings(topic.Configs);
         var created = body.ValidateOnly
             ? _previews.Create(call, topic.Name, partitions, replicas, settings)
             : await _topics.CreateAsync(call, topic.Name, partitions, replicas, settings, body.TimeoutMs);
-        var configs = TopicConfigs.Describe(created, services.Options.Limits);
+        var configs = TopicConfigs.Entries(created, services.Options);
         return new(topic.Name, body.ValidateOnly ? Guid.Empty : created.Id, KafkaError.None, null, created.Partitions.Length, (short)created.ReplicaCount, configs);
     }
 

@@ -124,7 +124,7 @@ public sealed class RestoreTests : BackupTestBase
         await AssertFailsAsync("has no topic 'other'", "restore", "--topic", "other");
         await AssertFailsAsync("restore it under another name with --as", "restore", "--topic", "t");
         await AssertFailsAsync("cannot have 2 replicas", "restore", "--topic", "t", "--as", "u", "--replicas", "2");
-        await AssertFailsAsync("InvalidTopicName", "restore", "--topic", "t", "--as", "__u");
+        await AssertFailsAsync("InvalidTopicName", "restore", "--topic", "t", "--as", "__clusterlog.u");
         await RunAsync(2, "restore", "--as", "u");
         await RunAsync(2, "restore", "--topic", "t", "--as", "a/b");
     }

@@ -20,6 +20,9 @@ public sealed class KafkaAccessTests(AccessCluster cluster) : IClassFixture<Acce
     private const string Commit = "Read Group b-shop, Read Topic b-shop";
     private const ConfigResourceType Topic = ConfigResourceType.Topic;
 
+    private static readonly ConfigChange Unthrottle =
+        new("leader.replication.throttled.rate", ConfigOperation.Delete, null);
+
     private static readonly string[] Refusals =
     [
         nameof(TopicAuthorizationFailed), nameof(GroupAuthorizationFailed), nameof(ClusterAuthorizationFailed),
@@ -48,6 +51,9 @@ public sealed class KafkaAccessTests(AccessCluster cluster) : IClassFixture<Acce
         Of(n => new DescribeConfigsRequest([new(Topic, n, null)], false), "DescribeConfigs Topic b-shop"),
         Of(_ => new DescribeConfigsRequest([new(ConfigResourceType.Broker, "1", null)], false),
             "DescribeConfigs Cluster *", variant: "broker"),
+        Of(_ => new IncrementalAlterConfigsRequest([new(ConfigResourceType.Broker, "1", [Unthrottle])], false),
+            "AlterConfigs Cluster *", variant: "broker"),
+        Of(_ => new ListConfigResourcesRequest([ConfigResourceType.Broker]), "DescribeConfigs Cluster *"),
         Of(n => new AlterConfigsRequest([new(Topic, n, [new("retention.ms", "86400000")])], false),
             "AlterConfigs Topic b-shop"),
         Of(n => new IncrementalAlterConfigsRequest([new(Topic, n, [new("retention.ms", 0, "86400000")])], false),

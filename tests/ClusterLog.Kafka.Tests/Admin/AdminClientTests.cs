@@ -28,9 +28,11 @@ public sealed class AdminClientTests(SingleBroker cluster) : IDisposable
     }
 
     [Theory]
-    [InlineData("segment.index.bytes", "1000000")]
-    [InlineData("min.insync.replicas", "2")]
-    [InlineData("message.timestamp.type", "LogAppendTime")]
+    [InlineData("segment.index.bytes", "3")]
+    [InlineData("segment.ms", "-1")]
+    [InlineData("no.such.setting", "1")]
+    [InlineData("compression.type", "default")]
+    [InlineData("message.timestamp.difference.max.ms", "1000")]
     [InlineData("retention.bytes", "many")]
     public async Task Create_WithASettingThatCannotBeHonoured_NamesIt(string name, string value)
     {
@@ -49,7 +51,10 @@ public sealed class AdminClientTests(SingleBroker cluster) : IDisposable
 
         await _admin.IncrementalAlterConfigsAsync(
             new() { [resource] = [new() { Name = "cleanup.policy", Value = "compact", IncrementalOperation = AlterConfigOpType.Append }] });
-        Assert.Equal(["cleanup.policy=compact,delete", "retention.ms=86400000", "segment.bytes=52428800"], await ChangedAsync());
+        Assert.Equal(
+            ["cleanup.policy=delete,compact", "retention.ms=86400000", "segment.bytes=52428800",
+                "min.insync.replicas=1"],
+            await ChangedAsync());
 
         await _admin.AlterConfigsAsync(new() { [resource] = [new() { Name = "cleanup.policy", Value = "compact" }] });
         Assert.Equal(["cleanup.policy=compact"], await ChangedAsync());

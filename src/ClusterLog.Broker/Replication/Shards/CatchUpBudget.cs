@@ -7,7 +7,7 @@ namespace ClusterLog.Broker.Replication.Shards;
 /// </summary>
 internal sealed class CatchUpBudget
 {
-    private readonly long _bytesPerSecond;
+    private readonly long _configuredBytesPerSecond;
     private readonly TimeProvider _time;
     private readonly Lock _lock = new();
     private double _available;
@@ -18,9 +18,12 @@ internal sealed class CatchUpBudget
     /// <param name="bytesPerSecond">0: no limit.</param>
     public CatchUpBudget(long bytesPerSecond, TimeProvider time)
     {
-        (_bytesPerSecond, _time) = (bytesPerSecond, time);
+        (_configuredBytesPerSecond, _time) = (bytesPerSecond, time);
         (_available, _seenAt) = (bytesPerSecond, time.GetTimestamp());
     }
+
+    /// <summary>Gives a limit that replaces the configured one for now, or null.</summary>
+    public Func<long?> Override { get; init; } = static () => null;
 
     /// <summary>Bytes read so far.</summary>
     public long Used => Interlocked.Read(ref _used);
@@ -28,20 +31,21 @@ internal sealed class CatchUpBudget
     /// <summary>How often somebody had to come again.</summary>
     public long Refusals => Interlocked.Read(ref _refusals);
 
+    private long BytesPerSecond => Override() ?? _configuredBytesPerSecond;
+
     /// <summary>Takes up to so many bytes; false where it is too early, and the one who asks comes again.</summary>
     public bool TryTake(long bytes)
     {
-        if (_bytesPerSecond > 0)
+        if (BytesPerSecond is > 0 and var rate)
         {
             lock (_lock)
             {
                 var now = _time.GetTimestamp();
-                _available = Math.Min(
-                    _bytesPerSecond, _available + (_time.GetElapsedTime(_seenAt, now).TotalSeconds * _bytesPerSecond));
+                _available = Math.Min(rate, _available + (_time.GetElapsedTime(_seenAt, now).TotalSeconds * rate));
                 _seenAt = now;
 
                 // A read larger than what a second gives must pass too: it is paid for by those after it.
-                if (_available < Math.Min(bytes, _bytesPerSecond))
+                if (_available < Math.Min(bytes, rate))
                 {
                     Interlocked.Increment(ref _refusals);
                     return false;
@@ -61,7 +65,7 @@ internal sealed class CatchUpBudget
         Interlocked.Add(ref _used, -bytes);
         lock (_lock)
         {
-            _available = Math.Min(_bytesPerSecond, _available + bytes);
+            _available = Math.Min(BytesPerSecond, _available + bytes);
         }
     }
 }

@@ -23,16 +23,14 @@ internal sealed class TopicPreviewService(ClientServices services)
     {
         request.Access.CreateTopic(name);
         services.RequireCaughtUp();
-        var config = TopicConfigText.Parse(settings);
-        TopicConfigText.RequireSupported(config, services.Options);
+        var config = new TopicSettingsInput(services).ForNewTopic(settings, replicas);
         return services.MetadataService.Preview(new CreateTopicCommand(name, partitions, replicas, CreationId: 0, []) { Config = config }).Topics[name];
     }
 
     public Task AlterAsync(ServiceRequest request, string name, IReadOnlyList<KeyValuePair<string, string>> settings)
     {
         Find(request, name, AclOperation.AlterConfigs);
-        var change = TopicConfigText.ParseChange(settings);
-        TopicConfigText.RequireSupported(change.Values, services.Options);
+        var change = new TopicSettingsInput(services).ForChange(name, settings);
         services.MetadataService.Preview(new AlterTopicCommand(name, change) { IsWide = change.IsWide });
         return ResizeRules.CheckCompactionAsync(name, change, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
     }

@@ -19,8 +19,7 @@ internal sealed class TopicService(ClientServices services)
         request.AuditChange(
             $"topic:{name}",
             AuditDetails.With($"create the topic{AuditDetails.Counts("with", partitions, replicas)}", settings));
-        var config = TopicConfigText.Parse(settings);
-        TopicConfigText.RequireSupported(config, services.Options);
+        var config = new TopicSettingsInput(services).ForNewTopic(settings, replicas);
         return await services.MetadataService.CreateTopicAsync(
             name,
             partitions,
@@ -35,8 +34,7 @@ internal sealed class TopicService(ClientServices services)
     {
         request.Access.Topic(name, AclOperation.AlterConfigs);
         request.AuditChange($"topic:{name}", AuditDetails.With("alter the topic", settings));
-        var change = TopicConfigText.ParseChange(settings);
-        TopicConfigText.RequireSupported(change.Values, services.Options);
+        var change = new TopicSettingsInput(services).ForChange(name, settings);
         services.RequireCaughtUp();
         if (name == InternalTopics.Audit && services.Metadata.Snapshot.Topics.GetValueOrDefault(name) is not { IsInternal: false })
         {

@@ -140,8 +140,8 @@ internal sealed class QueueService(ClientServices services)
         request.Access.CreateTopic(body.Name);
         var hasCleanup = body.TopicConfig.Any(
             static setting => TopicDescriptors.Table.Find(setting.Key) == TopicDescriptors.Cleanup);
-        var config = TopicConfigText.Parse(hasCleanup ? body.TopicConfig : [.. body.TopicConfig, new(TopicSetting.Cleanup, "acked")]);
-        TopicConfigText.RequireSupported(config, services.Options);
+        var config = new TopicSettingsInput(services).ForNewTopic(
+            hasCleanup ? body.TopicConfig : [.. body.TopicConfig, new(TopicSetting.Cleanup, "acked")], body.Replicas);
         var level = services.Metadata.Snapshot.FeatureLevel;
         var kinds = body.Changes.Select(static change => change.Entry.Key.Kind);
         if (kinds.Max(kind => GatewayQueueLimits.For(kind, config, level, services.Options)) is { } max)

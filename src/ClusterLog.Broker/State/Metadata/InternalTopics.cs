@@ -1,9 +1,10 @@
+using ClusterLog.Protocol.Security;
+
 namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>
-/// Topics that the brokers keep for themselves. Names that begin with two underscores are left to them. Which topics are theirs
-/// is told by how they were made, not by the name: versions before feature level 4 let clients have such names, and those topics
-/// stay what they are.
+/// The brokers' own topics. A topic is internal because of how it was created, not because of its name: versions before
+/// feature level 4 let clients use any name, and those topics stay ordinary.
 /// </summary>
 internal static class InternalTopics
 {
@@ -24,8 +25,20 @@ internal static class InternalTopics
     /// <summary>The most replicas of a partition of such a topic, unless an operator gives it more.</summary>
     public const int ReplicasMax = 3;
 
-    private const string Prefix = "__";
+    /// <summary>The name of every future internal topic must start with this.</summary>
+    public const string Prefix = "__clusterlog";
 
     /// <summary>Whether clients may not create a topic of this name.</summary>
-    public static bool IsReserved(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
+    /// <remarks>
+    /// Kafka's internal topics do not exist here. A tool that reads one must get an error, and not an empty topic that
+    /// it has created automatically. Changing the names needs a feature level: dead-letter topics are checked by it.
+    /// </remarks>
+    public static bool IsReservedName(string name) =>
+        name is Groups or Transactions or Audit
+            or "__consumer_offsets" or "__transaction_state" or "__share_group_state" or "__cluster_metadata"
+        || name.StartsWith(Prefix, StringComparison.Ordinal)
+        || name.StartsWith(NameFilter.Hidden, StringComparison.Ordinal);
+
+    /// <summary>Topics can have such a name from feature level 25 on. Subscriptions cannot.</summary>
+    public static bool IsReserved(string name) => name.StartsWith("__", StringComparison.Ordinal);
 }

@@ -11,6 +11,18 @@ public sealed class CatchUpBudgetTests
     private readonly HandTime _time = new();
 
     [Fact]
+    public void TryTake_WithAnOverride_FollowsItUntilItIsRemoved()
+    {
+        long? rate = Second;
+        var budget = new CatchUpBudget(0, _time) { Override = () => rate };
+        _time.Advance(TimeSpan.FromSeconds(5));
+
+        Assert.Equal((true, false), (budget.TryTake(Second), budget.TryTake(Second)));
+        rate = null;
+        Assert.True(budget.TryTake(Second));
+    }
+
+    [Fact]
     public void TryTake_OverManySeconds_GivesWhatTheyAreWorth()
     {
         var budget = new CatchUpBudget(Second, _time);

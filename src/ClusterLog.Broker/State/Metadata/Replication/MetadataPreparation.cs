@@ -241,11 +241,9 @@ internal static class MetadataPreparation
                 : (ErrorCode.TopicAlreadyExists, $"Topic '{create.Name}' already exists.");
         }
 
-        if (InternalTopics.IsReserved(create.Name))
+        if (InternalTopics.IsReservedName(create.Name))
         {
-            return (
-                ErrorCode.InvalidTopicName,
-                $"The topic name '{create.Name}' is reserved: only internal topics can start with two underscores.");
+            return (ErrorCode.InvalidTopicName, $"The topic name '{create.Name}' is reserved for internal use.");
         }
 
         return snapshot.Topics.Count >= options.TopicsMax

@@ -18,9 +18,6 @@ internal sealed record KafkaSetting(string Name)
     /// <summary>A second name that Kafka has for the setting.</summary>
     public string? Synonym { get; init; }
 
-    /// <summary>The position in a DescribeConfigs response. Settings without one follow in table order.</summary>
-    public int Position { get; init; } = int.MaxValue;
-
     /// <summary>Rewrites values that only Kafka has.</summary>
     public Func<string, string> Normalize { get; init; } = static text => text;
 

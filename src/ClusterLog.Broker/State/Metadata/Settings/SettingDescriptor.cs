@@ -28,6 +28,9 @@ internal abstract class SettingDescriptor<TOwner>(string name)
     /// <summary>Whether the value is free text, whose case is kept.</summary>
     public abstract bool IsText { get; }
 
+    /// <summary>False if it holds the values of several settings, which users name instead.</summary>
+    public virtual bool HasOwnName => true;
+
     public abstract bool Differs(TOwner one, TOwner other);
 
     public abstract TOwner Copy(TOwner from, TOwner to);

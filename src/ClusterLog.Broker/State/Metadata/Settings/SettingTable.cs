@@ -20,7 +20,7 @@ internal sealed class SettingTable<TOwner>
     {
         (_kind, _defaults) = (kind, defaults);
         _all = [.. groups.SelectMany(static group => group.Settings)];
-        Writable = [.. _all.Where(static setting => !setting.IsReadOnly)];
+        Writable = [.. _all.Where(static setting => setting is { IsReadOnly: false, HasOwnName: true })];
         Codec = new(defaults, groups);
     }
 
@@ -68,7 +68,7 @@ internal sealed class SettingTable<TOwner>
     public IReadOnlyList<KeyValuePair<string, string>> Format(TOwner settings) =>
     [
         .. from setting in _all
-           where setting.IsListed(settings)
+           where setting.HasOwnName && setting.IsListed(settings)
            select KeyValuePair.Create(setting.Name, setting.Format(settings)),
     ];
 

@@ -13,7 +13,7 @@ internal abstract record SettingsChange<TOwner>(TOwner Values)
     public ImmutableHashSet<SettingDescriptor<TOwner>> Named { get; init; } = [];
 
     /// <summary>The settings after this change, without validation.</summary>
-    public TOwner ApplyTo(TOwner settings) =>
+    public virtual TOwner ApplyTo(TOwner settings) =>
         Named.Aggregate(settings, (changed, setting) => setting.Copy(Values, changed));
 
     public virtual bool Equals(SettingsChange<TOwner>? other) =>

@@ -21,6 +21,8 @@ internal sealed record TopicConfig
     /// <summary>The most of <see cref="DeduplicationMs"/>: seven days.</summary>
     public const long DeduplicationMsMax = 7 * 86_400_000L;
 
+    private const string NeedsRemoteStorage = "local.retention.bytes and local.retention.time need remote.storage=true";
+
     /// <summary>
     /// What a topic has whose creator says nothing. Never change it: an entry of the log, or a snapshot, that says
     /// nothing means this.
@@ -100,6 +102,9 @@ internal sealed record TopicConfig
     /// <summary>Whether compaction may have removed records, and different ones on each replica.</summary>
     public bool MayHaveCompacted => WasCompacted || Cleanup.Has(CleanupPolicy.Compact);
 
+    /// <summary>Kafka's hints, and the text of some settings that were given under Kafka's names.</summary>
+    public KafkaValues KafkaValues { get; init; } = KafkaValues.Empty;
+
     /// <summary>Set until a restore finishes. Clients cannot read or write the topic, and retention waits.</summary>
     public bool IsRestoring { get; init; }
 
@@ -152,8 +157,12 @@ internal sealed record TopicConfig
         { CompactionLagMaxMs: not Unlimited } when CompactionLagMinMs > CompactionLagMaxMs =>
             "compaction.lag.min must not exceed compaction.lag.max "
             + "(Kafka clients call them min.compaction.lag.ms and max.compaction.lag.ms)",
-        { RemoteStorage: false } when (LocalRetentionBytes, LocalRetentionMs) != (Unlimited, Unlimited) =>
-            "local.retention.bytes and local.retention.time need remote.storage=true",
+
+        // Kafka keeps its local retention until remote storage is turned on, so that is allowed under its names.
+        { RemoteStorage: false, LocalRetentionBytes: not Unlimited }
+            when KafkaValues.Find(KafkaTopicSettings.LocalRetentionBytes) is null => NeedsRemoteStorage,
+        { RemoteStorage: false, LocalRetentionMs: not Unlimited }
+            when KafkaValues.Find(KafkaTopicSettings.LocalRetentionMs) is null => NeedsRemoteStorage,
         { RemoteStorage: true, Durability: Durability.Memory } => "remote.storage cannot be combined with durability=memory",
         { RemoteStorage: true } when Cleanup.Has(CleanupPolicy.Compact) => "remote.storage cannot be combined with cleanup=compact",
         _ => null,

@@ -15,6 +15,20 @@ internal sealed record TopicConfigChange() : SettingsChange<TopicConfig>(TopicCo
     public TopicConfigChange With<T>(Setting<TopicConfig, T> setting, T value) =>
         this with { Values = setting.Set(Values, value), Named = Named.Add(setting) };
 
+    /// <summary>A copy that also sets an entry of <see cref="TopicConfig.KafkaValues"/>. Null removes it.</summary>
+    public TopicConfigChange WithKafkaValue(string name, string? value) => this with
+    {
+        Values = Values with { KafkaValues = Values.KafkaValues.With(name, value) },
+        Named = Named.Add(TopicDescriptors.KafkaValues),
+    };
+
+    /// <summary>Also forgets the earlier Kafka text of each setting that changes.</summary>
+    public override TopicConfig ApplyTo(TopicConfig settings)
+    {
+        var outdated = Named.Select(static setting => setting.Kafka?.Name).OfType<string>();
+        return base.ApplyTo(settings with { KafkaValues = settings.KafkaValues.Without(outdated) });
+    }
+
     /// <summary>Why a topic cannot take this change, or null. Part of the replicated state machine.</summary>
     /// <param name="config">The topic's settings.</param>
     /// <param name="mayChangeDurability">

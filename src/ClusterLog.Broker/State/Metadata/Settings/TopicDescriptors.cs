@@ -28,7 +28,6 @@ internal static class TopicDescriptors
     {
         Kafka = new("cleanup.policy")
         {
-            Position = 1,
             Normalize = text => text switch
             {
                 "" or "[]" => SettingText.None,
@@ -48,7 +47,7 @@ internal static class TopicDescriptors
         config => config.RetentionBytes,
         (config, value) => config with { RetentionBytes = value })
     {
-        Kafka = new("retention.bytes") { Position = 3, Normalize = KafkaSetting.NegativeAsUnlimited },
+        Kafka = new("retention.bytes") { Normalize = KafkaSetting.NegativeAsUnlimited },
         LevelOfValue = LevelOfRetention,
     };
 
@@ -58,7 +57,7 @@ internal static class TopicDescriptors
         config => config.RetentionMs,
         (config, value) => config with { RetentionMs = value })
     {
-        Kafka = new("retention.ms") { Position = 2, Normalize = KafkaSetting.ForeverAsUnlimited },
+        Kafka = new("retention.ms") { Normalize = KafkaSetting.ForeverAsUnlimited },
         LevelOfValue = LevelOfRetention,
     };
 
@@ -74,7 +73,7 @@ internal static class TopicDescriptors
         config => config.TombstoneGraceMs,
         (config, value) => config with { TombstoneGraceMs = value })
     {
-        Kafka = new("delete.retention.ms") { Position = 5, Normalize = KafkaSetting.ForeverAsLongest },
+        Kafka = new("delete.retention.ms") { Normalize = KafkaSetting.ForeverAsLongest },
     };
 
     public static readonly Setting<TopicConfig, long> MaxRecordBytes = new(
@@ -84,7 +83,12 @@ internal static class TopicDescriptors
         (config, value) => config with { MaxRecordBytes = value })
     {
         Level = FeatureLevel.Settings,
-        Kafka = new("max.message.bytes") { Position = 6, Unlimited = limits => limits.RecordBytesMax },
+        Kafka = new("max.message.bytes")
+        {
+            // No record fits either limit.
+            Normalize = text => text == "0" ? "1" : text,
+            Unlimited = limits => limits.RecordBytesMax,
+        },
         BrokerRule = (value, options) =>
             Math.Max(options.Limits.RecordBytesMax, ProtocolLimits.LargeRecordBytesMax) is var max && value > max
                 ? $"max.record.bytes must be at most {max} bytes, unless the broker's Limits.RecordBytesMax is "
@@ -118,7 +122,7 @@ internal static class TopicDescriptors
         (config, value) => config with { SegmentBytes = value })
     {
         Level = FeatureLevel.Kafka,
-        Kafka = new("segment.bytes") { Position = 4 },
+        Kafka = new("segment.bytes"),
         IsListed = config => config.SegmentBytes != TopicConfig.Unlimited,
     };
 
@@ -129,7 +133,7 @@ internal static class TopicDescriptors
         (config, value) => config with { RemoteStorage = value })
     {
         Level = FeatureLevel.ObjectStorage,
-        Kafka = new("remote.storage.enable") { Position = 7 },
+        Kafka = new("remote.storage.enable"),
         IsListed = config => config.RemoteStorage,
         ChangeRule = (before, after) => before && !after
             ? "remote.storage cannot be turned off, because some records may exist only in the object store"
@@ -149,7 +153,6 @@ internal static class TopicDescriptors
         LevelOfValue = LevelOfRetention,
         Kafka = new("local.retention.bytes")
         {
-            Position = 9,
             Normalize = text => text == "-2" ? "-1" : text,
             Unlimited = _ => SameAsTotal,
         },
@@ -166,7 +169,6 @@ internal static class TopicDescriptors
         LevelOfValue = LevelOfRetention,
         Kafka = new("local.retention.ms")
         {
-            Position = 8,
             Normalize = text => text == "-2" ? "-1" : KafkaSetting.ForeverAsUnlimited(text),
             Unlimited = _ => SameAsTotal,
         },
@@ -189,6 +191,8 @@ internal static class TopicDescriptors
         IsListed = _ => false,
     };
 
+    public static readonly KafkaValuesDescriptor KafkaValues = new();
+
     /// <summary>The stored layout. A new setting is a new group at the end.</summary>
     public static readonly SettingTable<TopicConfig> Table = new(
         "topic",
@@ -207,7 +211,8 @@ internal static class TopicDescriptors
             CompactionDescriptors.LagMax,
             CompactionDescriptors.DirtyRatio),
         new(TimestampDescriptors.Type, TimestampDescriptors.BeforeMax, TimestampDescriptors.AfterMax),
-        new(WasCompacted));
+        new(WasCompacted),
+        new(KafkaValues));
 
     private static int LevelOfRetention(long limit) => limit == 0 ? FeatureLevel.KafkaTools : FeatureLevel.First;
 }

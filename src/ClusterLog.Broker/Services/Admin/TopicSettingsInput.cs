@@ -1,0 +1,106 @@
+using System.Globalization;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.State.Metadata;
+
+namespace ClusterLog.Broker.Services.Admin;
+
+/// <summary>Turns the topic settings of a request into what this cluster can store and this broker can honor.</summary>
+internal sealed class TopicSettingsInput(MetadataSnapshot snapshot, BrokerOptions options)
+{
+    /// <summary>The limit on all topics' <see cref="KafkaValues"/>. The metadata must fit one peer frame.</summary>
+    public const int KafkaValueBytesMax = 8 << 20;
+
+    public TopicSettingsInput(ClientServices services)
+        : this(services.Metadata.Snapshot, services.Options)
+    {
+    }
+
+    /// <param name="settings">Our names or Kafka's.</param>
+    /// <param name="replicas">The replica count, or 0 for the default.</param>
+    /// <exception cref="BrokerException">InvalidArgument: an unknown or repeated name, or a bad value.</exception>
+    public TopicConfig ForNewTopic(IReadOnlyList<KeyValuePair<string, string>> settings, int replicas)
+    {
+        replicas = replicas > 0 ? replicas : Math.Min(options.Topics.ReplicasDefault, snapshot.Brokers.Count);
+        return TopicConfigText.ForNewTopic(Parse(settings, TopicConfig.Default, replicas));
+    }
+
+    /// <inheritdoc cref="ForNewTopic" path="/exception"/>
+    public TopicConfigChange ForChange(string name, IReadOnlyList<KeyValuePair<string, string>> settings)
+    {
+        var topic = snapshot.Topics.GetValueOrDefault(name);
+        return Parse(settings, topic?.Config ?? TopicConfig.Default, topic?.ReplicaCount ?? 1);
+    }
+
+    private TopicConfigChange Parse(
+        IReadOnlyList<KeyValuePair<string, string>> settings, TopicConfig before, int replicas)
+    {
+        var change = TopicConfigText.ParseChange(settings);
+        TopicDescriptors.Table.ThrowIfInvalid(RefuseMinInSync(change.Values.KafkaValues, replicas));
+        var canStoreText = snapshot.FeatureLevel >= FeatureLevel.KafkaTools
+            || (snapshot.ClusterId != 0 && FeatureGate.IsAboutToRise(FeatureLevel.KafkaTools, snapshot));
+        change = canStoreText ? settings.Aggregate(change, KeepText) : WithoutNewDefaults(change);
+        TopicConfigText.RequireSupported(change.Values, options);
+        TopicDescriptors.Table.ThrowIfInvalid(RefuseGrowth(before.KafkaValues, change.ApplyTo(before).KafkaValues));
+        return change;
+    }
+
+    // Like Kafka, this caps the value at the replica count.
+    private static string? RefuseMinInSync(KafkaValues values, int replicas) =>
+        values.Find(KafkaTopicSettings.MinInSyncReplicas) is { } text
+        && KafkaTopicSettings.Majority(replicas) is var majority
+        && Math.Min(int.Parse(text, CultureInfo.InvariantCulture), replicas) > majority
+            ? $"min.insync.replicas={text} is not supported, because writes commit on a majority, which is "
+                + $"{majority} of {replicas} replicas; lower it, or use more replicas"
+            : null;
+
+    // Older brokers cannot store the newer settings. Leave out those that ask for what the topic does anyway, so that
+    // only the others fail with FeatureLevelTooLow.
+    private static TopicConfigChange WithoutNewDefaults(TopicConfigChange change)
+    {
+        var unneeded = change.Values.KafkaValues.Entries
+            .Where(static hint => hint.Value is null
+                || hint.Key == KafkaTopicSettings.MinInSyncReplicas
+                || hint.Value == KafkaTopicSettings.Find(hint.Key)!.Default);
+        var hints = change.Values.KafkaValues.Without(unneeded.Select(static hint => hint.Key));
+        var values = change.Values with { KafkaValues = hints };
+        var defaults = change.Named.Where(setting =>
+            setting.Needed(values).Level >= FeatureLevel.KafkaTools && !setting.Differs(values, TopicConfig.Default));
+        return change with { Values = values, Named = change.Named.Except(defaults) };
+    }
+
+    // Tools compare what they set with what they read back, so keep a value that the property alone would not show.
+    private TopicConfigChange KeepText(TopicConfigChange change, KeyValuePair<string, string> given)
+    {
+        if (KafkaTopicSettings.FindGiven(given.Key) is not { Descriptor: { } descriptor } setting
+            || setting.Values.Normalize(given.Value) is not { } text)
+        {
+            return change;
+        }
+
+        // Kafka has no upper limit. Producers get an error for a record above ours, so nothing is lost.
+        if (setting.Name == KafkaTopicSettings.MaxMessageBytes)
+        {
+            change = change.With(TopicDescriptors.MaxRecordBytes, change.Values.RecordBytesMax(options.Limits));
+        }
+
+        // TopicConfig allows local retention without remote storage only if it has the text.
+        var isShown = setting.Name
+                is not (KafkaTopicSettings.LocalRetentionMs or KafkaTopicSettings.LocalRetentionBytes)
+            && descriptor.Differs(change.Values, TopicConfig.Default)
+            && descriptor.FormatForKafka(change.Values, options.Limits) == text;
+        return isShown ? change : change.WithKafkaValue(setting.Name, text);
+    }
+
+    private string? RefuseGrowth(KafkaValues before, KafkaValues after)
+    {
+        var growth = after.SizeBytes - before.SizeBytes;
+        return growth > 0
+            && snapshot.Topics.Values.Sum(static topic => (long)topic.Config.KafkaValues.SizeBytes) + growth
+                is > KafkaValueBytesMax and var total
+            ? $"the stored Kafka settings of all topics would take {total} bytes, and the limit is "
+                + $"{KafkaValueBytesMax}; delete those that are not needed, such as lists of throttled replicas"
+            : null;
+    }
+}
