@@ -114,7 +114,8 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
 }
 
 /// <param name="Offsets">Per record, if message ids made some of them duplicates; else empty.</param>
-internal readonly record struct ProduceResult(long BaseOffset, bool Duplicate, ReportedBacklog? Backlog, IReadOnlyList<long> Offsets)
+internal readonly record struct ProduceResult(
+    long BaseOffset, bool Duplicate, ReportedBacklog? Backlog, IReadOnlyList<long> Offsets)
 {
     /// <summary>The partition's first offset.</summary>
     public long LogStart { get; init; }

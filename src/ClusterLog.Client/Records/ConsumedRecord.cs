@@ -11,7 +11,7 @@ namespace ClusterLog.Client;
 /// </summary>
 /// <param name="Partition">The partition that it was read from.</param>
 /// <param name="Offset">Its offset in the partition.</param>
-/// <param name="Timestamp">The timestamp set by the producer, with millisecond precision.</param>
+/// <param name="Timestamp">The producer's time, or the broker's with timestamp.type=append, in milliseconds.</param>
 /// <param name="Key">Its key, or null.</param>
 /// <param name="Value">Its value, or null.</param>
 /// <param name="Headers">Its headers, in the order they were given; empty if it has none.</param>

@@ -101,8 +101,8 @@ internal sealed class ProduceHandler(ClientServices services)
         {
             var call = new KafkaCall(request);
             var key = new PartitionKey(target.Topic, target.Partition);
-            _produce.Produce(
-                call, key, new(batch.Bytes), Acks.All, timeoutMs, backlog: false, batch.IsTransactional, batch.SentBytes);
+            var (bytes, sentBytes, isTransactional) = batch;
+            _produce.Produce(call, key, new(bytes), Acks.All, timeoutMs, backlog: false, isTransactional, sentBytes);
             if (call.Done.IsCompleted && call.Code == ErrorCode.KeyRequired)
             {
                 call.InvalidRecords = FindKeyless(batch.Bytes);
@@ -148,14 +148,15 @@ internal sealed class ProduceHandler(ClientServices services)
         error = batch.Sequence < 0 ? error : connection.Gaps.Explain(batch.Target, batch.Sequence, error);
         if (error == KafkaError.None)
         {
-            var stored = call.Produced;
-            return new(batch.Target.Partition, error, stored.BaseOffset, stored.AppendTime ?? -1, stored.LogStart, [], null);
+            var (stored, appendTime) = (call.Produced, call.Produced.AppendTime ?? -1);
+            return new(batch.Target.Partition, error, stored.BaseOffset, appendTime, stored.LogStart, [], null);
         }
 
         // Without a log start, the Java client resends such a batch until it expires, instead of starting a new epoch.
         var logStart = error == KafkaError.UnknownProducerId ? 0 : -1;
         var invalid = error == KafkaError.InvalidTimestamp ? call.ProduceReply.InvalidTimestamps! : call.InvalidRecords;
-        ProduceResponse.RecordError[] records = [.. invalid.Select(static index => new ProduceResponse.RecordError(index, null))];
+        ProduceResponse.RecordError[] records =
+            [.. invalid.Select(static index => new ProduceResponse.RecordError(index, null))];
         return new(batch.Target.Partition, error, -1, -1, logStart, records, call.Message);
     }
 

@@ -33,10 +33,16 @@ internal sealed class TransactionAdminHandler(ClientServices services)
     {
         var partitions = body.Topics.Sum(static topic => topic.Partitions.Length);
         var idleMax = Math.Max(1, IdleProducersMax / Math.Max(1, partitions));
-        return new(request.ThrottleMs, await body.Topics.MapAsync(async topic => new DescribeProducersResponse.Topic(
-            topic.Name, await topic.Partitions.Distinct().MapAsync(index => DescribeAsync(new(topic.Name, index))))));
 
-        async Task<DescribeProducersResponse.Partition> DescribeAsync(PartitionKey key)
+        // Each partition is listed once, because that is work on its shard.
+        var topics = body.Topics.GroupBy(static topic => topic.Name, static topic => topic.Partitions);
+        return new(request.ThrottleMs, await topics.MapAsync(async topic =>
+        {
+            var keys = topic.SelectMany(static all => all).Distinct().Select(one => new PartitionKey(topic.Key, one));
+            return new DescribeProducersResponse.Topic(topic.Key, await keys.MapAsync(ListProducersAsync));
+        }));
+
+        async Task<DescribeProducersResponse.Partition> ListProducersAsync(PartitionKey key)
         {
             var (error, message, producers) = await request.CallAsync(
                 KafkaErrors.OfPartition, call => _inspector.ListProducersAsync(call, key, idleMax));
@@ -108,7 +114,7 @@ internal sealed class TransactionAdminHandler(ClientServices services)
         var (states, ids, now) = (filter.States.ToHashSet(), filter.ProducerIds.ToHashSet(), services.Clock.LatestMs);
         foreach (var state in all)
         {
-            // Tools filter by the ids from DescribeProducers, which are hashed for logged-in users, and expect them back.
+            // Tools filter by the ids from DescribeProducers, hashed for logged-in users, and expect them back.
             var id = state.Active?.Producer.Id is { } stored && ids.Contains(stored) ? stored : state.Producer.Id;
             if ((ids.Count == 0 || ids.Contains(id))
                 && (states.Count == 0 || states.Contains(StateOf(state)))

@@ -23,6 +23,7 @@ public sealed class LimitsPageTests
     {
         ["`Limits.RecordBytesMax`"] = new LimitOptions().RecordBytesMax,
         ["Highest `max.record.bytes`"] = Protocol.ProtocolLimits.LargeRecordBytesMax,
+        ["A Kafka record after decompression"] = Protocol.ProtocolLimits.LargeRecordBytesMax,
         ["Idempotent producers per partition"] = ProducerTable.ProducersMax,
         ["Remembered batches per producer"] = ProducerState.BatchesRemembered,
         ["Producers per partition with remembered large batches"] = ProducerTable.LargeProducersMax,

@@ -13,7 +13,7 @@ public sealed class CompressedSizeTests(SingleBroker cluster)
     public async Task LargeRecord_ThatCompressesWell_IsConsumed_Filtered_DeadLettered_AndRedriven()
     {
         var (topic, value) = (await cluster.CreateTopicAsync(), new string('x', 3_000_000));
-        var settings = new Dictionary<string, string> { ["filter"] = "kind = 'a'", ["dead.letter.topic"] = topic + "d" };
+        Dictionary<string, string> settings = new() { ["filter"] = "kind = 'a'", ["dead.letter.topic"] = topic + "d" };
         await cluster.Native.Admin.CreateTopicAsync(topic + "d", 1, cancellationToken: Cancelled);
         await cluster.Native.Admin.CreateSubscriptionAsync(topic, topic, new() { Settings = settings }, Cancelled);
         using var producer = cluster.Producer(Compressing);

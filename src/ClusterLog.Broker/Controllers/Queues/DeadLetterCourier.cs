@@ -149,7 +149,8 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         using var memory = _reader.NewBuffers();
         QueueLease[] leases = [new(dead.Run.First, 1, 0, 0, 0)];
         var read = await _reader.ReadAsync(dead.Partition, leases, 1, memory);
-        var isLarge = read.Batches is [var batch] && LeaseCursor.WeightOf(batch.FirstSpan) > ProtocolLimits.LargeBytesMin;
+        var isLarge = read.Batches is [var batch]
+            && LeaseCursor.WeightOf(batch.FirstSpan) > ProtocolLimits.LargeBytesMin;
         if (isLarge)
         {
             // It is read again when its turn has come.

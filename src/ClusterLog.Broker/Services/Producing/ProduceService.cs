@@ -75,7 +75,8 @@ internal sealed class ProduceService(ClientServices services)
         reply.Begin(length, services.Traffic.Of(partition.Topic));
         var batch = Copy(records);
         var (hasCaughtUp, metadata) = (services.Metadata.HasCaughtUp, services.Metadata.Snapshot);
-        var mayExpand = RecordLimit.MayExpand(batch.Span, sentBytes, partition.Config, services.Options.Limits, metadata);
+        var mayExpand = RecordLimit.MayExpand(
+            batch.Span, sentBytes, partition.Config, services.Options.Limits, metadata);
         if (Check(request, partition, batch, mayExpand, out var header) is { IsValid: false } refused)
         {
             PayloadSlice.Discard(batch);
@@ -138,7 +139,9 @@ internal sealed class ProduceService(ClientServices services)
         out RecordBatchHeader header)
     {
         var (metadata, limits) = (services.Metadata.Snapshot, services.Options.Limits);
-        var recordBytesMax = mayExpand ? RecordLimit.Expanded(limits) : RecordLimit.Of(partition.Config, limits, metadata);
+        var recordBytesMax = mayExpand
+            ? RecordLimit.Expanded(limits)
+            : RecordLimit.Of(partition.Config, limits, metadata);
         var validation = RecordSizeCheck.Validate(batch, recordBytesMax);
         if (!RecordBatchHeader.TryRead(batch.Span, out header) || !validation.IsValid)
         {

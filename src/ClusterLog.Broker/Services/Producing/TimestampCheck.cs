@@ -18,7 +18,7 @@ internal static class TimestampCheck
 
     /// <summary>Whether the topic limits timestamps at all.</summary>
     public static bool AppliesTo(TopicConfig config) => config.TimestampType == TimestampType.Create
-        && (config.TimestampBeforeMaxMs != TopicConfig.Unlimited || config.TimestampAfterMaxMs != TopicConfig.Unlimited);
+        && config is not { TimestampBeforeMaxMs: TopicConfig.Unlimited, TimestampAfterMaxMs: TopicConfig.Unlimited };
 
     /// <summary>Returns why a validated batch is refused, or null.</summary>
     /// <param name="clock">The bounds of the cluster's time, in Unix milliseconds. A record may match either.</param>
@@ -53,5 +53,6 @@ internal static class TimestampCheck
     }
 
     private static bool IsExempt(in BatchRecord record) =>
-        DeadLetter.Is(record) || record.Delivery.MessageId.StartsWith(RedriveMessageId.Prefix, StringComparison.Ordinal);
+        DeadLetter.Is(record)
+        || record.Delivery.MessageId.StartsWith(RedriveMessageId.Prefix, StringComparison.Ordinal);
 }

@@ -49,10 +49,12 @@ internal sealed class TransactionInspector(ClientServices services)
         }
 
         var (leads, state) = await services.Shards.AskAsync(coordinator.Group, shard =>
-            shard.Find(coordinator.Group) is { IsReadyToServe: true, Machine: TransactionCoordinator { Table: var table } }
-                ? (true, table.Ids.GetValueOrDefault(id) ?? table.Archive?.Find(id))
+            shard.Find(coordinator.Group) is { IsReadyToServe: true, Machine: TransactionCoordinator machine }
+                ? (true, machine.Table.Ids.GetValueOrDefault(id) ?? machine.Table.Archive?.Find(id))
                 : (false, null));
-        return leads ? state : throw new BrokerException(ErrorCode.NotLeader, $"This broker does not lead {coordinator}.");
+        return leads
+            ? state
+            : throw new BrokerException(ErrorCode.NotLeader, $"This broker does not lead {coordinator}.");
     }
 
     /// <summary>The partitions of an id's current transaction that the caller may see, without coordinators.</summary>

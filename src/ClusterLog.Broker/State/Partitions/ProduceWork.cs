@@ -121,8 +121,9 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
 
         if (prepared.Length > Math.Max(bytesMax, Batch.Length) && Header.RecordCount > 1)
         {
-            var message = $"{Address}: with append times the batch has {prepared.Length} bytes; the maximum is {bytesMax}.";
-            Refusal = new(ErrorCode.RecordTooLarge, message);
+            Refusal = new(
+                ErrorCode.RecordTooLarge,
+                $"{Address}: with append times the batch has {prepared.Length} bytes; the maximum is {bytesMax}.");
         }
 
         PayloadSlice.Discard(Batch);
