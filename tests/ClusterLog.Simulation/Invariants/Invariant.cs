@@ -121,6 +121,12 @@ internal enum Invariant
     /// <summary>A generation of a Kafka group has one leader and one assignment, and cannot commit after a later one has.</summary>
     GenerationsAreFenced,
 
+    /// <summary>
+    /// While a Kafka group changes its protocol, no two members consume one partition. Its owner's commits are
+    /// accepted, and an earlier owner's are not.
+    /// </summary>
+    PartitionsHaveOneOwner,
+
     /// <summary>A transaction's records, message ids, acks and group offsets all take effect once, or none does.</summary>
     TransactionsAreAtomic,
 
