@@ -29,6 +29,11 @@ internal sealed record ReceiveArguments(
     /// <inheritdoc cref="ReceiveRequest.Session"/>
     public long Session { get; init; }
 
+    /// <summary>
+    /// Ends the wait. The receive still looks once, and returns what it has leased, so that no lease is stranded.
+    /// </summary>
+    public CancellationToken Interrupt { get; init; }
+
     /// <summary>False for a single request that does not wait, such as AMQP's basic.get.</summary>
     public bool IsConsumer => ConsumerId != 0 || MaxWaitMs > 0;
 

@@ -71,10 +71,11 @@ internal sealed class ReceiveService(ClientServices services)
         ConsumerPriorities.Ticket? ticket)
     {
         ReceiveResult? result = null;
-        while (result is null)
+        for (var goesOn = true; result is null && goesOn;)
         {
-            var goesOn = false;
+            goesOn = false;
             var waiter = new ReceiveWaiter();
+            using var interrupt = waiter.WakeOn(body.Interrupt);
             body = poll?.TryWait(waiter) == false ? body with { MaxWaitMs = 0 } : body;
             try
             {
@@ -86,7 +87,7 @@ internal sealed class ReceiveService(ClientServices services)
                 {
                     waiter.Rest();
                     await request.WaitForNewsAsync(waiter.Woken, pause);
-                    goesOn = true;
+                    goesOn = !body.Interrupt.IsCancellationRequested;
                 }
             }
             finally
@@ -106,7 +107,7 @@ internal sealed class ReceiveService(ClientServices services)
             }
         }
 
-        return result;
+        return result ?? Nothing;
     }
 
     /// <summary>Looks through the partitions once.</summary>

@@ -1,6 +1,8 @@
+using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
@@ -64,6 +66,35 @@ internal sealed class SettleService(ClientServices services)
 
         var work = Post(found, items, timeoutMs);
         return new(await work.Answer) { Outdated = work.Outdated };
+    }
+
+    /// <summary>
+    /// Has a partition's new leader release leases that this broker granted. If that fails, they expire.
+    /// </summary>
+    public async Task<bool> TryReleaseOnAsync(
+        int leader, SubscribedPartition found, IReadOnlyList<SettledItem> items, int timeoutMs)
+    {
+        if (services.Metadata.Snapshot.FeatureLevel < FeatureLevel.KafkaTools)
+        {
+            return false;
+        }
+
+        var (partition, subscription) = found;
+        var request = new ReleaseRequest(
+            partition.Topic, partition.Partition, partition.Group, subscription.Id, found.FromClient(items));
+        try
+        {
+            var response = await services.Peers.RequestAsync(
+                new(leader),
+                PeerMessage.Encode(request, ReleaseQuestion.Kind),
+                TimeSpan.FromMilliseconds(timeoutMs),
+                CancellationToken.None);
+            return PeerMessage.Decode<ReleaseResponse>(response) is { Error: ErrorCode.None };
+        }
+        catch (PeerUnavailableException)
+        {
+            return false;
+        }
     }
 
     /// <summary>An original that has been replaced gets the same answer as a deleted one.</summary>

@@ -32,6 +32,10 @@ internal sealed class ReceiveWaiter
     /// <returns>False where it was woken before.</returns>
     public bool Wake(GroupId? by = null) => _woken.TryGive(by);
 
+    /// <summary>Wakes it when the token is cancelled.</summary>
+    public CancellationTokenRegistration WakeOn(CancellationToken cancellationToken) =>
+        cancellationToken.UnsafeRegister(static waiter => ((ReceiveWaiter)waiter!).Wake(), this);
+
     /// <summary>Wakes it for a lease, which the caller then has to propose; false where somebody else was first.</summary>
     public bool TryWakeFor(ReceiveWork lease) =>
         IsResting && Interlocked.CompareExchange(ref _lease, lease, null) is null && Wake(lease.Address.Group);
