@@ -6,6 +6,7 @@ using ClusterLog.Kafka.Configs;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Data;
 using ClusterLog.Kafka.Groups;
+using ClusterLog.Kafka.Shares;
 using ClusterLog.Kafka.Transactions;
 using ClusterLog.Kafka.Wire;
 using Microsoft.AspNetCore.Connections;
@@ -25,6 +26,7 @@ internal sealed class KafkaProtocol : IClientProtocol
             .. Session(),
             .. Data(new(services), new(services), new(services)),
             .. GroupApis.Of(services),
+            .. ShareApis.Of(services),
             .. TransactionApis.Of(services),
             .. Admin(new(services), new(services), new(services)),
             .. ConfigApis.Of(services),

@@ -31,10 +31,13 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
     /// <summary>How many times larger the last fetched batches were once decompressed.</summary>
     public int FetchExpansion { get; set; } = 1;
 
+    /// <summary>Runs after the connection's last request has ended.</summary>
+    public Func<Task>? Cleanup { get; set; }
+
     // Not the client's disconnect: a producer with acks=0 leaves as soon as it has sent.
     protected override CancellationToken ReadCancellation => _closing.Token;
 
-    public override Task RunAsync()
+    public override async Task RunAsync()
     {
         HasShakenHands = Caller.WantsIds = true;
         try
@@ -57,7 +60,14 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
             Close(error.Message);
         }
 
-        return base.RunAsync();
+        try
+        {
+            await base.RunAsync();
+        }
+        finally
+        {
+            await (Cleanup?.Invoke() ?? Task.CompletedTask);
+        }
     }
 
     public override void Abort(string reason, string message)
