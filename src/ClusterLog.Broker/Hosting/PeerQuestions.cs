@@ -83,6 +83,7 @@ internal sealed class PeerQuestions(
             UploadQuorum.Kind when reader.Ok && Uploads is not null => Uploads.AnswerAsync(request, cancellationToken),
             MasterKeySurvey.Kind when reader.Ok && MasterKeys is not null => ValueTask.FromResult(MasterKeys.Answer()),
             ShareLeaders.Kind when reader.Ok && Shares is not null => Shares.AnswerAsync(request),
+            QuorumQuestion.Kind when reader.Ok && shards is not null => QuorumQuestion.AnswerAsync(shards),
             _ => metadata.OnRequestAsync(peer, request, cancellationToken),
         };
     }

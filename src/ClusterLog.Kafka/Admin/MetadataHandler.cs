@@ -1,13 +1,14 @@
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Admin;
-using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Kafka.Admin;
 
@@ -19,6 +20,8 @@ internal sealed class MetadataHandler(ClientServices services)
 
     private readonly DiscoveryService _discovery = new(services);
     private readonly TopicService _topics = new(services);
+    private readonly LogThrottle<string> _firstMisses = new(services.Time);
+    private readonly LogThrottle<string> _missWarnings = new(services.Time);
 
     public async Task<DescribeClusterResponse> DescribeClusterAsync(KafkaRequest request, DescribeClusterRequest body)
     {
@@ -113,7 +116,7 @@ internal sealed class MetadataHandler(ClientServices services)
                 var name = (isById ? ClusterLookup.TopicNameOf(services, wanted.Id) : wanted.Name)
                     ?? throw new KafkaErrorException(KafkaError.UnknownTopicId, "The topic id is unknown.");
                 var topic = TopicName.IsValid(name) ? _discovery.Describe(call, [name], "").Topics[0] : new(name, ErrorCode.InvalidTopicName, 0, []);
-                if (topic.Error == ErrorCode.UnknownTopic && !isById && body.AllowAutoCreation && services.Options.Kafka.AutoCreateTopics)
+                if (topic.Error == ErrorCode.UnknownTopic && !isById && body.AllowAutoCreation && MayCreate(call, name))
                 {
                     await _topics.CreateAsync(call, name, partitions: 0, replicas: 0, [], WaitMsMax);
                     topic = _discovery.Describe(call, [name], "").Topics[0];
@@ -132,6 +135,19 @@ internal sealed class MetadataHandler(ClientServices services)
             : AuthorizedOperations.NotRequested;
         var shownName = isById && request.Version >= 12 ? null : wanted.Name ?? "";
         return new(found?.Error ?? error, shownName, isById ? wanted.Id : Guid.Empty, false, [], operations);
+    }
+
+    // Producers wait for a missing topic without an error, so one that asks again within a minute is logged.
+    private bool MayCreate(KafkaCall call, string topic)
+    {
+        var isEnabled = services.Options.Kafka.AutoCreateTopics;
+        if (!isEnabled && !_firstMisses.ShouldLog(topic) && _missWarnings.ShouldLog(topic))
+        {
+            var client = PrintableText.Escape(PrintableText.Shorten(call.Caller.ClientName));
+            services.Logger.TopicNotAutoCreated(client, topic);
+        }
+
+        return isEnabled;
     }
 
     private MetadataResponse.Topic Translate(KafkaCall call, MetadataTopic topic, MetadataRequest body, HashSet<int> listed) => new(

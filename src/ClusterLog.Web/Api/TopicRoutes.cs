@@ -1,6 +1,8 @@
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 
 namespace ClusterLog.Web.Api;
@@ -12,11 +14,7 @@ internal static class TopicRoutes
     {
         var topics = api.MapGroup("/topics").WithTags("Topics");
         topics.MapList("", static call => call.Admin.ListTopicsAsync(call.Aborted), static one => one.Name).Named("listTopics", "List topics");
-        topics.MapPost("", static async (ApiCall call, NewTopic body) => TypedResults.Created(
-                $"{ApiSetup.Root}/topics/{Uri.EscapeDataString(body.Name)}",
-                await call.Admin.CreateTopicAsync(
-                    body.Name, new CreateTopicOptions { Partitions = body.Partitions, Replicas = body.Replicas, Config = Require.Settings(body.Config) }, call.Aborted)))
-            .Named("createTopic", "Create a topic");
+        topics.MapPost("", CreateAsync).Named("createTopic", "Create a topic");
         topics.MapGet("/{topic}", static (ApiCall call, string topic) => call.Admin.DescribeTopicAsync(topic, call.Aborted))
             .Named("describeTopic", "Get a topic's settings, leaders and offsets");
         topics.MapDelete("/{topic}", static (ApiCall call, string topic) => call.Admin.DeleteTopicAsync(topic, call.Aborted).NoContentAsync())
@@ -24,9 +22,7 @@ internal static class TopicRoutes
         topics.MapPatch("/{topic}/config", static (ApiCall call, string topic, Dictionary<string, ScalarText> body) =>
                 call.Admin.AlterTopicAsync(topic, Require.Settings(body), call.Aborted))
             .Named("configureTopic", "Change a topic's settings");
-        topics.MapPost("/{topic}/resize", static (ApiCall call, string topic, ResizeBody body) => (body.Force
-                ? call.Admin.ForceResizeTopicAsync(topic, body.Partitions, body.Replicas, call.Aborted)
-                : call.Admin.ResizeTopicAsync(topic, body.Partitions, body.Replicas, call.Aborted)).NoContentAsync())
+        topics.MapPost("/{topic}/resize", ResizeAsync)
             .Named("resizeTopic", "Add partitions or change the replica count");
         topics.MapGet("/{topic}/offsets", static (ApiCall call, string topic, string at = "latest") =>
                 call.Admin.ListOffsetsAsync(topic, call.Position(at), call.Aborted).OnePageAsync())
@@ -40,6 +36,37 @@ internal static class TopicRoutes
         topics.MapDelete("/{topic}/partitions/{partition}/move", static (ApiCall call, string topic, int partition) =>
                 call.Admin.CancelMoveAsync(new(topic, partition), call.Aborted).NoContentAsync())
             .Named("cancelMove", "Cancel a move");
+    }
+
+    private static async Task<Created<TopicDescription>> CreateAsync(ApiCall call, HttpResponse response, NewTopic body)
+    {
+        var options = new CreateTopicOptions
+        {
+            Partitions = body.Partitions,
+            Replicas = body.Replicas,
+            Config = Require.Settings(body.Config),
+        };
+        var topic = await call.Admin.CreateTopicAsync(body.Name, options, call.Aborted);
+        WarnIfEven(response, topic.ReplicaCount);
+        return TypedResults.Created($"{ApiSetup.Root}/topics/{Uri.EscapeDataString(body.Name)}", topic);
+    }
+
+    private static async Task<NoContent> ResizeAsync(ApiCall call, HttpResponse response, string topic, ResizeBody body)
+    {
+        await (body.Force
+            ? call.Admin.ForceResizeTopicAsync(topic, body.Partitions, body.Replicas, call.Aborted)
+            : call.Admin.ResizeTopicAsync(topic, body.Partitions, body.Replicas, call.Aborted));
+        WarnIfEven(response, body.Replicas ?? 0);
+        return TypedResults.NoContent();
+    }
+
+    // The form of Kubernetes and Elasticsearch, whose clients show it.
+    private static void WarnIfEven(HttpResponse response, int replicas)
+    {
+        if (ReplicaAdvice.Warning("The topic", replicas) is { } warning)
+        {
+            response.Headers.Warning = $"299 - \"{warning}\"";
+        }
     }
 
     internal sealed record NewTopic(string Name, int Partitions = 0, int Replicas = 0, Dictionary<string, ScalarText>? Config = null);

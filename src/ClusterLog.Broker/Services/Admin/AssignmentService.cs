@@ -24,6 +24,44 @@ internal sealed class AssignmentService(ClientServices services)
         return services.Metadata.Snapshot;
     }
 
+    /// <summary>Creates a topic on the given brokers, and waits for its leaders.</summary>
+    /// <param name="placement">The brokers of each partition, of which there is at least one.</param>
+    public async Task<TopicInfo> CreateTopicAsync(
+        ServiceRequest request,
+        string name,
+        ImmutableArray<ImmutableArray<int>> placement,
+        IReadOnlyList<KeyValuePair<string, string>> settings,
+        bool isDryRun,
+        int timeoutMs)
+    {
+        request.Access.CreateTopic(name);
+        var replicas = placement[0].Length;
+        if (!isDryRun)
+        {
+            var counts = AuditDetails.Counts("with", placement.Length, replicas);
+            request.AuditChange(
+                $"topic:{name}", AuditDetails.With($"create the topic{counts}, assigned manually", settings));
+        }
+
+        services.RequireCaughtUp();
+        var creationId = SecurityChange.NewId() & long.MaxValue;
+        var command = new CreateTopicCommand(name, placement.Length, replicas, creationId, placement)
+        {
+            Config = new TopicSettingsInput(services).ForNewTopic(settings, replicas),
+            IsPinned = true,
+        };
+        if (isDryRun)
+        {
+            return services.MetadataService.Preview(command).Topics[name];
+        }
+
+        var timeout = services.AdminTimeout(timeoutMs);
+        await services.MetadataService.ChangeAsync(
+            command, $"Topic '{name}' is created", timeout, request.Caller.Closed);
+        services.Logger.WarnIfEven($"Topic '{name}'", replicas);
+        return await services.MetadataService.WaitForLeadersAsync(name, timeout, request.Caller.Closed);
+    }
+
     /// <summary>Starts a move that may change the partition's replica count, and pins its first broker.</summary>
     public async Task ReassignAsync(
         ServiceRequest request, string topic, int number, ImmutableArray<int> brokers, int timeoutMs)

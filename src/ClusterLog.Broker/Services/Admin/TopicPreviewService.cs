@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using ClusterLog.Broker.Controllers.Growth;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
@@ -36,7 +37,8 @@ internal sealed class TopicPreviewService(ClientServices services)
     }
 
     /// <summary>Unlike a resize, this also fails if the count would stay the same.</summary>
-    public Task GrowAsync(ServiceRequest request, string name, int partitions)
+    public Task GrowAsync(
+        ServiceRequest request, string name, int partitions, ImmutableArray<ImmutableArray<int>>? placement)
     {
         if (Find(request, name, AclOperation.Alter).Partitions.Length is var present && partitions <= present)
         {
@@ -46,7 +48,7 @@ internal sealed class TopicPreviewService(ClientServices services)
                 + (partitions < present ? ", and partitions cannot be removed." : "."));
         }
 
-        var add = new AddPartitionsCommand(name, partitions, []);
+        var add = new AddPartitionsCommand(name, partitions, placement ?? []) { IsPinned = placement is not null };
         services.MetadataService.Preview(add);
         return ResizeRules.CheckAsync(add, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
     }

@@ -20,13 +20,15 @@ internal sealed class TopicService(ClientServices services)
             $"topic:{name}",
             AuditDetails.With($"create the topic{AuditDetails.Counts("with", partitions, replicas)}", settings));
         var config = new TopicSettingsInput(services).ForNewTopic(settings, replicas);
-        return await services.MetadataService.CreateTopicAsync(
+        var topic = await services.MetadataService.CreateTopicAsync(
             name,
             partitions,
             replicas,
             config,
             services.AdminTimeout(timeoutMs),
             request.Caller.Closed);
+        services.Logger.WarnIfEven($"Topic '{name}'", topic.ReplicaCount);
+        return topic;
     }
 
     public async Task<TopicConfig> AlterAsync(

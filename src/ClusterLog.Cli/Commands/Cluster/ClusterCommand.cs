@@ -59,6 +59,7 @@ internal static class ClusterCommand
             ? CliJson.Write(StatusJson.From(status, health, selection))
             : StatusText.Write(status, health, selection, context.Console.Palette, showReplicas);
         await context.Console.WriteAsync(text, cancellationToken);
+        context.WarnIfEven(await context.TryLookUpAsync(cluster.ListTopicsAsync, cancellationToken));
         return health.IsHealthy ? ExitCode.Success : ExitCode.Failed;
     }
 }

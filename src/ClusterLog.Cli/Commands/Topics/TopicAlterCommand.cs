@@ -57,6 +57,7 @@ internal static class TopicAlterCommand
     {
         await using var cluster = context.Connect();
         await cluster.ResizeTopicAsync(name, partitions, replicas, force, cancellationToken);
+        context.WarnIfEven(name, replicas ?? 0);
         string?[] counts =
         [
             partitions is { } more ? HumanFormat.Count(more, "partition") : null,

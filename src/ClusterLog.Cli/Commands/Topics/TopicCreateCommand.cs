@@ -58,6 +58,7 @@ internal static class TopicCreateCommand
             context.Warn($"Topic {name} has a different partition or replica count than requested. Use `topic alter` to change it.");
         }
 
+        context.WarnIfEven(name, topic.ReplicaCount);
         var label = context.Console.Palette.Paint(Tone.Strong, topic.Name);
         var text = context.Format == OutputFormat.Json
             ? CliJson.Write(TopicJson.From(topic))

@@ -34,6 +34,7 @@ internal static class TopicDescribeCommand
             ? CliJson.Write(TopicJson.From(topic))
             : TopicText.Describe(topic, context.Console.Palette);
         await context.Console.WriteAsync(text, cancellationToken);
+        context.WarnIfEven(topic);
         context.WarnUnanswered(topic.Partitions
             .Where(static one => one.LatestOffset is null).Select(one => new TopicPartition(name, one.Partition)));
         return ExitCode.Success;

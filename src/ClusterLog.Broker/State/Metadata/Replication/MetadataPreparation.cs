@@ -31,6 +31,9 @@ internal static class MetadataPreparation
             AddPartitionsCommand add => PrepareMore(add, snapshot, options),
             SetReplicaCountCommand set => Checked(command, CheckReplicas(set.Name, set.ReplicaCount, snapshot), snapshot),
             AssignReplicasCommand assign => Checked(command, CheckMove(assign, snapshot), snapshot),
+            PinPartitionCommand { Brokers.IsEmpty: false } pin
+                when snapshot.ByGroup.TryGetValue(pin.Group, out var moved) =>
+                Assigned(command, ManualAssignment.Refuse(pin.Brokers, moved, snapshot, options), snapshot),
             _ => (command, null),
         };
 
@@ -111,6 +114,12 @@ internal static class MetadataPreparation
     private static (MetadataCommand? Command, MetadataResult? Refusal) Placed(
         CreateTopicCommand create, int partitions, int replicas, MetadataSnapshot snapshot, MetadataOptions options)
     {
+        if (create.IsPinned)
+        {
+            var refusal = ManualAssignment.RefusePlacement(create.Placement, replicas, snapshot, options);
+            return Assigned(create, refusal, snapshot);
+        }
+
         var brokers = ActiveOf(snapshot);
         if (brokers.Length < replicas)
         {
@@ -128,6 +137,10 @@ internal static class MetadataPreparation
     private static (MetadataCommand? Command, MetadataResult? Refusal) Checked(
         MetadataCommand command, (ErrorCode Error, string Message)? refusal, MetadataSnapshot snapshot) =>
         refusal is { } found ? (null, new MetadataResult(found.Error, found.Message, snapshot.Version)) : (command, null);
+
+    private static (MetadataCommand? Command, MetadataResult? Refusal) Assigned(
+        MetadataCommand command, string? refusal, MetadataSnapshot snapshot) =>
+        Checked(command, refusal is null ? null : (ErrorCode.InvalidReplicaCount, refusal), snapshot);
 
     /// <summary>The brokers that new replicas are put on.</summary>
     private static int[] ActiveOf(MetadataSnapshot snapshot) =>
@@ -156,6 +169,14 @@ internal static class MetadataPreparation
         var refusal = CheckCounts(add.Name, add.PartitionCount, topic.ReplicaCount, brokers.Length, options)
             ?? CheckReplicas(add.Name, topic.ReplicaCount, snapshot);
         var added = add.PartitionCount - topic.Partitions.Length;
+        if (refusal is null && add.IsPinned)
+        {
+            var problem = add.Placement.Length == added
+                ? ManualAssignment.RefusePlacement(add.Placement, topic.ReplicaCount, snapshot, options)
+                : $"Expected one assignment for each new partition, which is {added}; found {add.Placement.Length}.";
+            return Assigned(add, problem, snapshot);
+        }
+
         return refusal is not null
             ? Checked(add, refusal, snapshot)
             : (add with { Placement = Place(snapshot, brokers, added, topic.ReplicaCount, options) }, null);
@@ -172,9 +193,7 @@ internal static class MetadataPreparation
     /// <summary>What an operator must not ask for, though it could be done.</summary>
     private static (ErrorCode Error, string Message)? CheckMove(AssignReplicasCommand assign, MetadataSnapshot snapshot)
     {
-        if (assign.Expected != LogIndex.Zero
-            || !snapshot.ByGroup.TryGetValue(assign.Group, out var partition)
-            || !snapshot.Topics.TryGetValue(partition.Topic, out var topic))
+        if (assign.Expected != LogIndex.Zero || !snapshot.ByGroup.TryGetValue(assign.Group, out var partition))
         {
             return null;
         }
@@ -192,10 +211,13 @@ internal static class MetadataPreparation
             }
         }
 
-        return assign.Brokers.Length == topic.ReplicaCount
+        var count = partition.ReplicaCountIn(snapshot);
+        var owner = partition.OwnReplicaCount > 0
+            ? $"its manual assignment has {HumanFormat.Count(count, "replica")}"
+            : $"its topic has {count} replicas of each partition";
+        return assign.Brokers.Length == count
             ? null
-            : (ErrorCode.InvalidReplicaCount,
-                $"{partition} cannot move to {assign.Brokers.Length} brokers: its topic has {topic.ReplicaCount} replicas of each partition.");
+            : (ErrorCode.InvalidReplicaCount, $"{partition} cannot move to {assign.Brokers.Length} brokers: {owner}.");
     }
 
     private static (ErrorCode Error, string Message)? CheckCounts(
