@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Kafka.Admin;
@@ -87,6 +88,13 @@ public sealed class KafkaAccessTests(AccessCluster cluster) : IClassFixture<Acce
             (n, id, epoch) => new TxnOffsetCommitRequest(n, n, id, epoch, -1, "", null, [new(n, [new(0, 0, -1, "")])]),
             Commit),
         InTransaction((n, id, epoch) => new EndTxnRequest(n, id, epoch, false), "Read Group b-shop"),
+        Of(n => new DescribeProducersRequest([new(n, [0])]), "Read Topic b-shop"),
+        Of(n => new DescribeTransactionsRequest([n]), "Describe TransactionalId b-shop"),
+        Of(_ => new ListTransactionsRequest([], [], -1, null), "Describe TransactionalId b-shop") with
+        {
+            Lists = "b-shop",
+        },
+        Of(n => new WriteTxnMarkersRequest([new(1, 0, false, [new(n, [0])], 0, 0)]), "Alter Cluster *", InvalidRequest),
     ]);
 
     public static TheoryData<string> Operations => Table.Names;
@@ -144,6 +152,49 @@ public sealed class KafkaAccessTests(AccessCluster cluster) : IClassFixture<Acce
             }
 
             await cluster.GrantAsync(["Read Group members+"]);
+        }
+    }
+
+    [Fact]
+    public async Task Transaction_OfALoggedInUser_IsFoundByItsPartitionsProducerId_AndHidesOtherTopics()
+    {
+        const string Id = "flink";
+        await cluster.GrantAsync(["All TransactionalId flink", "All Topic flink"]);
+        using var caller = await KafkaCaller.OpenAsync(new(cluster, AccessCluster.User, ""));
+        await caller.AskAsync(new CreateTopicsRequest([new(Id, 1, 1, [], [])], 60_000, false));
+        var init = new InitProducerIdRequest(Id, 600_000, -1, -1);
+        var (_, _, id, epoch) = await UntilOkAsync<InitProducerIdResponse>(init);
+        await UntilOkAsync<object>(new AddPartitionsToTxnRequest(Id, id, epoch, [new(Id, [0])]));
+        var batch = Batch();
+        BinaryPrimitives.WriteInt64BigEndian(batch.AsSpan(43), id);
+        BinaryPrimitives.WriteInt16BigEndian(batch.AsSpan(51), epoch);
+        BinaryPrimitives.WriteInt32BigEndian(batch.AsSpan(53), 0);
+        KafkaBatchHeader.Seal(batch, 1);
+        await UntilOkAsync<object>(new ProduceRequest(Id, -1, 60_000, [new(Id, [new(0, batch)])]));
+
+        var producers = await UntilOkAsync<DescribeProducersResponse>(new DescribeProducersRequest([new(Id, [0])]));
+        var stored = Assert.Single(producers.Topics[0].Partitions[0].Producers).Id;
+        var listed = await UntilOkAsync<ListTransactionsResponse>(new ListTransactionsRequest([], [stored], -1, null));
+        await cluster.GrantAsync(["All TransactionalId flink"]);
+        var described = await UntilOkAsync<DescribeTransactionsResponse>(new DescribeTransactionsRequest([Id]));
+        await UntilOkAsync<object>(init);
+
+        Assert.NotEqual(id, stored);
+        Assert.Equal(new(Id, stored, "Ongoing"), Assert.Single(listed.Transactions));
+        Assert.Equal(("Ongoing", 0), (described.Transactions[0].State, described.Transactions[0].Topics.Length));
+
+        // New partitions and coordinators have no leader at first.
+        async Task<T> UntilOkAsync<T>(object request)
+        {
+            using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+            using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+            var response = await caller.AskAsync(request);
+            while (caller.Last.Code != Answer.Ok && await timer.WaitForNextTickAsync(timeout.Token))
+            {
+                response = await caller.AskAsync(request);
+            }
+
+            return (T)response;
         }
     }
 
