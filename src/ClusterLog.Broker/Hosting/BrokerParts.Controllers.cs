@@ -64,7 +64,10 @@ internal sealed partial class BrokerParts
 
     private HorizonTable HorizonTable { get; } = new();
 
-    private CatchUpBudget CatchUp => field ??= new CatchUpBudget(Options.Replication.CatchUpBytesPerSecondMax, Time);
+    private CatchUpBudget CatchUp => field ??= new CatchUpBudget(Options.Replication.CatchUpBytesPerSecondMax, Time)
+    {
+        Override = () => BrokerThrottles.CatchUpBytesPerSecond(Metadata.Snapshot, Options.BrokerId),
+    };
 
     private MetadataOptions NewMetadataOptions() => Options.ToMetadataOptions() with { FitnessOf = FitnessOf };
 

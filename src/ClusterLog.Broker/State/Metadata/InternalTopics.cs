@@ -40,5 +40,5 @@ internal static class InternalTopics
         || name.StartsWith(NameFilter.Hidden, StringComparison.Ordinal);
 
     /// <summary>Topics can have such a name from feature level 25 on. Subscriptions cannot.</summary>
-    public static bool IsReserved(string name) => name.StartsWith("__", StringComparison.Ordinal);
+    public static bool HasUnderscorePrefix(string name) => name.StartsWith("__", StringComparison.Ordinal);
 }

@@ -53,6 +53,18 @@ public sealed class SubscriptionsTests
     }
 
     [Fact]
+    public void Create_WithTwoUnderscoresInTheDeadLetterTopic_WaitsForTheFeatureLevel()
+    {
+        Apply(Topic("__dead"));
+        var command = Create("mails", settings: new() { DeadLetterTopic = "__dead" });
+        AssertRefused(ErrorCode.InvalidArgument, command, "needs feature level 25");
+
+        Apply(new SetFeatureLevelCommand(FeatureLevel.KafkaTools));
+
+        Assert.True(Apply(command).IsOk);
+    }
+
+    [Fact]
     public void Create_OfWhatBreaksARule_IsRefusedInWords()
     {
         AssertRefused(ErrorCode.InvalidArgument, Create("a/b"), "its name must have 1 to 249 letters");

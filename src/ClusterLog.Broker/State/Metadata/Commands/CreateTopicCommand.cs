@@ -37,6 +37,8 @@ internal sealed partial record CreateTopicCommand(
     public override (int Level, string What) NeededByValues() => Name switch
     {
         _ when IsPinned => (FeatureLevel.KafkaTools, ManualAssignment.Feature),
+        _ when InternalTopics.HasUnderscorePrefix(Name) && !InternalTopics.IsReservedName(Name) =>
+            (FeatureLevel.KafkaTools, "a topic name that starts with two underscores"),
         _ when CreationId != InternalTopics.CreationId || Config.IsRestoring => SettingsGate.Needed(Config),
         InternalTopics.Audit => (FeatureLevel.Security, "the audit topic"),
         InternalTopics.Transactions => (FeatureLevel.Transactions, "a transaction"),

@@ -183,17 +183,25 @@ internal static class SubscriptionRules
 
     /// <summary>What is wrong with a new subscription, whatever it is to.</summary>
     private static string? RefuseCreation(MetadataSnapshot before, string name, SubscriptionSettings settings) =>
-        !TopicName.IsValid(name) || InternalTopics.IsReserved(name)
+        !TopicName.IsValid(name) || InternalTopics.HasUnderscorePrefix(name)
             ? $"its name must have 1 to {ProtocolLimits.TopicNameLengthMax} letters, digits, '.', '_' or '-', and must "
                 + "not start with two underscores"
             : settings.Refuse()
-                ?? (before.Topics.TryGetValue(settings.DeadLetterTopic, out var deadLetters) ? RefuseQueues(deadLetters) : null);
+                ?? (before.Topics.TryGetValue(settings.DeadLetterTopic, out var deadLetters)
+                    ? RefuseDeadLetters(before, deadLetters)
+                    : null);
 
     private static string? RefuseRedirect(MetadataSnapshot before, SubscriptionInfo subscription, string? deadLetters) =>
         string.IsNullOrEmpty(deadLetters) || deadLetters == subscription.Settings.DeadLetterTopic ? null
         : deadLetters == subscription.Topic ? LettersLoop
-        : before.Topics.TryGetValue(deadLetters, out var topic) ? RefuseQueues(topic)
+        : before.Topics.TryGetValue(deadLetters, out var topic) ? RefuseDeadLetters(before, topic)
         : $"dead.letter.topic '{deadLetters}' does not exist";
+
+    // Clusters from before feature level 4 can have such a topic, and older brokers refuse it here.
+    private static string? RefuseDeadLetters(MetadataSnapshot before, TopicInfo topic) =>
+        before.FeatureLevel < FeatureLevel.KafkaTools && InternalTopics.HasUnderscorePrefix(topic.Name)
+            ? $"a dead-letter topic that starts with two underscores needs feature level {FeatureLevel.KafkaTools}"
+            : RefuseQueues(topic);
 
     private static string? RefuseQueues(TopicInfo topic) =>
         topic.Config.RefuseQueues() is { } problem ? $"topic '{topic.Name}' does not support subscriptions: {problem}"

@@ -196,7 +196,7 @@ internal static class SubscriptionDescriptors
         where T : struct => value.Equals(default(T)) ? null : value;
 
     private static string? RefuseDeadLetterTopic(string name) =>
-        TopicName.IsValid(name) && !InternalTopics.IsReserved(name)
+        TopicName.IsValid(name) && !InternalTopics.IsReservedName(name)
             ? null
             : SettingText.MustBe(SubscriptionSetting.DeadLetterTopic, "a valid topic name that is not reserved", name);
 
