@@ -29,6 +29,7 @@ internal sealed class KafkaProtocol : IClientProtocol
             .. ShareApis.Of(services),
             .. TransactionApis.Of(services),
             .. Admin(new(services), new(services), new(services)),
+            .. AdminApis.Of(services),
             .. ConfigApis.Of(services),
         ];
         Apis = apis.ToFrozenDictionary(static api => api.Versions.Key);
@@ -41,7 +42,9 @@ internal sealed class KafkaProtocol : IClientProtocol
     private KafkaApi[] Session() =>
     [
         KafkaApi.Of((KafkaRequest _, ApiVersionsRequest _) =>
-            Task.FromResult(ApiVersionsResponse.Of(KafkaError.None, Apis.Values.OrderBy(static api => api.Versions.Key))), quota: null),
+            Task.FromResult(KafkaFeatures.AddTo(
+                ApiVersionsResponse.Of(KafkaError.None, Apis.Values.OrderBy(static api => api.Versions.Key)),
+                _services.Metadata.Snapshot)), quota: null),
         KafkaApi.Of((KafkaRequest request, SaslHandshakeRequest body) => Task.FromResult(request.Connection.Sasl.Begin(request, body.Mechanism)), quota: null),
         KafkaApi.Of((KafkaRequest request, SaslAuthenticateRequest body) => request.Connection.Sasl.StepAsync(request, body.Token), quota: null),
     ];
