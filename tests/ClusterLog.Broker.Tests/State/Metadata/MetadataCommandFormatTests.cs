@@ -48,6 +48,7 @@ public sealed class MetadataCommandFormatTests
             "19 AlterCatalog AttachQueue CreateQueue DeleteQueue",
             "23 AlterTenant",
             "24 AlterQueue",
+            "25 AlterCredentials AlterQuota PinPartition",
         ];
         Assert.Equal(expected, gated);
     }

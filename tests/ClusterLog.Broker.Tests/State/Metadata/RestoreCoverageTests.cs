@@ -24,7 +24,8 @@ public sealed class RestoreCoverageTests
         "Brokers",
         "Version ByGroup NextGroupId NextProducerId MetadataReplicas IsRebalancing ClusterId Founders MetadataVoters "
         + "Removed Recoveries FeatureLevel FeatureLevelSince CatalogUpdates")]
-    [InlineData(typeof(SecuritySnapshot), "Users AccessKeys Acls DelegatedAcls Quotas Tenants", "", "RecentChanges")]
+    [InlineData(
+        typeof(SecuritySnapshot), "Users AccessKeys Acls DelegatedAcls Quotas QuotaHints Tenants", "", "RecentChanges")]
     [InlineData(
         typeof(TopicInfo),
         "Name ReplicaCount Partitions Config",
