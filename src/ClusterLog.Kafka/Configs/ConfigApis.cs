@@ -15,6 +15,7 @@ internal static class ConfigApis
             new BrokerConfigResource(services),
             new LoggerConfigResource(services),
             new ClientMetricsConfigResource(services),
+            new GroupConfigResource(services),
         ];
         var configs = new ConfigHandler(new(services), resources);
         return

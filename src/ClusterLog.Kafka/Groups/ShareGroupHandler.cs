@@ -14,7 +14,8 @@ internal sealed class ShareGroupHandler(ShareGroupService groups)
 
     public async Task<ShareGroupHeartbeatResponse> HeartbeatAsync(KafkaRequest request, ShareGroupHeartbeatRequest body)
     {
-        var (error, message, assignment) = await request.CallGroupAsync(call => groups.HeartbeatAsync(call, Validate(body)));
+        var (error, message, assignment) = await request.CallGroupAsync(
+            call => groups.HeartbeatAsync(call, Validate(body)));
         if (assignment is null)
         {
             return new(request.ThrottleMs, error, message, body.MemberId, body.MemberEpoch, IntervalMs: 0, null);
@@ -33,19 +34,22 @@ internal sealed class ShareGroupHandler(ShareGroupService groups)
             var (error, message, group) = await request.CallGroupAsync(call => groups.DescribeAsync(call, name));
             if (group is null)
             {
-                return new DescribedShareGroup(error, message, name, "", 0, 0, "", [], AuthorizedOperations.NotRequested);
+                return new DescribedShareGroup(
+                    error, message, name, "", 0, 0, "", [], AuthorizedOperations.NotRequested);
             }
 
             var epoch = ConsumerMember.Narrow(group.Epoch);
             var members = Array.ConvertAll(group.Members, Describe);
             var operations = AuthorizedOperations.Of(
                 new KafkaCall(request), AclResourceType.Group, name, body.IncludeOperations);
-            return new(error, null, name, GroupText.StateOf(group.Summary), epoch, epoch, Assignor, members, operations);
+            var state = GroupText.StateOf(group.Summary);
+            return new(error, null, name, state, epoch, epoch, Assignor, members, operations);
         }));
 
     private static ShareHeartbeat Validate(ShareGroupHeartbeatRequest body) => body switch
     {
-        { Group: "" } or { MemberId: "" } or { Rack: "" } => throw Invalid("Group, member and rack ids must not be empty."),
+        { Group: "" } or { MemberId: "" } or { Rack: "" } =>
+            throw Invalid("Group, member and rack ids must not be empty."),
         { MemberEpoch: < ConsumerHeartbeat.Leaving } => throw Invalid($"Member epoch {body.MemberEpoch} is invalid."),
         { MemberEpoch: 0, Topics: null or [] } => throw Invalid("A joining member must subscribe to a topic."),
         _ => new(body.Group, body.MemberId, body.MemberEpoch, body.Rack, body.Topics),
@@ -60,5 +64,5 @@ internal sealed class ShareGroupHandler(ShareGroupService groups)
         member.Info.ClientName,
         $"/{member.Info.Host}",
         [.. member.Info.Subscription.Topics],
-        new([.. member.Assigned.Select(static topic => new DescribedPartitions(topic.Id, topic.Name, topic.Partitions))]));
+        new([.. member.Assigned.Select(static one => new DescribedPartitions(one.Id, one.Name, one.Partitions))]));
 }

@@ -32,7 +32,13 @@ internal sealed record DescribedShareGroup(
     int Operations);
 
 internal sealed record DescribedShareMember(
-    string MemberId, string? Rack, int Epoch, string ClientId, string Host, string[] Topics, DescribedAssignment Assignment);
+    string MemberId,
+    string? Rack,
+    int Epoch,
+    string ClientId,
+    string Host,
+    string[] Topics,
+    DescribedAssignment Assignment);
 
 [Api(90, 0, 1, Flexible = 0)]
 internal sealed record DescribeShareGroupOffsetsRequest(ShareOffsetQuery[] Groups);

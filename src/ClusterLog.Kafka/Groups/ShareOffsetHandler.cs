@@ -16,11 +16,13 @@ internal sealed class ShareOffsetHandler(ShareOffsetService offsets)
         return new(request.ThrottleMs, await queries.MapAsync(query => DescribeGroupAsync(request, query)));
     }
 
-    public async Task<AlterShareGroupOffsetsResponse> AlterAsync(KafkaRequest request, AlterShareGroupOffsetsRequest body)
+    public async Task<AlterShareGroupOffsetsResponse> AlterAsync(
+        KafkaRequest request, AlterShareGroupOffsetsRequest body)
     {
         var (error, message) = await PrepareAsync(request, call => offsets.PrepareAlterAsync(call, body.Group));
         var topics = error != KafkaError.None ? [] : body.Topics.DistinctBy(static topic => topic.Name);
-        return new(request.ThrottleMs, error, message, await topics.MapAsync(topic => AlterTopicAsync(request, body, topic)));
+        var altered = await topics.MapAsync(topic => AlterTopicAsync(request, body, topic));
+        return new(request.ThrottleMs, error, message, altered);
     }
 
     public async Task<DeleteShareGroupOffsetsResponse> DeleteAsync(
@@ -57,8 +59,9 @@ internal sealed class ShareOffsetHandler(ShareOffsetService offsets)
         }
 
         var topics = query.Topics?.DistinctBy(static topic => topic.Name)
-            ?? all.Select(static topic => new NamedPartitions(topic.Name, [.. Enumerable.Range(0, topic.Partitions.Length)]));
-        return new(query.Group, await topics.MapAsync(topic => DescribeTopicAsync(request, query.Group, topic)), error, null);
+            ?? all.Select(static one => new NamedPartitions(one.Name, [.. Enumerable.Range(0, one.Partitions.Length)]));
+        var described = await topics.MapAsync(topic => DescribeTopicAsync(request, query.Group, topic));
+        return new(query.Group, described, error, null);
     }
 
     private async Task<ShareTopicOffsets> DescribeTopicAsync(KafkaRequest request, string group, NamedPartitions topic)
@@ -79,8 +82,9 @@ internal sealed class ShareOffsetHandler(ShareOffsetService offsets)
     private async Task<AlteredShareTopic> AlterTopicAsync(
         KafkaRequest request, AlterShareGroupOffsetsRequest body, ShareTopicStarts topic)
     {
-        (int Partition, long Offset)[] starts =
-            [.. topic.Partitions.DistinctBy(static one => one.Partition).Select(static one => (one.Partition, one.StartOffset))];
+        var starts = topic.Partitions.DistinctBy(static one => one.Partition)
+            .Select(static one => (one.Partition, one.StartOffset))
+            .ToArray();
         var (error, message, (id, outcomes)) = await request.CallAsync(
             ErrorOf, call => offsets.AlterAsync(call, body.Group, topic.Name, starts, body.Topics.Length == 1));
         var partitions = starts.Select((one, i) =>
@@ -88,6 +92,7 @@ internal sealed class ShareOffsetHandler(ShareOffsetService offsets)
         return new(topic.Name, id, [.. partitions]);
     }
 
-    private static KafkaError ErrorOf(ErrorCode code) =>
-        code is ErrorCode.NotLeader or ErrorCode.LeaderNotAvailable ? KafkaError.LeaderNotAvailable : KafkaErrors.OfTopic(code);
+    private static KafkaError ErrorOf(ErrorCode code) => code is ErrorCode.NotLeader or ErrorCode.LeaderNotAvailable
+        ? KafkaError.LeaderNotAvailable
+        : KafkaErrors.OfTopic(code);
 }

@@ -74,7 +74,8 @@ public sealed class ShareGroupTests(SingleBroker cluster)
         var deleted = await group.DeleteOffsetsAsync(other);
 
         Assert.Equal(
-            [KafkaError.None, KafkaError.UnknownTopicOrPartition], altered.Topics[0].Partitions.Select(one => one.Error));
+            [KafkaError.None, KafkaError.UnknownTopicOrPartition],
+            altered.Topics[0].Partitions.Select(one => one.Error));
         Assert.Equal(new(other, Metadata.Topics[other].Id, KafkaError.None, null), deleted.Topics.Single());
         Assert.Equal([(1, 4)], await group.OffsetsAsync());
         Assert.Equal(KafkaError.UnknownTopicOrPartition, (await group.DeleteOffsetsAsync(other)).Topics[0].Error);
@@ -112,7 +113,8 @@ public sealed class ShareGroupTests(SingleBroker cluster)
         Assert.NotNull(await group.FindListedAsync("empty", "share"));
 
         Assert.Equal(KafkaError.None, await group.DeleteAsync());
-        Assert.Equal(KafkaError.None, (await client.AskAsync<OffsetCommitResponse>(commit)).Topics[0].Partitions[0].Error);
+        var committed = await client.AskAsync<OffsetCommitResponse>(commit);
+        Assert.Equal(KafkaError.None, committed.Topics[0].Partitions[0].Error);
         Assert.Equal(KafkaError.GroupIdNotFound, (await group.BeatAsync([topic])).Error);
         Assert.Equal(KafkaError.GroupIdNotFound, (await group.DescribeAsync()).Error);
         Assert.Equal(KafkaError.GroupIdNotFound, (await group.AlterAsync(topic)).Error);

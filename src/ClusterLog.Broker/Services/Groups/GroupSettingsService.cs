@@ -34,7 +34,7 @@ internal sealed class GroupSettingsService(ClientServices services)
         ];
     }
 
-    /// <summary>Stores settings, then applies them to the group's subscriptions. Safe to repeat after an error.</summary>
+    /// <summary>Stores settings, then applies them to the group's subscriptions. Safe to repeat.</summary>
     /// <param name="changes">A null value resets a setting.</param>
     /// <param name="isReplacement">Whether the settings that are not named are reset.</param>
     public async Task AlterAsync(
@@ -69,7 +69,8 @@ internal sealed class GroupSettingsService(ClientServices services)
         }
 
         // Only what the request names, so that a change made on the subscription itself stays.
-        var named = GroupSetting.OfSubscriptions.Where(one => isReplacement || changes.Any(set => set.Name == one.Name));
+        var named = GroupSetting.OfSubscriptions
+            .Where(one => isReplacement || changes.Any(set => set.Name == one.Name));
         await ApplyAsync(request, group, [.. named]);
     }
 
@@ -95,7 +96,8 @@ internal sealed class GroupSettingsService(ClientServices services)
         if (isNew && snapshot.Catalog.List(GroupSettings.Kind).Count() >= GroupsMax)
         {
             throw new BrokerException(
-                ErrorCode.TooManyGroups, $"At most {GroupsMax} groups can have settings. Reset those of unused groups.");
+                ErrorCode.TooManyGroups,
+                $"At most {GroupsMax} groups can have settings. Reset those of unused groups.");
         }
 
         var change = settings.IsEmpty

@@ -9,12 +9,13 @@ using ClusterLog.Protocol.Security;
 namespace ClusterLog.Broker.Services.Groups;
 
 /// <summary>A share group's heartbeat. A null rack or list of topics means unchanged.</summary>
-internal sealed record ShareHeartbeat(string Group, string MemberId, int Epoch, string? Rack, IReadOnlyList<string>? Topics);
+internal sealed record ShareHeartbeat(
+    string Group, string MemberId, int Epoch, string? Rack, IReadOnlyList<string>? Topics);
 
 /// <summary>The topics of which a member gets all partitions, and when it is to send its next heartbeat.</summary>
 internal sealed record ShareAssignment(int Epoch, int IntervalMs, IReadOnlyList<TopicInfo> Topics);
 
-/// <summary>Membership in Kafka share groups (KIP-932). A topic is assigned once it has the group's subscription.</summary>
+/// <summary>Membership in Kafka share groups (KIP-932). A topic is assigned once the group subscribes to it.</summary>
 internal sealed class ShareGroupService(ClientServices services, ShareSubscriber subscriber)
 {
     /// <summary>The heartbeat interval of a member that waits for a topic.</summary>
@@ -37,14 +38,17 @@ internal sealed class ShareGroupService(ClientServices services, ShareSubscriber
             return null;
         }
 
-        var timing = GroupSettings.Of(services.Metadata.Snapshot, name).ShareTiming(services.Options.Groups.KafkaSession);
+        var timing = GroupSettings.Of(services.Metadata.Snapshot, name)
+            .ShareTiming(services.Options.Groups.KafkaSession);
         var info = ToMember(request, heartbeat, timing.SessionMs);
+        var hasTopics = heartbeat.Topics is not null;
         var member = await _router.AskAsync<ShareMembership>(
-            name, (work, machine) => machine.Shares.Take(work, name, info, heartbeat.Epoch, heartbeat.Topics is not null));
+            name, (work, machine) => machine.Shares.Take(work, name, info, heartbeat.Epoch, hasTopics));
         await SubscribeAsync(request, name, member, TimeSpan.FromMilliseconds(timing.IntervalMs / 2));
         var topics = AssignedTopics(services.Metadata.Snapshot, name, member.Subscription);
         var isWaiting = topics.Length < member.Subscription.Topics.Length;
-        return new(member.Epoch, isWaiting ? Math.Min(WaitingIntervalMs, timing.IntervalMs) : timing.IntervalMs, topics);
+        var intervalMs = isWaiting ? Math.Min(WaitingIntervalMs, timing.IntervalMs) : timing.IntervalMs;
+        return new(member.Epoch, intervalMs, topics);
     }
 
     /// <summary>Leaves out the topics that the caller may not see.</summary>
@@ -57,7 +61,8 @@ internal sealed class ShareGroupService(ClientServices services, ShareSubscriber
         }
 
         var snapshot = services.Metadata.Snapshot;
-        return details with { Members = [.. details.Members.Select(one => one with { Assigned = Assigned(one.Info) })] };
+        var members = Array.ConvertAll(details.Members, one => one with { Assigned = Assigned(one.Info) });
+        return details with { Members = members };
 
         AssignedTopic[] Assigned(MemberInfo member) => Array.ConvertAll(
             AssignedTopics(snapshot, group, member.Subscription),
@@ -96,7 +101,7 @@ internal sealed class ShareGroupService(ClientServices services, ShareSubscriber
         };
     }
 
-    /// <summary>Creates missing subscriptions. What takes too long, or fails for now, is left to the next heartbeat.</summary>
+    /// <summary>Creates missing subscriptions. What is slow, or fails for now, waits for the next heartbeat.</summary>
     private async Task SubscribeAsync(ServiceRequest request, string group, ShareMembership member, TimeSpan budget)
     {
         var hasCreated = false;

@@ -31,16 +31,20 @@ internal sealed class ShareLeaders(ClientServices services)
     private const int TimeoutMs = 3_000;
 
     /// <summary>Finds the first record at or after a timestamp, or else the end.</summary>
-    public Task<ShareOffset[]> LocateAsync(IEnumerable<PartitionInfo> partitions, long timestamp, CancellationToken token) =>
-        AskAsync(ShareOperation.Locate, LogIndex.Zero, [.. partitions.Select(one => (one, timestamp))], token);
+    public Task<ShareOffset[]> LocateAsync(
+        IEnumerable<PartitionInfo> partitions, long timestamp, CancellationToken cancellationToken) =>
+        AskAsync(
+            ShareOperation.Locate, LogIndex.Zero, [.. partitions.Select(one => (one, timestamp))], cancellationToken);
 
     /// <summary>Finds the first unfinished record of a subscription, and counts the unfinished ones.</summary>
-    public Task<ShareOffset[]> ReadAsync(LogIndex subscription, IEnumerable<PartitionInfo> partitions, CancellationToken token) =>
-        AskAsync(ShareOperation.Read, subscription, [.. partitions.Select(static one => (one, 0L))], token);
+    public Task<ShareOffset[]> ReadAsync(
+        LogIndex subscription, IEnumerable<PartitionInfo> partitions, CancellationToken cancellationToken) =>
+        AskAsync(ShareOperation.Read, subscription, [.. partitions.Select(static one => (one, 0L))], cancellationToken);
 
     /// <summary>Makes all records before each offset finished, and all from it on new.</summary>
-    public Task<ShareOffset[]> SeekAsync(LogIndex subscription, (PartitionInfo, long)[] offsets, CancellationToken token) =>
-        AskAsync(ShareOperation.Seek, subscription, offsets, token);
+    public Task<ShareOffset[]> SeekAsync(
+        LogIndex subscription, (PartitionInfo, long)[] offsets, CancellationToken cancellationToken) =>
+        AskAsync(ShareOperation.Seek, subscription, offsets, cancellationToken);
 
     /// <summary>Answers a request. A malformed one gets an empty answer.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> bytes)
@@ -50,7 +54,10 @@ internal sealed class ShareLeaders(ClientServices services)
     }
 
     private async Task<ShareOffset[]> AskAsync(
-        ShareOperation operation, LogIndex subscription, (PartitionInfo Info, long Value)[] asked, CancellationToken token)
+        ShareOperation operation,
+        LogIndex subscription,
+        (PartitionInfo Info, long Value)[] asked,
+        CancellationToken cancellationToken)
     {
         var answers = new ShareOffset[asked.Length];
         Array.Fill(answers, ShareOffset.Failed(ErrorCode.LeaderNotAvailable));
@@ -61,8 +68,9 @@ internal sealed class ShareLeaders(ClientServices services)
         {
             foreach (var positions in led.Chunk(PartitionsPerRequest))
             {
-                var partitions = Array.ConvertAll(positions, i => new SharePartition(asked[i].Info.Group, asked[i].Value));
-                var found = await SendAsync(led.Key, new(operation, subscription, partitions), token);
+                var partitions = Array.ConvertAll(
+                    positions, i => new SharePartition(asked[i].Info.Group, asked[i].Value));
+                var found = await SendAsync(led.Key, new(operation, subscription, partitions), cancellationToken);
                 if (found.Count != positions.Length)
                 {
                     return;
@@ -131,9 +139,8 @@ internal sealed class ShareLeaders(ClientServices services)
             return new(code, end, Lag: 0);
         }
 
-        var found = (await new OffsetService(services).ListAsync(
-            new AccessCheck(services, Principal.Anonymous.Name, System.Net.IPAddress.Loopback, "ShareGroupHeartbeat"),
-            [new(partition.Topic, partition.Partition, timestamp)]))[0];
+        var found = await new OffsetService(services).SearchAsync(
+            partition, new(partition.Topic, partition.Partition, timestamp), isUncommitted: false);
         return new(found.Error, found.Offset < 0 ? end : found.Offset, Lag: 0);
     }
 
@@ -159,7 +166,8 @@ internal sealed class ShareLeaders(ClientServices services)
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + TimeoutMs,
         };
-        SubscribedPartition.Find(services, subscription.Name, partition.Topic, partition.Partition).Post(services, work);
+        var found = SubscribedPartition.Find(services, subscription.Name, partition.Topic, partition.Partition);
+        found.Post(services, work);
         return new(ErrorCode.None, await work.Answer, Lag: 0);
     }
 }

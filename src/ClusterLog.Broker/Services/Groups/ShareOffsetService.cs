@@ -22,7 +22,7 @@ internal sealed class ShareOffsetService(ClientServices services, ShareSubscribe
     public TopicInfo[] ListTopics(ServiceRequest request, string group)
     {
         Admit(request, group, AclOperation.Describe);
-        var topics = services.Metadata.Snapshot.Topics.Values.Where(IsListed);
+        var topics = ShareSubscriptions.TopicsOf(services.Metadata.Snapshot, group).Where(IsListed);
         return [.. topics.OrderBy(static topic => topic.Name, StringComparer.Ordinal)];
 
         bool IsListed(TopicInfo topic) => topic.FindShared(group) is { } subscription
@@ -58,10 +58,10 @@ internal sealed class ShareOffsetService(ClientServices services, ShareSubscribe
 
     /// <summary>Returns an outcome for each offset.</summary>
     public async Task<(Guid TopicId, ErrorCode[] Outcomes)> AlterAsync(
-        ServiceRequest request, string group, string topicName, (int Partition, long Offset)[] offsets, bool isOnlyTopic)
+        ServiceRequest request, string group, string name, (int Partition, long Offset)[] offsets, bool isOnlyTopic)
     {
         Admit(request, group, AclOperation.Read);
-        var topic = FindTopic(request, topicName);
+        var topic = FindTopic(request, name);
         var outcomes = Array.ConvertAll(offsets, one =>
             !Has(topic, one.Partition) ? ErrorCode.UnknownPartition
             : one.Offset < 0 ? ErrorCode.InvalidArgument
@@ -77,8 +77,8 @@ internal sealed class ShareOffsetService(ClientServices services, ShareSubscribe
         var subscription = await subscriber.EnsureAsync(request, group, topic, isOnlyTopic, isAwaited: false);
         AuthorizeNative(request, subscription, AclOperation.Alter);
         await services.CatalogPeers.SyncAsync(subscription.Id, request.Caller.Closed);
-        var results = new Queue<ShareOffset>(await _leaders.SeekAsync(
-            subscription.Id, [.. valid.Select(one => (topic.Partitions[one.Partition], one.Offset))], request.Caller.Closed));
+        var targets = Array.ConvertAll(valid, one => (topic.Partitions[one.Partition], one.Offset));
+        var results = new Queue<ShareOffset>(await _leaders.SeekAsync(subscription.Id, targets, request.Caller.Closed));
         return (topic.Id, Array.ConvertAll(outcomes, code => code == ErrorCode.None ? results.Dequeue().Error : code));
     }
 

@@ -56,7 +56,8 @@ internal sealed class ShareSubscriber(ClientServices services)
     private SubscriptionInfo? Find(string group, TopicInfo topic) =>
         services.Metadata.Snapshot.FindPartition(topic.Name, 0, topic.Id)?.FindShared(group);
 
-    private async Task CreateAsync(ServiceRequest request, string group, TopicInfo topic, bool isOnlyTopic, bool isAwaited)
+    private async Task CreateAsync(
+        ServiceRequest request, string group, TopicInfo topic, bool isOnlyTopic, bool isAwaited)
     {
         if (topic.Config.RefuseQueues() is { } problem)
         {

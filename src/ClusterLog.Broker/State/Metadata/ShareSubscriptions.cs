@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using ClusterLog.Protocol;
@@ -11,7 +13,11 @@ internal static class ShareSubscriptions
     private const int StemLengthMax = 200;
     private const int HashedNamesMax = 8;
 
-    /// <summary>The group's own subscription to the partition's topic, or else a native one of the group's name.</summary>
+    // Snapshots share their subscriptions until one changes, and so share this index.
+    private static readonly ConditionalWeakTable<
+        ImmutableSortedDictionary<string, SubscriptionInfo>, ILookup<string, SubscriptionInfo>> Owners = [];
+
+    /// <summary>The group's own subscription to the topic, or else a native one of the group's name.</summary>
     public static SubscriptionInfo? FindShared(this PartitionInfo partition, string group)
     {
         var index = SubscriptionIndex.Of(partition.ServedSubscriptions);
@@ -25,13 +31,21 @@ internal static class ShareSubscriptions
 
     /// <summary>The subscriptions that were created for a group. It exists as long as there is one.</summary>
     public static IEnumerable<SubscriptionInfo> OwnedBy(MetadataSnapshot snapshot, string group) =>
-        group.Length == 0 ? [] : snapshot.Subscriptions.Values.Where(one => one.Settings.ShareGroup == group);
+        ByOwner(snapshot)[group];
+
+    /// <summary>The topics in which a group has a subscription, its own or a native one.</summary>
+    public static IEnumerable<TopicInfo> TopicsOf(MetadataSnapshot snapshot, string group)
+    {
+        SubscriptionInfo[] named = snapshot.Subscriptions.TryGetValue(group, out var found) ? [found] : [];
+        return OwnedBy(snapshot, group).Concat(named)
+            .SelectMany(snapshot.TopicsOf)
+            .DistinctBy(static topic => topic.Name)
+            .Where(topic => topic.FindShared(group) is not null);
+    }
 
     /// <summary>The groups that own subscriptions.</summary>
-    public static IEnumerable<string> Groups(MetadataSnapshot snapshot) => snapshot.Subscriptions.Values
-        .Select(static one => one.Settings.ShareGroup)
-        .Where(static group => group.Length > 0)
-        .Distinct();
+    public static IEnumerable<string> Groups(MetadataSnapshot snapshot) =>
+        ByOwner(snapshot).Select(static one => one.Key);
 
     /// <summary>The unused names for a new subscription, the best first.</summary>
     /// <param name="isOnlyTopic">Whether the subscription may have the group's id as its whole name.</param>
@@ -62,6 +76,12 @@ internal static class ShareSubscriptions
     /// proves that the group may use the topic again. It is stored, so the derivation must never change.
     /// </summary>
     public static long DeadLetterCreationId(string group, string topic) => (Hash(group, topic, 0) & long.MaxValue) | 1;
+
+    private static ILookup<string, SubscriptionInfo> ByOwner(MetadataSnapshot snapshot) => Owners.GetValue(
+        snapshot.Subscriptions,
+        static all => all.Values
+            .Where(static one => one.Settings.ShareGroup.Length > 0)
+            .ToLookup(static one => one.Settings.ShareGroup, StringComparer.Ordinal));
 
     private static long Hash(string group, string topic, int attempt) =>
         BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{attempt}/{topic}/{group}")));

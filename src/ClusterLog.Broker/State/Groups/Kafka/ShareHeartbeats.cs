@@ -41,7 +41,8 @@ internal sealed class ShareHeartbeats(GroupCoordinator coordinator, SessionTable
     {
         if (coordinator.Find(name) is { IsShare: true } group && group.Members.ContainsKey(memberId))
         {
-            work.Propose(new LeaveCommand(name, [memberId], IsExpired: false, coordinator.UnixNow), static done => done);
+            var leave = new LeaveCommand(name, [memberId], IsExpired: false, coordinator.UnixNow);
+            work.Propose(leave, static done => done);
         }
         else
         {

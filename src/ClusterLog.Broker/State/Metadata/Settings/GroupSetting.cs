@@ -9,7 +9,8 @@ namespace ClusterLog.Broker.State.Metadata;
 /// <param name="Default">Its value while it is not set.</param>
 /// <param name="Allowed">The valid values in words, for errors.</param>
 /// <param name="Normalize">Returns the text to store, or null if the value is invalid.</param>
-internal sealed partial record GroupSetting(string Name, string Default, string Allowed, Func<string, string?> Normalize)
+internal sealed partial record GroupSetting(
+    string Name, string Default, string Allowed, Func<string, string?> Normalize)
 {
     public const string Latest = "latest";
     public const string Earliest = "earliest";
@@ -50,7 +51,7 @@ internal sealed partial record GroupSetting(string Name, string Default, string 
         "true or false",
         static text => !bool.TryParse(text, out var flag) ? null : flag ? "true" : "false")
     {
-        ValueType = typeof(bool),
+        Type = ConfigType.Boolean,
     };
 
     /// <summary>Those that are settings of a share group's subscriptions, which know them by the same names.</summary>
@@ -75,7 +76,7 @@ internal sealed partial record GroupSetting(string Name, string Default, string 
         Number("streams.assignment.interval.ms", 1_000, 0),
     ];
 
-    public Type ValueType { get; private init; } = typeof(string);
+    public ConfigType Type { get; private init; } = ConfigType.String;
 
     public static GroupSetting? Find(string name) => All.FirstOrDefault(setting => setting.Name == name);
 
@@ -109,7 +110,7 @@ internal sealed partial record GroupSetting(string Name, string Default, string 
                 ? value.ToString(culture)
                 : null)
         {
-            ValueType = typeof(int),
+            Type = ConfigType.Int,
         };
     }
 
