@@ -43,18 +43,24 @@ internal sealed class TopicRegexCache
     /// <exception cref="BrokerException">The pattern is invalid.</exception>
     public static Regex Parse(string pattern)
     {
+        var translated = pattern;
         try
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThan(pattern.Length, LengthMax);
+            translated = Re2Syntax.Translate(pattern);
 
             // Parsed alone first, because the enclosing group would balance "a)(b".
-            return new Regex($@"\A(?:{new Regex(pattern)})\z", RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant);
+            return new Regex(
+                $@"\A(?:{new Regex(translated)})\z",
+                RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant);
         }
-        catch (Exception exception) when (exception is ArgumentException or NotSupportedException)
+        catch (Exception exception) when (exception is ArgumentException or NotSupportedException or FormatException)
         {
             var problem = exception switch
             {
+                RegexParseException when translated != pattern => "it has a syntax error",
                 RegexParseException syntax => $"it has a syntax error at character {syntax.Offset}",
+                FormatException => exception.Message,
                 ArgumentException => $"it has more than {LengthMax} characters",
                 _ => "it is too complex, or uses lookarounds, backreferences, atomic groups or conditionals",
             };
