@@ -47,7 +47,8 @@ internal sealed class ClassicGroupHandler(ClassicGroupService groups)
             body.Group,
             new(body.MemberId, body.InstanceId ?? "", body.Generation) { ProtocolType = body.ProtocolType, Protocol = body.Protocol },
             body.Assignments.Select(static one => (one.MemberId, ConsumerProtocol.ReadAssignment(one.Assignment)))));
-        return new(request.ThrottleMs, error, view?.ProtocolType, view?.Protocol, view?.Assignment ?? []);
+        var assignment = view?.Granted is { } granted ? ConsumerProtocol.Write(granted) : view?.Assignment;
+        return new(request.ThrottleMs, error, view?.ProtocolType, view?.Protocol, assignment ?? []);
     }
 
     public async Task<HeartbeatResponse> HeartbeatAsync(KafkaRequest request, HeartbeatRequest body)

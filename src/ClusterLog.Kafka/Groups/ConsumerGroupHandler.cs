@@ -9,9 +9,6 @@ namespace ClusterLog.Kafka.Groups;
 /// <summary>ConsumerGroupHeartbeat (KIP-848).</summary>
 internal sealed class ConsumerGroupHandler(ConsumerGroupService groups)
 {
-    /// <summary>Kafka's name for a balanced, sticky assignor such as the coordinator's.</summary>
-    public const string Assignor = "uniform";
-
     public async Task<ConsumerGroupHeartbeatResponse> HeartbeatAsync(KafkaRequest request, ConsumerGroupHeartbeatRequest body)
     {
         // From version 1, the client chooses its id.
@@ -37,13 +34,18 @@ internal sealed class ConsumerGroupHandler(ConsumerGroupService groups)
         { MemberEpoch: < ConsumerHeartbeat.Restarting } => throw Invalid($"Member epoch {body.MemberEpoch} is invalid."),
         { MemberEpoch: 0 } and ({ RebalanceMs: < 0 } or { Topics: null, Regex: null } or { Owned.Length: > 0 }) =>
             throw Invalid("A joining member needs a rebalance timeout and a subscription, and must own no partitions."),
-        { Assignor: not (null or Assignor) } =>
+        { Assignor: not (null or ServerAssignors.Uniform or ServerAssignors.Range) } =>
             throw new KafkaErrorException(
                 KafkaError.UnsupportedAssignor,
-                $"Assignor '{PrintableText.Shorten(body.Assignor)}' is not supported. Use '{Assignor}'."),
+                $"Assignor '{PrintableText.Shorten(body.Assignor)}' is not supported. "
+                + $"Use '{ServerAssignors.Uniform}' or '{ServerAssignors.Range}'."),
         _ => new(
             body.Group, body.MemberId, body.MemberEpoch, body.InstanceId, body.Rack, body.RebalanceMs, body.Topics, body.Regex,
-            body.Owned?.SelectMany(static topic => topic.Partitions, static (topic, partition) => (topic.TopicId, partition)).ToHashSet()),
+            body.Owned?.SelectMany(static topic => topic.Partitions, static (topic, number) => (topic.TopicId, number))
+                .ToHashSet())
+        {
+            Assignor = body.Assignor,
+        },
     };
 
     private static KafkaErrorException Invalid(string message) => new(KafkaError.InvalidRequest, message);

@@ -74,10 +74,10 @@ internal sealed class GroupAdminHandler(GroupService groups)
                     : new DescribedGroup(error, message, name, state, "", "", [], NoOperations);
             }
 
-            var protocol = group.Summary.Phase is null ? ConsumerGroupHandler.Assignor : group.Summary.State == GroupState.Stable ? group.Protocol : "";
+            var protocol = group.Summary is { Phase: null } or { State: GroupState.Stable } ? group.Protocol : "";
             return new DescribedGroup(
                 error, null, name, GroupText.ClassicStateOf(group.Summary), group.Summary.ProtocolType, protocol,
-                [.. group.Members.Select(member => ToClassic(member, protocol))], operations);
+                [.. group.Members.Select(member => ToClassic(group, member, protocol))], operations);
         }));
 
     public async Task<ConsumerGroupDescribeResponse> DescribeConsumersAsync(KafkaRequest request, ConsumerGroupDescribeRequest body) =>
@@ -92,7 +92,8 @@ internal sealed class GroupAdminHandler(GroupService groups)
                 { Summary.Phase: not null } => new(KafkaError.GroupIdNotFound, $"Group '{name}' is a classic group.", name, "", 0, 0, "", [], NoOperations),
                 _ => new(
                     error, null, name, GroupText.StateOf(group.Summary), ConsumerMember.Narrow(group.Epoch), ConsumerMember.Narrow(group.PlanEpoch),
-                    ConsumerGroupHandler.Assignor, [.. group.Members.Select(ToConsumer)], OperationsOf(request, name, body.IncludeOperations)),
+                    group.Protocol, [.. group.Members.Select(ToConsumer)],
+                    OperationsOf(request, name, body.IncludeOperations)),
             };
         }));
 
@@ -120,10 +121,10 @@ internal sealed class GroupAdminHandler(GroupService groups)
         }
     }
 
-    private static DescribedMember ToClassic(KafkaMemberDetails member, string protocol)
+    private static DescribedMember ToClassic(KafkaGroupDetails group, KafkaMemberDetails member, string protocol)
     {
         var info = member.Info;
-        var (metadata, assignment) = info.Kafka is ClassicMember classic
+        var (metadata, assignment) = group.Summary.Phase is not null && info.Kafka is ClassicMember classic
             ? (classic.MetadataOf(protocol) ?? [], protocol.Length > 0 ? member.ClassicAssignment : [])
             : (ConsumerProtocol.Write(info.Subscription), ConsumerProtocol.Write(member.Assigned));
         return new(info.Id, GroupText.OrNull(info.InstanceId), info.ClientName, $"/{info.Host}", metadata, assignment);

@@ -79,7 +79,7 @@ public sealed class GroupWireTests(SingleBroker cluster) : IAsyncLifetime
     public async Task ConsumerHeartbeats_GetKafkasErrors_AndARegexFollowsNewTopics()
     {
         Assert.Equal(KafkaError.InvalidRequest, (await BeatAsync(Beat with { Topics = null })).Error);
-        Assert.Equal(KafkaError.UnsupportedAssignor, (await BeatAsync(Beat with { Assignor = "range" })).Error);
+        Assert.Equal(KafkaError.UnsupportedAssignor, (await BeatAsync(Beat with { Assignor = "sticky" })).Error);
         Assert.Equal(KafkaError.InvalidRegularExpression, (await BeatAsync(Beat with { Regex = "a)(b" })).Error);
         Assert.Equal(KafkaError.UnknownMemberId, (await BeatAsync(Beat with { MemberEpoch = 1 })).Error);
         var joined = await BeatAsync(Beat with { InstanceId = "i", Regex = $"{_name}-[0-9]" });

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
@@ -15,6 +16,9 @@ internal sealed record ConsumerHeartbeat(
 
     /// <summary>A static member leaves, and its partitions wait for its successor.</summary>
     public const int Restarting = -2;
+
+    /// <summary>One of <see cref="ServerAssignors"/>.</summary>
+    public string? Assignor { get; init; }
 }
 
 /// <summary>Membership of Kafka clients in server-assigned groups (KIP-848).</summary>
@@ -61,7 +65,10 @@ internal sealed class ConsumerGroupService(ClientServices services)
 
     private Task<MemberInfo> FindAsync(ConsumerHeartbeat heartbeat) => _router.AskAsync<MemberInfo>(heartbeat.Group, (work, machine) =>
     {
-        var group = machine.Find(heartbeat.Group) is { Classic: null } found ? found : null;
+        var found = machine.Find(heartbeat.Group);
+        var group = found?.Members.GetValueOrDefault(heartbeat.MemberId)?.Info.Kafka is null or ConsumerMember
+            ? found
+            : null;
         if (KafkaRules.RefuseMember(group, heartbeat.MemberId, heartbeat.InstanceId ?? string.Empty) is { } refusal)
         {
             work.Refuse(refusal);
@@ -72,6 +79,18 @@ internal sealed class ConsumerGroupService(ClientServices services)
         }
     });
 
+    // Below the feature level, every group is uniform and no name is stored.
+    private string Admit(string assignor)
+    {
+        if (assignor == ServerAssignors.Uniform)
+        {
+            return services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.KafkaTools ? assignor : string.Empty;
+        }
+
+        FeatureGate.Require(FeatureLevel.KafkaTools, $"the assignor '{assignor}'", services.Metadata);
+        return assignor;
+    }
+
     // The regex is resolved on every heartbeat, off the shard, so it follows new topics and the caller's ACLs.
     private MemberInfo Merge(ServiceRequest request, ConsumerHeartbeat heartbeat, MemberInfo? known)
     {
@@ -81,7 +100,10 @@ internal sealed class ConsumerGroupService(ClientServices services)
             heartbeat.RebalanceMs < 0 && before is not null ? before.RebalanceMs : heartbeat.RebalanceMs,
             heartbeat.Topics is null && before is not null ? before.Named : Subscription.Of(heartbeat.Topics ?? [], string.Empty),
             heartbeat.Regex ?? before?.Regex ?? string.Empty,
-            IsAway: false);
+            IsAway: false)
+        {
+            Assignor = heartbeat.Assignor is { } named ? Admit(named) : before?.Assignor ?? string.Empty,
+        };
         foreach (var topic in member.Named.Topics)
         {
             if (request.Access.Refuse(AclResourceType.Topic, topic, AclOperation.Describe) is { } denial)

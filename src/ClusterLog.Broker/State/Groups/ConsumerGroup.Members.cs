@@ -1,3 +1,5 @@
+using ClusterLog.Broker.State.Groups.Kafka;
+
 namespace ClusterLog.Broker.State.Groups;
 
 /// <content>Members that come, change, are replaced and go.</content>
@@ -35,7 +37,7 @@ internal sealed partial class ConsumerGroup
     /// <summary>A member says something else of itself.</summary>
     public void Update(Member member, MemberInfo info, long index)
     {
-        if (!info.Subscription.Equals(member.Info.Subscription))
+        if (!IsPlannedAlike(info, member.Info))
         {
             Epoch = ChangedAt = member.SubscribedAt = index;
         }
@@ -56,7 +58,7 @@ internal sealed partial class ConsumerGroup
 
         // A plan that is under way means this member too.
         var member = Add(new Member(earlier.Number, info, index));
-        if (info.Subscription.Equals(earlier.Info.Subscription))
+        if (IsPlannedAlike(info, earlier.Info))
         {
             member.SubscribedAt = earlier.SubscribedAt;
         }
@@ -120,6 +122,7 @@ internal sealed partial class ConsumerGroup
 
         Epoch = ChangedAt = index;
         Classic?.OnLeft(index);
+        GroupMigration.DowngradeIfDue(this, index);
         EndIfEmpty();
         return true;
     }
@@ -141,6 +144,9 @@ internal sealed partial class ConsumerGroup
             SizeBytes -= GroupSizes.Of(_departed.Dequeue());
         }
     }
+
+    private static bool IsPlannedAlike(MemberInfo one, MemberInfo other) =>
+        one.Subscription.Equals(other.Subscription) && ServerAssignors.NamedBy(one) == ServerAssignors.NamedBy(other);
 
     private void Remove(Member member)
     {

@@ -24,7 +24,8 @@ internal sealed partial class ConsumerGroup
             }
         }
 
-        var byNumber = _members.Values.ToDictionary(static member => member.Number);
+        // A plan from before the group's return to the classic protocol assigns nothing.
+        var byNumber = _members.Values.Where(_ => Classic is null).ToDictionary(static member => member.Number);
         var members = plan.Members.Select(byNumber.GetValueOrDefault).ToArray();
         foreach (var topic in _topics.Values)
         {

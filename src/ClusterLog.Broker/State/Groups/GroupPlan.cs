@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 
@@ -128,7 +129,9 @@ internal static class GroupPlan
             topic.Subscribers,
             [.. topic.Topic.Partitions.Select(partition => HolderOf(group, topic.Topic, partition.Partition, places))],
             areNear ? [.. topic.Topic.Partitions.Select(partition => RackOf(partition, snapshot))] : []))];
-        var shares = Assignor.Assign([.. members.Select(static member => member.Info.Rack)], shared);
+        var shares = ServerAssignors.Of(group) == ServerAssignors.Range
+            ? RangeAssignor.Assign([.. members.Select(static member => member.Info.InstanceId)], shared)
+            : Assignor.Assign([.. members.Select(static member => member.Info.Rack)], shared);
         return [.. topics.Select((topic, i) => new PlannedTopic(
             topic.Topic.Name,
             (long)topic.Topic.CreatedAt.Value,

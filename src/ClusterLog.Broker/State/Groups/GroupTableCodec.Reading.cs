@@ -56,7 +56,8 @@ internal static partial class GroupTableCodec
         StateFields.Require(ref reader, count, MemberFieldCount, "a member");
         var (number, epoch, subscribedAt) = (reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64());
         var member = new Member(number, MemberInfo.Read(ref reader), epoch) { SubscribedAt = subscribedAt };
-        StateFields.SkipRest(ref reader, count, MemberFieldCount);
+        member.JoinedAt = count > MemberFieldCount ? reader.ReadInt64() : 0;
+        StateFields.SkipRest(ref reader, count, MemberFieldCount + 1);
         return member;
     }
 

@@ -13,7 +13,7 @@ namespace ClusterLog.Broker.State.Groups;
 /// [assignedAt, [group ...], retiredGeneration?, transactions?]
 /// group      [name, epoch, changedAt, plannedAt, metadataAt, usedAt, [departed ...], [member ...], [topic ...], classic?]
 ///            a share group has nil for classic, followed by true
-/// member     [number, epoch, subscribedAt, <see cref="MemberInfo"/>]
+/// member     [number, epoch, subscribedAt, <see cref="MemberInfo"/>, joinedAt?]
 /// topic      [name, createdAt, plannedCount, [partition ...], firstAdded?]
 /// partition  nil where nothing is known of it, else
 ///            [owner, target, grantedAt, revokedAt, offset, note, committedAt, leaderEpoch?]    members by their places, from 1; 0 = none
@@ -115,11 +115,15 @@ internal static partial class GroupTableCodec
         foreach (var member in group.Members.Values.OrderBy(static member => member.Info.Id, StringComparer.Ordinal))
         {
             places.Add(member, places.Count + 1);
-            writer.WriteArrayHeader(MemberFieldCount);
+            writer.WriteArrayHeader(MemberFieldCount + (member.JoinedAt > 0 ? 1 : 0));
             writer.Write(member.Number);
             writer.Write(member.Epoch);
             writer.Write(member.SubscribedAt);
             MemberInfo.Write(ref writer, member.Info);
+            if (member.JoinedAt > 0)
+            {
+                writer.Write(member.JoinedAt);
+            }
         }
 
         writer.WriteArrayHeader(group.Topics.Count);

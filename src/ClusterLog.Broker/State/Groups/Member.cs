@@ -16,6 +16,12 @@ internal sealed class Member(long number, MemberInfo info, long index)
     /// <summary>The entry as of which its subscription is as it is: a plan made before does not count it.</summary>
     public long SubscribedAt { get; set; } = index;
 
+    /// <summary>
+    /// Of a classic member whose partitions the coordinator assigns: the entry of its last join, which is also its
+    /// generation. Otherwise 0.
+    /// </summary>
+    public long JoinedAt { get; set; }
+
     /// <summary>What it holds: what it may consume, and what it is to let go of and has not yet.</summary>
     public HashSet<GroupPartition> Held { get; } = [];
 }

@@ -45,6 +45,7 @@ internal static class CommandSamples
     private static WireSamples WithGroups(this WireSamples samples) => samples
         .With(static s => Subscription.Of(s.Next<string[]>(), s.Next<string>()))
         .With<ConsumerMember>("Named", static s => Subscription.Of(s.Next<string[]>(), string.Empty))
+        .With<ShareMember>("RebalanceMs", static _ => 0)
         .With(static s => new MemberClaim(s.Next<string>(), s.Next<string>(), s.Next<int>() - 1));
 
     private static SegmentObjectInfo Segment(WireSamples samples)

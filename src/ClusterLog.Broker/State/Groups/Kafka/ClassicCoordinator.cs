@@ -17,6 +17,7 @@ internal sealed class ClassicCoordinator(GroupCoordinator coordinator, SessionTa
 
     private readonly Dictionary<string, Rebalance> _rebalances = new(StringComparer.Ordinal);
     private readonly OrderedDictionary<string, string> _issued = new(StringComparer.Ordinal);
+    private readonly MixedGroupCoordinator _mixed = new(coordinator, sessions);
 
     /// <summary>When <see cref="Run"/> is next due; <see cref="long.MaxValue"/> for never.</summary>
     public long LookAt { get; private set; } = long.MaxValue;
@@ -38,13 +39,20 @@ internal sealed class ClassicCoordinator(GroupCoordinator coordinator, SessionTa
     public void Join(KafkaGroupWork<Task<ClassicView>> work, string group, MemberInfo info, bool isNew)
     {
         isNew |= _issued.Remove(info.Id, out var issuedFor) && issuedFor == group;
-        work.Propose(new KafkaJoinCommand(group, info, isNew, coordinator.UnixNow, coordinator.Limits), _ => WaitAsync(group, info.Id, isSync: false));
+        var join = new KafkaJoinCommand(group, info, isNew, coordinator.UnixNow, coordinator.Limits);
+        work.Propose(
+            GroupMigration.Allow(join, coordinator.Find(group), coordinator.Metadata),
+            _ => WaitAsync(group, info.Id, isSync: false));
     }
 
     public void Sync(KafkaGroupWork<Task<ClassicView>> work, string name, MemberClaim claim, ImmutableArray<(string, ClassicAssignment)> assignments)
     {
         var group = coordinator.Find(name);
-        if (KafkaRules.RefuseSync(group, claim) is { } refusal)
+        if (group is { Classic: null } && KafkaRules.RefuseGeneration(group, claim) is null)
+        {
+            _mixed.Sync(work, name, claim);
+        }
+        else if (KafkaRules.RefuseSync(group, claim) is { } refusal)
         {
             work.Refuse(refusal);
         }
@@ -66,8 +74,13 @@ internal sealed class ClassicCoordinator(GroupCoordinator coordinator, SessionTa
             return refusal;
         }
 
+        if (group!.Classic is null)
+        {
+            return _mixed.Heartbeat(name, claim);
+        }
+
         sessions.Find(name, claim.MemberId)?.Renew(Now);
-        return group!.Classic!.IsJoining ? KafkaRules.RebalanceInProgress : GroupResult.Done;
+        return group.Classic.IsJoining ? KafkaRules.RebalanceInProgress : GroupResult.Done;
     }
 
     /// <summary>
@@ -171,7 +184,11 @@ internal sealed class ClassicCoordinator(GroupCoordinator coordinator, SessionTa
         {
             waiter.SetException(refusal.ToException());
         }
-        else if (waiter.SyncGeneration is null ? group!.Classic!.IsJoining : group!.Classic!.Phase == ClassicPhase.Syncing)
+        else if (group!.Classic is not { } classic)
+        {
+            waiter.SetResult(_mixed.ViewOf(member));
+        }
+        else if (waiter.SyncGeneration is null ? classic.IsJoining : classic.Phase == ClassicPhase.Syncing)
         {
             return false;
         }

@@ -56,9 +56,12 @@ internal sealed class ClassicGroup(ConsumerGroup group)
 
     public ClassicAssignment AssignmentOf(Member member) => _assignments.GetValueOrDefault(member.Number, ClassicAssignment.None);
 
-    /// <summary>Whether a member shares the protocol type and a protocol with all others.</summary>
-    public bool Accepts(ClassicMember joiner, Member? replaced) =>
-        group.Members.Count == 0 || (joiner.ProtocolType == ProtocolType && joiner.Protocols.Any(one => AllSupport(one.Name, replaced)));
+    /// <summary>Whether a member shares the protocol type and a protocol with all other classic members.</summary>
+    public static bool Accepts(ConsumerGroup group, ClassicMember joiner, Member? replaced) =>
+        group.Members.Count == 0
+        || (joiner.ProtocolType == (group.Classic?.ProtocolType ?? ConsumerType)
+            && (group.Classic is not null || ClassicMetadata.Of(joiner) is not null)
+            && joiner.Protocols.Any(one => AllSupport(group, one.Name, replaced)));
 
     /// <param name="before">The member or its static predecessor before this join; null for a new one.</param>
     public void OnJoined(Member member, MemberInfo? before, long index)
@@ -163,20 +166,24 @@ internal sealed class ClassicGroup(ConsumerGroup group)
         Protocol = SelectProtocol();
         Joined.Clear();
         ClearAssignments();
+        GroupMigration.FinishDowngrade(group);
         Enter(ClassicPhase.Syncing, index);
     }
 
     // Each member votes for its first protocol that all support. The oldest member breaks ties.
     private string SelectProtocol()
     {
-        var common = ClassicMember.Of(LeaderMember).Protocols.Select(static one => one.Name).Where(name => AllSupport(name, null)).ToHashSet();
+        var common = ClassicMember.Of(LeaderMember).Protocols.Select(static one => one.Name)
+            .Where(name => AllSupport(group, name, except: null))
+            .ToHashSet();
         return group.Members.Values.OrderBy(static member => member.Number)
             .GroupBy(member => ClassicMember.Of(member).Protocols.First(one => common.Contains(one.Name)).Name)
             .MaxBy(static votes => votes.Count())!.Key;
     }
 
-    private bool AllSupport(string protocol, Member? except) =>
-        group.Members.Values.All(member => member == except || ClassicMember.Of(member).MetadataOf(protocol) is not null);
+    private static bool AllSupport(ConsumerGroup group, string protocol, Member? except) =>
+        group.Members.Values.All(member =>
+            member == except || member.Info.Kafka is not ClassicMember other || other.MetadataOf(protocol) is not null);
 
     private void ClearAssignments()
     {

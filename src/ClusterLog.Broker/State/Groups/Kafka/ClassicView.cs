@@ -4,6 +4,9 @@ namespace ClusterLog.Broker.State.Groups.Kafka;
 internal sealed record ClassicView(
     int Generation, string ProtocolType, string Protocol, string LeaderId, bool IsStable, IReadOnlyList<MemberInfo> Members, byte[] Assignment)
 {
+    /// <summary>Replaces <see cref="Assignment"/> in a server-assigned group.</summary>
+    public AssignedTopic[]? Granted { get; init; }
+
     public static ClassicView Of(ConsumerGroup group, Member member)
     {
         var classic = group.Classic!;

@@ -25,7 +25,10 @@ internal sealed class ConsumerHeartbeats(GroupCoordinator coordinator, SessionTa
 
         if (session is null || info.DiffersFrom(session.Member.Info))
         {
-            work.Propose(new KafkaJoinCommand(name, info, IsNew: epoch == 0, coordinator.UnixNow, coordinator.Limits), static _ => HeartbeatAnswer.Again);
+            var join = new KafkaJoinCommand(name, info, IsNew: epoch == 0, coordinator.UnixNow, coordinator.Limits);
+            work.Propose(
+                GroupMigration.Allow(join, coordinator.Find(name), coordinator.Metadata),
+                static _ => HeartbeatAnswer.Again);
             return;
         }
 
@@ -56,7 +59,7 @@ internal sealed class ConsumerHeartbeats(GroupCoordinator coordinator, SessionTa
     }
 
     /// <summary>Releases revoked partitions that the member does not consume. Removes a member that keeps one past its rebalance timeout.</summary>
-    private void Release(Session session, HashSet<GroupPartition> consumed)
+    public void Release(Session session, HashSet<GroupPartition> consumed)
     {
         var (member, now) = (session.Member, coordinator.Replica.NowMilliseconds);
         var revoked = member.Held.Where(static partition => partition.RevokedAt > 0).ToLookup(consumed.Contains);

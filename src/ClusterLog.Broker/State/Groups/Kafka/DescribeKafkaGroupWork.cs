@@ -23,22 +23,15 @@ internal sealed class DescribeKafkaGroupWork(PartitionInfo coordinator, string n
         var targets = group.Topics.Values.SelectMany(static topic => topic.Partitions).ToLookup(static partition => partition.Target);
         Complete(new(
             KafkaGroupSummary.Of(group),
-            group.Classic?.Protocol ?? string.Empty,
+            group.Classic?.Protocol ?? ServerAssignors.Of(group),
             group.ChangedAt,
             group.PlannedAt,
             [.. group.Members.Values.OrderBy(static member => member.Number).Select(member => new KafkaMemberDetails(
                 member.Info,
-                member.Epoch,
+                member.JoinedAt > 0 ? member.JoinedAt : member.Epoch,
                 group.Classic?.AssignmentOf(member).Bytes ?? [],
-                ByTopic(member.Held.Where(static partition => partition.RevokedAt == 0)),
-                ByTopic(targets[member])))]));
-
-        AssignedTopic[] ByTopic(IEnumerable<GroupPartition> partitions) =>
-        [
-            .. partitions.GroupBy(static partition => partition.Topic, static partition => partition.Number)
-                .Select(topic => new AssignedTopic(GroupDescription.IdOf(topic.Key, metadata).GetValueOrDefault(), topic.Key.Name, [.. topic.Order()]))
-                .OrderBy(static topic => topic.Name, StringComparer.Ordinal),
-        ];
+                AssignedTopic.Of(member.Held.Where(static partition => partition.RevokedAt == 0), metadata),
+                AssignedTopic.Of(targets[member], metadata)))]));
     }
 }
 
@@ -59,5 +52,3 @@ internal sealed record KafkaGroupSummary(string Name, string ProtocolType, Class
 internal sealed record KafkaGroupDetails(KafkaGroupSummary Summary, string Protocol, long Epoch, long PlanEpoch, KafkaMemberDetails[] Members);
 
 internal sealed record KafkaMemberDetails(MemberInfo Info, long Epoch, byte[] ClassicAssignment, AssignedTopic[] Assigned, AssignedTopic[] Target);
-
-internal sealed record AssignedTopic(Guid Id, string Name, int[] Partitions);

@@ -39,15 +39,21 @@ internal static class KafkaCommands
         var refusal = KafkaRules.RefuseJoin(group, command, earlier)
             ?? (before is null ? table.RefuseMore(new JoinCommand(command.Group, info, command.At, command.Limits), group) : null)
             ?? (growth > 0 && table.SizeBytes + growth > command.Limits.BytesMax ? table.TooManyBytes(command.Group) : null);
+        if (refusal is null && GroupMigration.IsUpgrade(group, info))
+        {
+            refusal = GroupMigration.Upgrade(table, group!, command, index);
+        }
+
         if (refusal is not null)
         {
             return refusal;
         }
 
         group ??= table.Add(command.Group);
+        var isServerAssigned = info.Kafka is not ClassicMember || group is { Classic: null, Members.Count: > 0 };
         group.UsedAt = command.At;
         group.IsShare = info.Kafka is ShareMember;
-        group.Classic = info.Kafka is ClassicMember ? group.Classic ?? new(group) { Generation = table.RetiredGeneration } : null;
+        group.Classic = isServerAssigned ? null : group.Classic ?? new(group) { Generation = table.RetiredGeneration };
         if (earlier is null)
         {
             group.Join(info, index);
@@ -59,6 +65,12 @@ internal static class KafkaCommands
         else
         {
             group.Replace(earlier, info, index);
+        }
+
+        if (isServerAssigned && info.Kafka is ClassicMember)
+        {
+            group.Members[info.Id].JoinedAt = index;
+            GroupMigration.DowngradeIfDue(group, index);
         }
 
         group.Classic?.OnJoined(group.Members[info.Id], before, index);

@@ -10,7 +10,19 @@ internal abstract record KafkaGroupCommand(string Group) : GroupCommand;
 /// <summary>A Kafka member joins or rejoins. Unless it is new, it must still be in the group.</summary>
 [Command(9)]
 internal sealed partial record KafkaJoinCommand(
-    string Group, MemberInfo Member, bool IsNew, long At, GroupLimits Limits) : KafkaGroupCommand(Group);
+    string Group, MemberInfo Member, bool IsNew, long At, GroupLimits Limits) : KafkaGroupCommand(Group)
+{
+    /// <summary>
+    /// Whether the group may have members of Kafka's other protocol. Set from
+    /// <see cref="Foundation.Features.FeatureLevel.KafkaTools"/> on.
+    /// </summary>
+    [WireOptional]
+    public bool MayMix { get; init; }
+
+    /// <summary>If this join converts a classic group: the topics of which its members own partitions.</summary>
+    [WireOptional]
+    public IReadOnlyList<KnownTopic> OwnedTopics { get; init; } = [];
+}
 
 /// <summary>The leader of a classic group hands in a generation's assignments.</summary>
 [Command(10)]

@@ -48,6 +48,13 @@ internal sealed partial record ConsumerMember(
     string Regex,
     bool IsAway) : KafkaMember(RebalanceMs)
 {
+    /// <summary>
+    /// One of <see cref="ServerAssignors"/>, or empty. Set from
+    /// <see cref="Foundation.Features.FeatureLevel.KafkaTools"/> on.
+    /// </summary>
+    [WireOptional]
+    public string Assignor { get; init; } = string.Empty;
+
     public override long SizeBytes => GroupSizes.Member + GroupSizes.Of(Regex) + Named.Topics.Sum(GroupSizes.Of);
 
     /// <summary>Epochs are log indexes. Kafka's have 31 bits, so they wrap from the maximum to 1.</summary>
@@ -56,9 +63,13 @@ internal sealed partial record ConsumerMember(
     /// <summary>Reverses <see cref="Narrow"/>; null if the member cannot have had that epoch.</summary>
     public static long? Widen(int epoch, Member member)
     {
-        var wide = member.Epoch - (((long)Narrow(member.Epoch) - epoch + int.MaxValue) % int.MaxValue);
+        var wide = Widen(epoch, member.Epoch);
         return epoch > 0 && wide >= member.Number ? wide : null;
     }
+
+    /// <summary>The last index up to <paramref name="latest"/> that narrows to the epoch; below 1 if none.</summary>
+    public static long Widen(int epoch, long latest) =>
+        latest - (((long)Narrow(latest) - epoch + int.MaxValue) % int.MaxValue);
 
     public static Subscription ReadNamed(ref WireReader reader) =>
         Subscription.Of(WireList.Read(ref reader, static (ref topic) => topic.ReadString()), string.Empty);

@@ -8,7 +8,8 @@ internal static class KafkaRules
     public static GroupResult RebalanceInProgress { get; } = new(ErrorCode.StaleEpoch, "The group is rebalancing.", GroupError.RebalanceInProgress);
 
     public static GroupResult? RefuseMixing(ConsumerGroup? group, MemberInfo joiner) =>
-        group?.Members.Values.FirstOrDefault() is { } other && ProtocolOf(other.Info) != ProtocolOf(joiner)
+        group?.Members.Values.Where(one => ProtocolOf(one.Info) != ProtocolOf(joiner))
+            .MinBy(static one => one.Number) is { } other
             ? new(
                 ErrorCode.InvalidArgument,
                 $"Group '{group.Name}' has {ProtocolOf(other.Info)} members. Stop them before a {ProtocolOf(joiner)} member joins.",
@@ -19,17 +20,20 @@ internal static class KafkaRules
     public static GroupResult? RefuseJoin(ConsumerGroup? group, KafkaJoinCommand command, Member? earlier)
     {
         var info = command.Member;
-        if ((RefuseMixing(group, info) ?? (command.IsNew ? null : RefuseMember(group, info.Id, info.InstanceId))) is { } refusal)
+        var mixing = command.MayMix && CanMix(group, info) ? null : RefuseMixing(group, info);
+        if ((mixing ?? (command.IsNew ? null : RefuseMember(group, info.Id, info.InstanceId))) is { } refusal)
         {
             return refusal;
         }
 
-        if (info.Kafka is ClassicMember classic && group?.Classic?.Accepts(classic, earlier) == false)
+        if (info.Kafka is ClassicMember classic && group is not null && !ClassicGroup.Accepts(group, classic, earlier))
         {
             return new(ErrorCode.InvalidArgument, $"The member shares no protocol with group '{group.Name}'.", GroupError.InconsistentProtocol);
         }
 
+        // Classic members do not announce a restart, and so may replace, or be replaced, at any time.
         return earlier?.Info.Kafka is ConsumerMember { IsAway: false } && earlier.Info.Id != info.Id
+            && info.Kafka is ConsumerMember
             ? new(ErrorCode.InvalidArgument, $"Instance '{info.InstanceId}' is in use by '{earlier.Info.Id}'.", GroupError.UnreleasedInstance)
             : null;
     }
@@ -39,16 +43,24 @@ internal static class KafkaRules
             ? null
             : GroupTable.Gone(group, memberId, instanceId);
 
+    /// <summary>A member with a generation of its own may name an earlier one, and is then asked to rejoin.</summary>
     public static GroupResult? RefuseGeneration(ConsumerGroup? group, MemberClaim claim) =>
-        RefuseMember(group?.Classic is null ? null : group, claim.MemberId, claim.InstanceId)
-        ?? (claim.Generation == group!.Classic!.Generation
-            ? null
-            : new(ErrorCode.StaleEpoch, $"The generation is {group.Classic.Generation}, not {claim.Generation}.", GroupError.IllegalGeneration));
+        RefuseMember(group, claim.MemberId, claim.InstanceId) ?? group!.Members[claim.MemberId] switch
+        {
+            { Info.Kafka: not ClassicMember } => GroupTable.Gone(group: null, claim.MemberId, claim.InstanceId),
+            { JoinedAt: > 0 and var joinedAt } =>
+                claim.Generation > 0 && ConsumerMember.Widen(claim.Generation, joinedAt) > 0
+                    ? null
+                    : IllegalGeneration(claim, ConsumerMember.Narrow(joinedAt)),
+            _ => claim.Generation == group.Classic!.Generation
+                ? null
+                : IllegalGeneration(claim, group.Classic.Generation),
+        };
 
     public static GroupResult? RefuseSync(ConsumerGroup? group, MemberClaim claim) =>
-        RefuseGeneration(group, claim) ?? group!.Classic! switch
+        RefuseGeneration(group, claim) ?? group!.Classic switch
         {
-            { IsJoining: true } => RebalanceInProgress,
+            null or { IsJoining: true } => RebalanceInProgress,
             { ProtocolType: var type, Protocol: var name } when (claim.ProtocolType ?? type, claim.Protocol ?? name) != (type, name) =>
                 new(ErrorCode.InvalidArgument, $"The generation uses protocol '{name}' of type '{type}'.", GroupError.InconsistentProtocol),
             _ => null,
@@ -69,6 +81,15 @@ internal static class KafkaRules
             return GroupTable.Unknown(command.Group) with { Reason = GroupError.IllegalGeneration };
         }
 
+        if (group.Members.GetValueOrDefault(claim.MemberId) is { JoinedAt: > 0 } member)
+        {
+            var joinedAt = ConsumerMember.Widen(claim.Generation, member.JoinedAt);
+            return RefuseGeneration(group, claim)
+                ?? (joinedAt == member.JoinedAt || HasHeldSince(group, member, command, joinedAt)
+                    ? null
+                    : IllegalGeneration(claim, ConsumerMember.Narrow(member.JoinedAt)));
+        }
+
         // Members commit while the group waits for them to rejoin, but not before they have their new assignments.
         return group.Classic is { } classic
             ? RefuseGeneration(group, claim) ?? (classic.Phase == ClassicPhase.Syncing && command.Transaction is null ? RebalanceInProgress : null)
@@ -80,11 +101,24 @@ internal static class KafkaRules
     {
         var member = group.Members[command.Claim.MemberId];
         var epoch = ConsumerMember.Widen(command.Claim.Generation, member);
-        return epoch == member.Epoch || command.Offsets.All(offset =>
-            group.FindPartition(offset.Topic, offset.Partition) is { } partition && partition.Owner == member && partition.GrantedAt <= epoch)
-                ? null
-                : new(ErrorCode.StaleEpoch, $"Epoch {command.Claim.Generation} of member '{member.Info.Id}' is stale.");
+        return epoch == member.Epoch || HasHeldSince(group, member, command, epoch)
+            ? null
+            : new(ErrorCode.StaleEpoch, $"Epoch {command.Claim.Generation} of member '{member.Info.Id}' is stale.");
     }
+
+    private static bool HasHeldSince(ConsumerGroup group, Member member, KafkaCommitCommand command, long? epoch) =>
+        command.Offsets.All(offset => group.FindPartition(offset.Topic, offset.Partition) is { } partition
+            && partition.Owner == member
+            && partition.GrantedAt <= epoch);
+
+    private static GroupResult IllegalGeneration(MemberClaim claim, int current) => new(
+        ErrorCode.StaleEpoch, $"The generation is {current}, not {claim.Generation}.", GroupError.IllegalGeneration);
+
+    // A member changes its protocol only by restarting, under another id.
+    private static bool CanMix(ConsumerGroup? group, MemberInfo joiner) =>
+        joiner.Kafka is ClassicMember or ConsumerMember
+        && group?.Members.Values.FirstOrDefault()?.Info.Kafka is ClassicMember or ConsumerMember
+        && ProtocolOf(group.Members.GetValueOrDefault(joiner.Id)?.Info ?? joiner) == ProtocolOf(joiner);
 
     private static string ProtocolOf(MemberInfo member) => member.Kafka switch
     {
