@@ -1,5 +1,6 @@
 using ClusterLog.Simulation.Clocks;
 using ClusterLog.Simulation.Invariants;
+using ClusterLog.Simulation.Migration;
 using ClusterLog.Simulation.Shrinking;
 using ClusterLog.Simulation.Tiering;
 using ClusterLog.Simulation.Transactions;
@@ -37,6 +38,7 @@ internal static class Cluster
         TransactionWorkload.Name => TransactionWorkload.Run,
         FullDiskWorkload.Name => FullDiskWorkload.Run,
         ClockWorkload.Name => ClockWorkload.Run,
+        MigrationWorkload.Name => MigrationWorkload.Run,
         RedriveWorkload.Name => RedriveWorkload.Run,
         SessionWorkload.Name => SessionWorkload.Run,
         TenantWorkload.Name => TenantWorkload.Run,
@@ -44,6 +46,7 @@ internal static class Cluster
         var other => throw new UsageException(
             $"Option --world takes {ExpiryWorkload.Name} or {TransactionWorkload.Name} or {TieredWorld.Name} "
             + $"or {FullDiskWorkload.Name} or {ClockWorkload.Name} or {RedriveWorkload.Name} "
+            + $"or {MigrationWorkload.Name} "
             + $"or {SessionWorkload.Name} or {TenantWorkload.Name}, found {other}."),
     };
 
