@@ -77,6 +77,8 @@ internal sealed class PeerQuestions(
             LagQuestion.Kind when reader.Ok && lags is not null => lags.AnswerAsync(request),
             LetterQuestion.Kind when reader.Ok && letters is not null => letters.AnswerAsync(request),
             LeasedLetters.Kind when reader.Ok && Redrives is not null => Redrives.AnswerAsync(request),
+            ReleaseQuestion.Kind when reader.Ok && members is not null && shards is not null =>
+                ReleaseQuestion.AnswerAsync(members.Snapshot, shards, request),
             PartitionProbe.Kind when reader.Ok && shards is not null => PartitionProbe.AnswerAsync(shards, request),
             ParticipantLink.Kind when reader.Ok && transactions is not null => transactions.AnswerAsync(request),
             SyncReport.Kind when reader.Ok && Sync is not null => ValueTask.FromResult(Sync.OnReport(peer, request)),

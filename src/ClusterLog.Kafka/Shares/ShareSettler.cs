@@ -108,7 +108,7 @@ internal sealed class ShareSettler(ClientServices services)
         _ => ItemOf(lease, SettleVerb.Ack),
     };
 
-    /// <summary>Settles the records that are still held even if others are not, so that they do not come again.</summary>
+    /// <summary>Settles the records that are still held even if others are not, which avoids duplicates.</summary>
     private async Task AcknowledgeAsync(
         KafkaCall call, ShareSession session, ShareTarget target, AcknowledgedRange[] ranges, bool renews)
     {
