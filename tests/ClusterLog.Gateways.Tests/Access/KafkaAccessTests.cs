@@ -6,6 +6,7 @@ using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Data;
 using ClusterLog.Kafka.Groups;
 using ClusterLog.Kafka.Records;
+using ClusterLog.Kafka.Shares;
 using ClusterLog.Kafka.Transactions;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol.Security;
@@ -79,6 +80,8 @@ public sealed class KafkaAccessTests(AccessCluster cluster) : IClassFixture<Acce
         Of(n => new OffsetCommitRequest(n, -1, "", null, 0, [new(n, [new(0, 0, -1, 0, null)])]), Commit),
         Of(n => new OffsetFetchRequest("", null, [new(n, null, -1, null)], false), "Describe Group b-shop"),
         Of(n => new OffsetDeleteRequest(n, [new(n, [0])]), "Delete Group b-shop, Read Topic b-shop"),
+        new(NameOf<ShareFetchRequest>(), $"{Commit}, Read Subscription b-shop", call => ShareAsync(call, records: 1)),
+        new(NameOf<ShareAcknowledgeRequest>(), Commit, call => ShareAsync(call, records: 0)),
         Of(_ => new InitProducerIdRequest(null, 0, -1, -1), "Write Topic b-shop") with { IsForAnyTenant = true },
         Of(n => new InitProducerIdRequest(n, 60_000, -1, -1), Transact, variant: "transactional"),
         InTransaction((n, id, epoch) => new AddPartitionsToTxnRequest(n, id, epoch, [new(n, [0])]),
@@ -209,6 +212,20 @@ public sealed class KafkaAccessTests(AccessCluster cluster) : IClassFixture<Acce
     {
         byte[] metadata = [0, 0, 0, 0, 0, 1, 0, (byte)topic.Length, .. Encoding.ASCII.GetBytes(topic), 0, 0, 0, 0];
         return new(group, 60_000, 60_000, member, null, "consumer", [new("range", metadata)], null);
+    }
+
+    /// <summary>Fetches and acknowledges. Answers for the fetch, unless that asks for no records.</summary>
+    private static async Task<Answer> ShareAsync(Call call, int records)
+    {
+        using var caller = await KafkaCaller.OpenAsync(call);
+        var id = call.Cluster.Host.Metadata.Snapshot.Topics[AccessScene.Own].Id;
+        var fetched = (ShareFetchResponse)await caller.AskAsync(
+            new ShareFetchRequest(call.Name, "m", 0, 0, 1, 1 << 20, records, 1, 0, false, [new(id, [new(0, [])])], []));
+        var answer = caller.Last;
+        var offset = fetched.Topics.FirstOrDefault()?.Partitions[0].Acquired.FirstOrDefault()?.First ?? 0;
+        AcknowledgedRange range = new(offset, offset, [records > 0 ? AcknowledgeType.Accept : AcknowledgeType.Gap]);
+        await caller.AskAsync(new ShareAcknowledgeRequest(call.Name, "m", -1, false, [new(id, [new(0, [range])])]));
+        return records > 0 ? answer : caller.Last;
     }
 
     private static byte[] Batch()

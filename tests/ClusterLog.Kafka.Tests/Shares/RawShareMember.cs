@@ -15,7 +15,8 @@ internal sealed class RawShareMember(KafkaCluster cluster, string group, string[
     public ShareTopic[] Topics { get; } = Array.ConvertAll(topics, name =>
     {
         var topic = cluster.Hosts[broker - 1].Metadata.Snapshot.Topics[name];
-        return new ShareTopic(topic.Id, [.. topic.Partitions.Select(one => new ShareTopic.Partition(one.Partition, []))]);
+        var partitions = topic.Partitions.Select(one => new ShareTopic.Partition(one.Partition, []));
+        return new ShareTopic(topic.Id, [.. partitions]);
     });
 
     /// <summary>Creates a topic, and a subscription and thus a share group of the same name.</summary>
@@ -55,8 +56,8 @@ internal sealed class RawShareMember(KafkaCluster cluster, string group, string[
     /// <summary>Describes the records that are ready now.</summary>
     public async Task<string> FetchReadyAsync() => Describe(await AskAsync(NextFetch() with { MaxWaitMs = 0 }));
 
-    public Task<ShareAcknowledgeResponse> SendAsync(AcknowledgedRange[] ranges, bool renews = false, int? epoch = null) =>
-        Client.AskAsync<ShareAcknowledgeResponse>(
+    public Task<ShareAcknowledgeResponse> SendAsync(
+        AcknowledgedRange[] ranges, bool renews = false, int? epoch = null) => Client.AskAsync<ShareAcknowledgeResponse>(
             new ShareAcknowledgeRequest(group, Id, epoch ?? Epoch++, renews, Of(ranges)));
 
     public async Task<KafkaError> AcknowledgeAsync(long first, long last, params AcknowledgeType[] types)

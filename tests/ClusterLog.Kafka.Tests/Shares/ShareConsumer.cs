@@ -78,8 +78,9 @@ internal sealed class ShareConsumer : IDisposable
         }
 
         var (count, _, elements) = Marshal.PtrToStructure<PartitionList>(list);
+        var size = Marshal.SizeOf<PartitionEntry>();
         var results = Enumerable.Range(0, count)
-            .Select(index => Marshal.PtrToStructure<PartitionEntry>(elements + (index * Marshal.SizeOf<PartitionEntry>())))
+            .Select(index => Marshal.PtrToStructure<PartitionEntry>(elements + (index * size)))
             .ToDictionary(
                 entry => new TopicPartition(Marshal.PtrToStringUTF8(entry.Topic), entry.Partition),
                 entry => entry.Error);

@@ -81,7 +81,8 @@ public sealed class ShareSessionTests
     {
         var (sessions, connection) = (new ShareSessions(bytesMax: 10_000), new object());
         ShareSessionKey large = new("ann", "g", "large"), small = new("ann", "g", "small");
-        sessions.Open(large, connection).Update(Enumerable.Range(0, 100).Select(i => new SharePartition(default, i)), []);
+        var partitions = Enumerable.Range(0, 100).Select(index => new SharePartition(default, index));
+        sessions.Open(large, connection).Update(partitions, []);
         sessions.Open(small, connection);
 
         Assert.True(sessions.TryCharge(large));

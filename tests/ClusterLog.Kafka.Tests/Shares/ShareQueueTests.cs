@@ -1,0 +1,128 @@
+using System.Text;
+using ClusterLog.Kafka.Wire;
+using Confluent.Kafka;
+using static ClusterLog.Kafka.Shares.AcknowledgeType;
+using static ClusterLog.Kafka.Tests.Shares.RawShareMember;
+
+namespace ClusterLog.Kafka.Tests.Shares;
+
+/// <summary>Share consumers get the features of the subscription that their group maps to.</summary>
+public sealed class ShareQueueTests(SingleBroker cluster)
+{
+    [Fact]
+    public async Task RejectedAndExhaustedRecords_BecomeDeadLetters_AndCanBeRedriven()
+    {
+        var queue = await CreateQueueAsync(cluster, "failures.max=2");
+        await ProduceAsync(queue, Record("rejected"), Record("released"));
+        using var member = new RawShareMember(cluster, queue, [queue]);
+
+        Assert.Equal("0:1 1:1", await member.FetchAsync());
+        Assert.Equal(KafkaError.None, await member.AcknowledgeAsync(0, 1, Reject, Release));
+        Assert.Equal("1:2", await member.FetchAsync());
+        Assert.Equal(KafkaError.None, await member.AcknowledgeAsync(1, 1, Release));
+
+        Assert.Equal("", await member.FetchReadyAsync());
+        await UntilAsync(async () =>
+            await cluster.Native.Admin.ReadDeadLettersAsync(queue, Cancelled).CountAsync(Cancelled) == 2);
+        await cluster.Native.Admin.RedriveAsync(queue, cancellationToken: Cancelled);
+        Assert.Equal("0:1 1:1", await member.FetchAsync());
+    }
+
+    [Fact]
+    public async Task Reject_WithoutADeadLetterTopic_DropsTheRecord()
+    {
+        var queue = await CreateQueueAsync(cluster, "failures.max=0", "dead.letter.topic=none");
+        await ProduceAsync(queue, Record("a"));
+        using var member = new RawShareMember(cluster, queue, [queue]);
+        await member.FetchAsync();
+
+        Assert.Equal(KafkaError.None, await member.AcknowledgeAsync(0, 0, Reject));
+
+        var described = await cluster.Native.Admin.DescribeSubscriptionAsync(queue, Cancelled);
+        Assert.Equal(1, described.Partitions.Single().LowWatermark.Value);
+    }
+
+    [Fact]
+    public async Task NativeWorker_SharesTheSubscription_AndTheTraceNamesBoth()
+    {
+        var queue = await CreateQueueAsync(cluster, "lease=1h");
+        await ProduceAsync(queue, Record("a"), Record("b"));
+        using var member = new RawShareMember(cluster, queue, [queue]);
+        await using var worker = cluster.Native.OpenWorker(queue);
+
+        Assert.Equal("0:1 1:1", await member.FetchAsync());
+        Assert.Equal(KafkaError.None, await member.AcknowledgeAsync(0, 1, Accept, Release));
+
+        var leased = Assert.Single(await worker.ReceiveAsync(10, Patience, Cancelled));
+        Assert.Equal((1, 2, 1), (leased.Record.Offset.Value, leased.Deliveries, leased.Failures));
+        var trace = await cluster.Native.Admin.TraceRecordAsync(queue, 0, leased.Record.Offset, Cancelled);
+        Assert.Contains("raw@127.0.0.1", string.Join(' ', trace), StringComparison.Ordinal);
+        Assert.Contains("released by a share consumer", string.Join(' ', trace), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Librdkafka_GetsRecordsByPriorityDelayAndFilter()
+    {
+        var queue = await CreateQueueAsync(cluster, "filter=skip IS NULL");
+        await ProduceAsync(
+            queue,
+            Record("in an hour", "clusterlog.delay.ms=3600000"),
+            Record("plain"),
+            Record("filtered", "skip=1"),
+            Record("urgent", "clusterlog.priority=9"));
+        using var consumer = Consumer(queue, "max.poll.records=1");
+
+        Assert.Equal(("urgent", 1), Next(consumer, ShareVerdict.Accept));
+        Assert.Equal(("plain", 1), Next(consumer, ShareVerdict.Release));
+        Assert.Equal(("plain", 2), Next(consumer, ShareVerdict.Accept));
+        await ProduceAsync(queue, Record("delayed", "clusterlog.delay.ms=50"));
+        Assert.Equal(("delayed", 1), Next(consumer, ShareVerdict.Reject));
+    }
+
+    [Fact]
+    public async Task Librdkafka_GetsOnlyCommittedRecords()
+    {
+        var queue = await CreateQueueAsync(cluster);
+        using var producer = cluster.Producer(
+            $"transactional.id={queue}", "transaction.timeout.ms=90000", "compression.type=lz4");
+        producer.InitTransactions(Patience);
+        foreach (var value in new[] { "aborted", "committed" })
+        {
+            producer.BeginTransaction();
+            await producer.ProduceAsync(queue, Record(value), Cancelled);
+            (value == "aborted" ? producer.AbortTransaction : (Action<TimeSpan>)producer.CommitTransaction)(Patience);
+        }
+
+        using var consumer = Consumer(queue);
+
+        Assert.Equal(("committed", 1), Next(consumer, ShareVerdict.Accept));
+    }
+
+    private static Message<string?, string?> Record(string value, params string[] headers)
+    {
+        var message = new Message<string?, string?> { Value = value, Headers = [] };
+        foreach (var pair in headers.Select(header => header.Split('=')))
+        {
+            message.Headers.Add(pair[0], Encoding.UTF8.GetBytes(pair[1]));
+        }
+
+        return message;
+    }
+
+    private static (string Value, int Deliveries) Next(ShareConsumer consumer, ShareVerdict verdict)
+    {
+        var record = Assert.Single(consumer.Poll(Patience));
+        consumer.Acknowledge(record, verdict);
+        Assert.Equal(ErrorCode.NoError, Assert.Single(consumer.Commit(Patience)).Value);
+        return (record.Value, record.Deliveries);
+    }
+
+    private ShareConsumer Consumer(string queue, params string[] settings) =>
+        new(cluster.Config([$"group.id={queue}", "check.crcs=true", .. settings]), queue);
+
+    private async Task ProduceAsync(string topic, params Message<string?, string?>[] messages)
+    {
+        using var producer = cluster.Producer("enable.idempotence=false");
+        await Task.WhenAll(messages.Select(message => producer.ProduceAsync(topic, message, Cancelled)));
+    }
+}
