@@ -54,7 +54,10 @@ internal static class RunVerb
 
     private static readonly Option<bool> Secure = new("--secure") { Description = "Turn on TLS, SCRAM, ACLs, audit and encryption at rest" };
 
-    private static readonly Option<bool> Kafka = new("--kafka") { Description = "Add Confluent.Kafka producers and consumer groups" };
+    private static readonly Option<bool> Kafka = new("--kafka")
+    {
+        Description = "Add Kafka producers, consumer groups and a share group",
+    };
 
     private static readonly Option<bool> Gateways = new("--gateways") { Description = "Add RabbitMQ.Client and AWSSDK.SQS senders and consumers" };
 

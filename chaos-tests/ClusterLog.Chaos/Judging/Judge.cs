@@ -31,7 +31,13 @@ internal static class Judge
             .. RegisterChecks.Run(history), .. GroupCheck.Run(history), .. QueueCheck.Run(history),
             RecreationCheck.Run(history), RecoveryCheck.Run(history),
         ];
-        CheckResult[] checks = [.. LogChecks.Run(history), .. others, .. history.Gateways.Select(GatewayCheck.Run)];
+        CheckResult[] checks =
+        [
+            .. LogChecks.Run(history),
+            .. others,
+            .. history.Gateways.Select(GatewayCheck.Run),
+            .. history.Shares.Select(ShareCheck.Run),
+        ];
         var summary = Summarize(history, checks, all, partitions) with
         {
             Faults = FaultFigures.Of(faults, all, partitions),

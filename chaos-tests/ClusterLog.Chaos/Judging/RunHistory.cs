@@ -1,5 +1,6 @@
 using ClusterLog.Chaos.Workloads;
 using ClusterLog.Chaos.Workloads.Gateways;
+using ClusterLog.Chaos.Workloads.Kafka;
 using ClusterLog.Chaos.Workloads.Recreation;
 using ClusterLog.Chaos.Workloads.Transfers;
 using ClusterLog.Checking.Linearizability;
@@ -34,6 +35,8 @@ internal sealed class RunHistory
     public List<LedgerAudit> Audits { get; } = [];
 
     public List<GatewayAudit> Gateways { get; } = [];
+
+    public List<ShareAudit> Shares { get; } = [];
 
     public List<LeaderSpan> Leaders { get; } = [];
 

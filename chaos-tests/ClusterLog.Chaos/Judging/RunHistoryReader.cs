@@ -2,6 +2,7 @@ using System.Text.Json;
 using ClusterLog.Chaos.Runs;
 using ClusterLog.Chaos.Workloads;
 using ClusterLog.Chaos.Workloads.Gateways;
+using ClusterLog.Chaos.Workloads.Kafka;
 using ClusterLog.Chaos.Workloads.Recreation;
 using ClusterLog.Chaos.Workloads.Transfers;
 using ClusterLog.Checking.Histories;
@@ -83,6 +84,9 @@ internal sealed class RunHistoryReader
                 break;
             case RunFunctions.Elections:
                 _history.Elections = Value<long>(operation);
+                break;
+            case RunFunctions.Shares:
+                _history.Shares.Add(Value<ShareAudit>(operation));
                 break;
             case RunFunctions.Gateway:
                 _history.Gateways.Add(Value<GatewayAudit>(operation));

@@ -162,6 +162,7 @@ internal sealed class Load : IAsyncDisposable
         if (_run.Settings.Kafka is { } kafka)
         {
             _writing.AddRange(KafkaProducerWork.Start(_run, kafka));
+            _writing.Add(ShareWork.Start(_run, kafka));
             _reading.AddRange(KafkaMember.StartGroups(_run, kafka));
         }
     }

@@ -17,6 +17,7 @@ namespace ClusterLog.Chaos.Workloads;
 /// grow    the records' topic has this many partitions now: 5
 /// audit   one reader's view of one transfer pipeline, see <see cref="Transfers.LedgerAudit"/>
 /// gateway what one gateway confirmed and delivered, see <see cref="Gateways.GatewayAudit"/>
+/// shares  what the share consumers were given, see <see cref="Kafka.ShareAudit"/>
 /// reconnect    why a gateway's client moved to another broker
 /// elections    how many there were after start-up: 0
 /// generation   one lifetime of the re-created topics, see <see cref="Recreation.Generation"/>
@@ -40,6 +41,7 @@ internal static class RunFunctions
     public const string Grow = "grow";
     public const string Audit = "audit";
     public const string Gateway = "gateway";
+    public const string Shares = "shares";
     public const string Reconnect = "reconnect";
     public const string Elections = "elections";
     public const string Generation = "generation";

@@ -13,6 +13,10 @@ public class JudgeTests
         ["lost by a gateway"] = (static run => run.Gateway(9, ["7"], []), [(0, 10), (1, 11), (2, 12)], "SQS gateway", "message 7 was confirmed"),
         ["invented by a gateway"] = (static run => run.Gateway(9, [], ["x"]), [(0, 10), (1, 11), (2, 12)], "SQS gateway", "message x was delivered"),
         ["gateway unusable"] = (static run => run.Gateway(0, [], []), [(0, 10), (1, 11), (2, 12)], "SQS gateway", "no message"),
+        ["lost by a share group"] = (
+            static run => run.Shares(["7"], []), [(0, 10), (1, 11), (2, 12)], "Share group", "record 7 was ack"),
+        ["repeated by a share group"] = (
+            static run => run.Shares([], ["7"]), [(0, 10), (1, 11), (2, 12)], "Share group", "record 7 came again"),
         ["doubled"] = (
             static run => run.Handle(2, 2, 3, 4), [(0, 10), (1, 11), (2, 12), (3, 11)], "Idempotence", "value 11 is at offsets 1, 3"),
         ["reordered"] = (

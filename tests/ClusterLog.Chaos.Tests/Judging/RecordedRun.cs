@@ -2,6 +2,7 @@ using System.Text.Json;
 using ClusterLog.Chaos.Runs;
 using ClusterLog.Chaos.Workloads;
 using ClusterLog.Chaos.Workloads.Gateways;
+using ClusterLog.Chaos.Workloads.Kafka;
 using ClusterLog.Chaos.Workloads.Recreation;
 using ClusterLog.Checking.Histories;
 using ClusterLog.Checking.Linearizability;
@@ -81,6 +82,9 @@ internal sealed class RecordedRun : IDisposable
     /// <summary>Adds a correct second generation of the re-created topics, after the given change to it.</summary>
     public RecordedRun Recreate(Func<Generation, Generation> change) => Add(
         RunFunctions.Generation, null, change(new Generation(2, [7, 8], [6, 7, 8, 9], new() { ["group"] = [5, 7, 8] }, 2, null)));
+
+    public RecordedRun Shares(string[] lost, string[] repeated) =>
+        Add(RunFunctions.Shares, "shares", new ShareAudit(9, 9, 9, lost, repeated));
 
     public RecordedRun Gateway(int confirmed, string[] lost, string[] invented) =>
         Add(RunFunctions.Reconnect, "SQS", "timeout").Add(RunFunctions.Gateway, "SQS", new GatewayAudit("SQS", confirmed, 0, lost, invented));
