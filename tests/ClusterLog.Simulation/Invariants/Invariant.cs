@@ -54,6 +54,9 @@ internal enum Invariant
     /// <summary>A key whose latest record deletes it shows no older one once that is gone, on any replica (ADR 0009).</summary>
     DeletedStaysDeleted,
 
+    /// <summary>No replica removes a record that was written after compaction was turned off.</summary>
+    NothingCompactedWhenOff,
+
     /// <summary>A linearizable read shows all that was acknowledged before it began.</summary>
     ReadIsFresh,
 
