@@ -83,7 +83,7 @@ internal static class BrokerConfigs
         var retentionMinutes = (long)groups.OffsetsRetention.TotalMinutes;
         return
         [
-            Number("socket.request.max.bytes", limits.FrameBytesMax, "Limits.FrameBytesMax"),
+            Number("socket.request.max.bytes", limits.LargeFrameBytesMax, "Limits.FrameBytesMax"),
             Number("fetch.max.bytes", limits.FetchBytesMax, "Limits.FetchBytesMax"),
             Number("max.connections", limits.ConnectionsMax, "Limits.ConnectionsMax"),
             Time("connections.max.idle.ms", limits.IdleTimeout, "Limits.IdleTimeout") with { Type = ConfigType.Long },
