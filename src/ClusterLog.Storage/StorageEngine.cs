@@ -205,6 +205,13 @@ internal sealed partial class StorageEngine : IAsyncDisposable
     /// </summary>
     public void KeepRecordsInWal() => Stores.IsOn = true;
 
+    /// <summary>Starts a <see cref="WalErasure"/>, which goes on in the background. Any thread.</summary>
+    public void EraseWal()
+    {
+        Stores.Erasure.Request();
+        Files.Wake();
+    }
+
     /// <summary>
     /// What compacts a group's log; null where the directory holds none. Any thread but the shards'; one user at a time for
     /// a group.

@@ -89,6 +89,15 @@ internal sealed partial class StorageSet : IAsyncDisposable
     /// <inheritdoc cref="StorageEngine.ReplacementsOf"/>
     public int ReplacementsOf(GroupId group) => HomeOf(group)?.ReplacementsOf(group) ?? 0;
 
+    /// <inheritdoc cref="StorageEngine.EraseWal"/>
+    public void EraseWal()
+    {
+        foreach (var engine in Engines)
+        {
+            engine.EraseWal();
+        }
+    }
+
     /// <inheritdoc cref="StorageEngine.KeepRecordsInWal"/>
     public void KeepRecordsInWal()
     {

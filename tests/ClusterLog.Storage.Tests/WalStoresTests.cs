@@ -1,4 +1,5 @@
 using ClusterLog.Raft;
+using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Records;
 using ClusterLog.Storage.Segments;
@@ -72,6 +73,42 @@ public sealed class WalStoresTests
         _machine.Time.Advance(WalDemand.Period);
         _machine.RunAll();
         Assert.InRange(Files(), 2, files / 2);
+    }
+
+    [Fact]
+    public void EraseWal_AfterATrim_LeavesOnlyWhatSegmentsNeed()
+    {
+        // Payloads depend on the index alone, so the two groups use different ones.
+        List<LogEntry> kept = [];
+        List<LogEntry> deleted = [];
+        for (var i = 0; i < 12; i++)
+        {
+            Write(Other, 2);
+        }
+
+        for (var i = 0; i < 6; i++)
+        {
+            kept.AddRange(Write(Group, 4));
+            deleted.AddRange(Write(Other, 2));
+        }
+
+        Trim(Other, deleted[^1].Index.Value);
+        Assert.Contains(deleted, IsOnDisk);
+
+        _machine.Engine.EraseWal();
+        _machine.RunAll();
+
+        Assert.DoesNotContain(deleted, IsOnDisk);
+        _machine.Restart(powerLost: true);
+        Check(Group, [.. kept]);
+
+        bool IsOnDisk(LogEntry entry) => _machine.Disk.Paths("").Any(path =>
+        {
+            using var file = _machine.Disk.Open(path, FileUse.Read);
+            var bytes = new byte[file.Length];
+            file.ReadAt(0, bytes);
+            return bytes.AsSpan().IndexOf(entry.Payload.Span) >= 0;
+        });
     }
 
     [Fact]

@@ -70,6 +70,11 @@ internal sealed class LogCompaction
         return (behind, all);
     }
 
+    /// <summary>About the bytes of sealed segments in a range of offsets; 0 only if they hold none of it.</summary>
+    public long SealedBytesWithin(long first, long end) => Sealed()
+        .Where(segment => Math.Max(first, segment.BaseOffset) < Math.Min(end, segment.NextOffset))
+        .Sum(segment => Math.Max(1, segment.BytesWithin(first, end)));
+
     /// <summary>
     /// Goes through the entries that are in segments, the one that grows included, from the one with an offset on: all
     /// are committed. Ends early when the visitor returns false.

@@ -49,8 +49,8 @@ internal sealed partial class SegmentWriter
     // A segment whose end nobody waits for would keep what it holds as long as its youngest record is kept.
     private bool EndWhenOld(GroupProgress progress, SegmentSnapshot last)
     {
-        var ageMax = progress.Pace.SegmentAgeMax;
-        if (ageMax <= TimeSpan.Zero)
+        var pace = progress.Pace;
+        if (!pace.EndsByAge)
         {
             return false;
         }
@@ -62,7 +62,7 @@ internal sealed partial class SegmentWriter
             return false;
         }
 
-        return _time.GetElapsedTime(since) >= ageMax && End(progress, last);
+        return pace.IsOld(_time.GetElapsedTime(since), progress.Segments.Items.Count) && End(progress, last);
     }
 
     private bool End(GroupProgress progress, SegmentSnapshot last)

@@ -268,7 +268,7 @@ internal sealed partial class SegmentWriter : IDisposable
             return new SegmentBuilder(last!);
         }
 
-        if (progress.Pace.SegmentAgeMax > TimeSpan.Zero)
+        if (progress.Pace.EndsByAge)
         {
             _writtenSince[group] = _time.GetTimestamp();
         }

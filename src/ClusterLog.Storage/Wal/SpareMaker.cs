@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging;
@@ -88,6 +89,23 @@ internal sealed class SpareMaker(
         disk.Delete(spare);
         disk.SyncDirectory(StorageLayout.WalFolder);
         return true;
+    }
+
+    /// <summary>Gives a spare its header and its name as a WAL file, and opens it for the lane.</summary>
+    public IStorageFile Activate(string spare, ulong epoch, long fileBytes)
+    {
+        var page = new byte[WalFileHeader.PageBytes];
+        new WalFileHeader(epoch, fileBytes).Write(page);
+        using (var file = disk.Open(spare, FileUse.Write))
+        {
+            file.WriteAt(0, page);
+            file.Sync();
+        }
+
+        var path = WalPaths.PathOf(epoch);
+        disk.Rename(spare, path);
+        disk.SyncDirectory(StorageLayout.WalFolder);
+        return disk.Open(path, FileUse.WalDirect);
     }
 
     /// <summary>Makes no attempt for this long.</summary>

@@ -87,6 +87,9 @@ internal sealed class WalFiles
     /// <summary>Makes later files at least this large, until the next start. The lane's thread.</summary>
     public void GrowTo(long fileBytes) => Maker.FileBytes = Math.Max(FileBytes, fileBytes);
 
+    /// <summary>Whether a file is to be erased, and the lane can leave it without waiting for the next.</summary>
+    public bool IsToBeLeft(WalFile file) => _stores.Erasure.Covers(file) && Volatile.Read(ref _next) is not null;
+
     /// <summary>Hands out the next file, open and with its header on disk; null when it is not ready.</summary>
     public WalFile? TryTakeNext()
     {
@@ -129,6 +132,13 @@ internal sealed class WalFiles
     /// <summary>Does one step; false when there is nothing to do, or nothing before the next retry.</summary>
     public bool RunOnce()
     {
+        if (!Maker.IsFull && _stores.Erasure.TryBegin(_spares, _nextEpoch))
+        {
+            _onlyReserved.Clear();
+            _stores.LookAgain();
+            Ready();
+        }
+
         WalFile? released;
         bool wanted;
         lock (_gate)
@@ -195,7 +205,7 @@ internal sealed class WalFiles
         var free = Maker.NewName("free");
         _disk.Rename(file.Path, free);
         _disk.SyncDirectory(StorageLayout.WalFolder);
-        if (file.FileBytes == FileBytes && file.BytesKept == long.MaxValue)
+        if (file.FileBytes == FileBytes && file.BytesKept == long.MaxValue && !_stores.Erasure.Covers(file))
         {
             _spares.Enqueue(free);
         }
@@ -258,18 +268,8 @@ internal sealed class WalFiles
         }
 
         _demand.Add();
-        var (epoch, page) = (_nextEpoch++, new byte[WalFileHeader.PageBytes]);
-        new WalFileHeader(epoch, fileBytes).Write(page);
-        using (var file = _disk.Open(spare, FileUse.Write))
-        {
-            file.WriteAt(0, page);
-            file.Sync();
-        }
-
-        var path = WalPaths.PathOf(epoch);
-        _disk.Rename(spare, path);
-        _disk.SyncDirectory(StorageLayout.WalFolder);
-        var next = new WalFile(epoch, fileBytes, _disk.Open(path, FileUse.WalDirect))
+        var epoch = _nextEpoch++;
+        var next = new WalFile(epoch, fileBytes, Maker.Activate(spare, epoch, fileBytes))
         {
             Reserved = _onlyReserved.Remove(spare) ? new ReservedRoom(fileBytes) : null,
         };

@@ -213,6 +213,7 @@ internal sealed class WalLane : IDisposable
     {
         _writer.SyncIfDue();
         _space.PollFreeSpace();
+        _rotation.RollIfErased(_queue.HasHeld);
         _rotation.FindReleasable();
         if (_isBlocked)
         {

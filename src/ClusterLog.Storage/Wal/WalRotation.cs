@@ -73,6 +73,15 @@ internal sealed class WalRotation(
         return true;
     }
 
+    /// <summary>Goes on in the next file early, if a <see cref="WalErasure"/> covers this one.</summary>
+    public void RollIfErased(bool hasHeldWork)
+    {
+        if (writer.Current is { } current && !files.Maker.IsFull && files.IsToBeLeft(current))
+        {
+            TryRoll(hasHeldWork);
+        }
+    }
+
     /// <summary>
     /// After a start with no space for a next file, continues in the newest recovered one; false if that is not
     /// possible. Otherwise a few restarts on a full disk would use up all files, and nothing could be deleted any more.

@@ -39,7 +39,10 @@ internal sealed class WalStores
         IStorageDisk disk, StorageOptions options, TimeProvider time, ILogger logger, IEnumerable<WalFile> recovered)
     {
         (_disk, _options, _time, _logger, _files) = (disk, options, time, logger, [.. recovered]);
+        Erasure = new WalErasure(disk);
     }
+
+    public WalErasure Erasure { get; }
 
     /// <summary>Gets the files that no segment names any more.</summary>
     public Action<WalFile> Release { get; set; } = static _ => { };
@@ -186,7 +189,7 @@ internal sealed class WalStores
             file.HardlyWantedSince ??= _time.GetTimestamp();
         }
 
-        if (IsOld(file.HardlyWantedSince) || (isRoomWanted && bytes < file.FileBytes / 8 * 7))
+        if (Erasure.Covers(file) || IsOld(file.HardlyWantedSince) || (isRoomWanted && bytes < file.FileBytes / 8 * 7))
         {
             return true;
         }

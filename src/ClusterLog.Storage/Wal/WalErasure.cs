@@ -1,0 +1,41 @@
+using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
+
+namespace ClusterLog.Storage.Wal;
+
+/// <summary>
+/// Removes everything written so far from the WAL's files, except what segments still refer to. Files are normally
+/// reused as they are, so an idle broker would keep copies of deleted records for ever. The lane leaves the covered
+/// files, they are deleted instead of reused, and stores give back all other pages. A restart forgets the request.
+/// </summary>
+internal sealed class WalErasure(IStorageDisk disk)
+{
+    private volatile bool _isRequested;
+    private ulong _endEpoch;
+
+    /// <summary>Any thread.</summary>
+    public void Request() => _isRequested = true;
+
+    /// <summary>Whether a file may hold data that is to be erased. Any thread.</summary>
+    public bool Covers(WalFile file) => file.Epoch < Volatile.Read(ref _endEpoch);
+
+    /// <summary>If requested, deletes the spares and covers all other files. The thread of the WAL's files.</summary>
+    /// <param name="nextEpoch">Of the first file that does not exist yet.</param>
+    public bool TryBegin(Queue<string> spares, ulong nextEpoch)
+    {
+        if (!_isRequested)
+        {
+            return false;
+        }
+
+        _isRequested = false;
+        while (spares.TryDequeue(out var spare))
+        {
+            disk.Delete(spare);
+        }
+
+        disk.SyncDirectory(StorageLayout.WalFolder);
+        Volatile.Write(ref _endEpoch, nextEpoch);
+        return true;
+    }
+}
