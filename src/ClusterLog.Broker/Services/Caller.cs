@@ -37,6 +37,9 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
     /// <summary>Whether responses carry cluster and topic ids.</summary>
     public bool WantsIds { get; set; }
 
+    /// <summary>Whether it may combine added partitions with compaction, as Kafka's clients may.</summary>
+    public bool MayMoveKeys { get; set; }
+
     /// <summary>Whether a native client's handshake has enabled large records.</summary>
     public bool KnowsLargeRecords { get; set; }
 

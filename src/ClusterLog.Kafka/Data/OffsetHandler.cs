@@ -2,10 +2,12 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.Services.Fetching;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Kafka.Data;
@@ -43,12 +45,24 @@ internal sealed class OffsetHandler(ClientServices services)
             var (error, _, start) = await request.CallAsync(KafkaErrors.OfPartition, async call =>
             {
                 var end = (await LookUpAsync(call, new(topic.Name, partition.Index, Latest))).Offset;
+                RefuseIfOnlyCompacted(call, topic.Name);
                 return partition.Offset < Latest || partition.Offset > end
                     ? throw new BrokerException(ErrorCode.OffsetOutOfRange, $"The partition ends at offset {end}.")
                     : await _trim.TrimAsync(call, new(topic.Name, partition.Index), partition.Offset == Latest ? end : partition.Offset, body.TimeoutMs);
             });
             return new DeleteRecordsResponse.Partition(partition.Index, error == KafkaError.None ? start : -1, error);
         }))));
+
+    // Kafka protects the keys of such a topic, and its tools rely on that.
+    private void RefuseIfOnlyCompacted(KafkaCall call, string topic)
+    {
+        if (services.Metadata.Snapshot.Topics.GetValueOrDefault(topic) is { Config.Cleanup: CleanupPolicy.Compact })
+        {
+            call.Access.Topic(topic, AclOperation.Delete);
+            throw new KafkaErrorException(
+                KafkaError.PolicyViolation, "Records cannot be deleted from a topic with cleanup.policy=compact.");
+        }
+    }
 
     private async Task<ListOffsetsResponse.Partition> FindAsync(
         KafkaRequest request,

@@ -53,7 +53,8 @@ public sealed class PartitionProbeTests(DefaultBroker broker) : IClassFixture<De
         var snapshot = broker.Cluster[1].Metadata.Snapshot with { FeatureLevel = level };
 
         var error = await Assert.ThrowsAsync<BrokerException>(
-            () => ResizeRules.CheckAsync(new AddPartitionsCommand(topic.Name, 5, []), snapshot, NewProbe(Keep, static _ => [], level), Cancel));
+            () => ResizeRules.CheckAsync(
+                new(topic.Name, 5, []), snapshot, NewProbe(Keep, static _ => [], level), mayMoveKeys: false, Cancel));
 
         Assert.Equal(expected, error.Code);
     }

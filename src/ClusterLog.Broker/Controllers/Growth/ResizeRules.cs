@@ -13,9 +13,14 @@ namespace ClusterLog.Broker.Controllers.Growth;
 internal static class ResizeRules
 {
     /// <summary>Throws unless the partitions can be added now. Returns the command to propose.</summary>
+    /// <param name="mayMoveKeys">Whether a compacted topic may grow although it has records.</param>
     /// <exception cref="BrokerException">InvalidArgument with the reason; LeaderNotAvailable or FeatureLevelTooLow if it cannot check.</exception>
     public static async Task<AddPartitionsCommand> CheckAsync(
-        AddPartitionsCommand add, MetadataSnapshot snapshot, PartitionProbe probe, CancellationToken cancellationToken)
+        AddPartitionsCommand add,
+        MetadataSnapshot snapshot,
+        PartitionProbe probe,
+        bool mayMoveKeys,
+        CancellationToken cancellationToken)
     {
         if (!snapshot.Topics.TryGetValue(add.Name, out var topic) || add.PartitionCount <= topic.Partitions.Length)
         {
@@ -24,13 +29,17 @@ internal static class ResizeRules
 
         var facts = await probe.AskLeadersAsync(topic.Partitions, cancellationToken);
         var refused = $"Topic '{topic.Name}' cannot get more partitions now";
-        if (facts.Values.FirstOrDefault(static one => one.ResizeObstacle.Length > 0).ResizeObstacle is { } obstacle)
+
+        // A compacted topic has no subscriptions and takes no message ids, so its keys are the only obstacle.
+        var isChecked = !(mayMoveKeys && IsCompacted(topic.Config));
+        if (isChecked
+            && facts.Values.FirstOrDefault(static one => one.ResizeObstacle.Length > 0).ResizeObstacle is { } obstacle)
         {
             throw new BrokerException(
                 ErrorCode.InvalidArgument, $"{refused}: {obstacle}, or accept this with --force (Admin.ForceResizeTopicAsync).");
         }
 
-        if (IsCompacted(topic.Config) || topic.Subscriptions.Any(static one => one.Settings.IsByKey))
+        if (isChecked && (IsCompacted(topic.Config) || topic.Subscriptions.Any(static one => one.Settings.IsByKey)))
         {
             RequireAll(topic.Partitions, facts, snapshot, refused);
         }

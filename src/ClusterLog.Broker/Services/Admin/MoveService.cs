@@ -101,7 +101,8 @@ internal sealed class MoveService(ClientServices services)
         };
 
         // First, so that a refused request does not change the replica count either.
-        add = force ? add : await ResizeRules.CheckAsync(add, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
+        add = force ? add : await ResizeRules.CheckAsync(
+            add, services.Metadata.Snapshot, services.NewProbe(), request.Caller.MayMoveKeys, request.Caller.Closed);
         if (replicas != 0)
         {
             await ReserveReplicasAsync(name, replicas, only: null, request.Caller.Closed);

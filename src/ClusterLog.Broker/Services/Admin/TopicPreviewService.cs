@@ -33,7 +33,10 @@ internal sealed class TopicPreviewService(ClientServices services)
         Find(request, name, AclOperation.AlterConfigs);
         var change = new TopicSettingsInput(services).ForChange(name, settings);
         services.MetadataService.Preview(new AlterTopicCommand(name, change) { IsWide = change.IsWide });
-        return ResizeRules.CheckCompactionAsync(name, change, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
+        return request.Caller.MayMoveKeys
+            ? Task.CompletedTask
+            : ResizeRules.CheckCompactionAsync(
+                name, change, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
     }
 
     /// <summary>Unlike a resize, this also fails if the count would stay the same.</summary>
@@ -50,6 +53,7 @@ internal sealed class TopicPreviewService(ClientServices services)
 
         var add = new AddPartitionsCommand(name, partitions, placement ?? []) { IsPinned = placement is not null };
         services.MetadataService.Preview(add);
-        return ResizeRules.CheckAsync(add, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
+        return ResizeRules.CheckAsync(
+            add, services.Metadata.Snapshot, services.NewProbe(), request.Caller.MayMoveKeys, request.Caller.Closed);
     }
 }

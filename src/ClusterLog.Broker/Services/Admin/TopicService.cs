@@ -43,7 +43,12 @@ internal sealed class TopicService(ClientServices services)
             throw new BrokerException(ErrorCode.InvalidTopicName, AuditLog.ReadOnly);
         }
 
-        await ResizeRules.CheckCompactionAsync(name, change, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
+        if (!request.Caller.MayMoveKeys)
+        {
+            await ResizeRules.CheckCompactionAsync(
+                name, change, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
+        }
+
         return await services.MetadataService.AlterTopicAsync(
             name, change, services.AdminTimeout(timeoutMs), request.Caller.Closed, topicId);
     }
