@@ -150,7 +150,10 @@ internal sealed class HandSurvivors : IDisposable
     }
 
     /// <summary>One round of a broker's compactor.</summary>
-    public void Thin(int broker) => Run(async () =>
+    public void Thin(int broker) => Thin(broker, current: null);
+
+    /// <summary>The same for a broker that learns of other settings when it catches up with the metadata.</summary>
+    public void Thin(int broker, PartitionInfo? current) => Run(async () =>
     {
         var metadata = MetadataSnapshot.Empty with { ByGroup = MetadataSnapshot.Empty.ByGroup.Add(Info.Group, Info) };
         await using var compactor = new Compactor(
@@ -162,7 +165,14 @@ internal sealed class HandSurvivors : IDisposable
             new CleanTable(),
             new HorizonTable(),
             Cluster.Time,
-            NullLogger.Instance);
+            NullLogger.Instance)
+        {
+            TryCatchUpAsync = () =>
+            {
+                metadata = metadata with { ByGroup = metadata.ByGroup.SetItem(Info.Group, current ?? Info) };
+                return Task.FromResult(true);
+            },
+        };
         await compactor.RunOnceAsync(CancellationToken.None);
     });
 

@@ -73,7 +73,8 @@ internal sealed partial class Compactor
 
         // A log is cut in whole segments at a checkpoint, so a manual trim or a new limit may leave most of it on disk.
         var isFull = replica.Log.Storage.State == StorageState.Full || tenant is { IsNearlyFull: true };
-        var isUncut = (isFull || !partition.Address.Config.HasRetention)
+        // Compaction merges old segments with new ones, which would keep expired records until those expire too.
+        var isUncut = (isFull || !partition.Address.Config.HasRetention || partition.Address.Config.MayHaveCompacted)
             && replica.Log.FirstOffsetOnDisk < partition.StartOffset
             && replica.Services.FeatureLevel() >= FeatureLevel.Safeguards;
 

@@ -43,8 +43,12 @@ internal sealed partial class Compactor : IAsyncDisposable
     private readonly HorizonTable _horizons;
     private readonly Dictionary<GroupId, PartitionProgress> _progress = [];
     private readonly HashSet<GroupId> _putOff = [];
+    private readonly HashSet<GroupId> _compacted = [];
+    private readonly Dictionary<GroupId, CompactionLags> _lags = [];
+    private readonly ErasureSchedule _erasures = new();
     private readonly Rounds _rounds;
     private OffsetMap? _map;
+    private bool _awaitsSealing;
     private (TimeSpan EndedAt, TimeSpan Duration) _lastRound;
 
     /// <param name="metadata">Gives the newest metadata.</param>
@@ -64,6 +68,7 @@ internal sealed partial class Compactor : IAsyncDisposable
         (_options, _broker, _metadata, _storage) = (options, broker, metadata, storage);
         (_shards, _clean, _horizons, _time, _logger) = (shards, clean, horizons, time, logger);
         _pace = new Pace(options.BytesPerSecond, time);
+        TryCatchUpAsync = () => MetadataRead.TryCatchUpAsync(shards, time);
 
         // Whatever ends it, the logs are whole: partitions only grow until the broker is started again.
         var pause = options.Interval < CheckInterval ? options.Interval : CheckInterval;
@@ -77,25 +82,35 @@ internal sealed partial class Compactor : IAsyncDisposable
     /// <summary>Tells which tenants need their space back soon; null if none does.</summary>
     public TenantBytesTable? Tenants { get; init; }
 
+    /// <summary>Brings the metadata up to date, as <see cref="MetadataRead.TryCatchUpAsync"/> does.</summary>
+    public Func<Task<bool>> TryCatchUpAsync { get; init; }
+
     public void Start() => _rounds.Start();
 
     /// <summary>One round: compacts whatever is worth it, and tries what was put off in earlier ones again.</summary>
     internal async Task RunOnceAsync(CancellationToken cancellationToken)
     {
         _putOff.Clear();
+        _compacted.Clear();
+        _lags.Clear();
         while (await CompactOneAsync(cancellationToken))
         {
         }
 
         // Its memory is needed again only after a while.
         _map = null;
+        if (_erasures.TryTake(Now()))
+        {
+            _storage.EraseWal();
+        }
+
         await ThinAllAsync(cancellationToken);
     }
 
     /// <summary>Compacts the partition that is worth it most. False when none is.</summary>
     internal async Task<bool> CompactOneAsync(CancellationToken cancellationToken)
     {
-        if (Choose() is not { } choice)
+        if (await ChooseAsync(cancellationToken) is not { } choice)
         {
             return false;
         }
@@ -111,11 +126,13 @@ internal sealed partial class Compactor : IAsyncDisposable
     {
         var startedAt = Now();
         var paused = startedAt - _lastRound.EndedAt;
-        if (_options.Interval <= CheckInterval || paused >= _options.Interval
+        var isFollowUp = _awaitsSealing;
+        if (isFollowUp || _options.Interval <= CheckInterval || paused >= _options.Interval
             || (paused >= EarlyPauseFactor * _lastRound.Duration && Tenants is { IsAnyNearlyFull: true }))
         {
             await RunOnceAsync(cancellationToken);
             _lastRound = (Now(), Now() - startedAt);
+            _awaitsSealing &= !isFollowUp;
         }
     }
 
@@ -142,14 +159,16 @@ internal sealed partial class Compactor : IAsyncDisposable
         }
     }
 
-    private (PartitionInfo Partition, LogCompaction Log, CompactionStep Step)? Choose()
+    private async Task<(PartitionInfo Partition, LogCompaction Log, CompactionStep Step)?> ChooseAsync(
+        CancellationToken cancellationToken)
     {
-        var held = _metadata().ByGroup.Values.Where(IsCompacted).ToList();
+        // Progress and horizons stay valid while compaction is turned off.
+        var held = _metadata().ByGroup.Values.Where(one => one.Config.MayHaveCompacted && MayRewrite(one)).ToList();
         Forget(_progress.Keys.Except(held.Select(partition => partition.Group)).ToArray());
-        ((PartitionInfo, LogCompaction, CompactionStep)? Chosen, long Dirty) best = (null, -1);
+        ((PartitionInfo, LogCompaction, CompactionStep)? Chosen, long Rank) best = (null, -1);
         var (now, unixNow) = (Now(), ClusterClock.Of(_time).ConfirmedMs);
         var wait = TimeSpan.Zero;
-        foreach (var partition in held.Where(partition => !_putOff.Contains(partition.Group)))
+        foreach (var partition in held.Where(partition => IsCompacted(partition) && !_putOff.Contains(partition.Group)))
         {
             if (_storage.CompactionOf(partition.Group, _pace) is not { } log)
             {
@@ -157,17 +176,29 @@ internal sealed partial class Compactor : IAsyncDisposable
             }
 
             var progress = ProgressOf(partition.Group, log);
+            if (partition.Config.CompactionLagMaxMs != TopicConfig.Unlimited && progress.TakeErasure())
+            {
+                _erasures.Add(partition.Config.CompactionLagMaxMs);
+            }
+
             var horizon = _horizons.Of(partition.Group);
-            var dirt = LogDirt.Of(log, progress.Latest.To, TenantOf(partition) is { IsFull: true });
-            var step = progress.Next(dirt, horizon.At(unixNow, partition.Config.TombstoneGraceMs), now, _options);
+            var lags = await LagsOfAsync(partition, progress.Latest.To).WaitAsync(cancellationToken);
+            var dirt = LogDirt.Of(log, progress.Latest.To, lags, TenantOf(partition) is { IsFull: true });
+
+            // A topic's own settings hurry it once in a round, or the round might never end.
+            var config = _compacted.Contains(partition.Group) ? TopicConfig.Default : partition.Config;
+            var tombstonesEnd = horizon.At(unixNow, partition.Config.TombstoneGraceMs);
+            var step = progress.Next(dirt, tombstonesEnd, now, _options, config);
+            var rank = dirt.IsOverdue ? long.MaxValue : dirt.Dirty;
             if (step == CompactionStep.EndSegment)
             {
                 // It is sealed by the next look.
                 log.EndGrowing();
+                _awaitsSealing |= dirt.IsOverdue || config.SegmentMs != TopicConfig.Unlimited;
             }
-            else if (step != CompactionStep.None && dirt.Dirty > best.Dirty)
+            else if (step != CompactionStep.None && rank > best.Rank)
             {
-                best = ((partition, log, step), dirt.Dirty);
+                best = ((partition, log, step), rank);
             }
 
             var waited = progress.WaitOfTombstones(horizon.Pending, now);
@@ -176,6 +207,23 @@ internal sealed partial class Compactor : IAsyncDisposable
 
         Counters.TombstoneWait = wait;
         return best.Chosen;
+    }
+
+    private async Task<CompactionLags> LagsOfAsync(PartitionInfo partition, long from)
+    {
+        var (group, config) = (partition.Group, partition.Config);
+        if (!CompactionLags.AreSet(config))
+        {
+            return CompactionLags.None;
+        }
+
+        if (!_lags.TryGetValue(group, out var lags))
+        {
+            _lags[group] = lags = await _shards.AskAsync(group, shard =>
+                shard.Find(group)?.Machine is Partition state ? CompactionLags.Of(state, config, from) : default);
+        }
+
+        return lags with { IsOverdue = lags.IsOverdue && !_compacted.Contains(group) };
     }
 
     private void Forget(GroupId[] gone)
@@ -195,55 +243,13 @@ internal sealed partial class Compactor : IAsyncDisposable
 
     private TimeSpan Now() => TimeSpan.FromMilliseconds(_time.GetMilliseconds());
 
-    private bool IsCompacted(PartitionInfo partition) => partition.Config.Cleanup.HasFlag(CleanupPolicy.Compact) && MayRewrite(partition);
+    private static bool IsCompacted(PartitionInfo partition) => partition.Config.Cleanup.Has(CleanupPolicy.Compact);
 
     // What is committed in the memory of a majority can be lost: a record that went in its favour would be lost with it.
     private bool MayRewrite(PartitionInfo partition) =>
         partition.Config.Durability == Durability.Disk
         && !partition.IsDurabilityPending
         && !partition.RunningOn(_broker).IsNone;
-
-    private async Task CompactAsync(
-        PartitionInfo partition, LogCompaction log, CompactionStep step, CancellationToken cancellationToken)
-    {
-        var (started, group) = (_time.GetTimestamp(), partition.Group);
-        var progress = ProgressOf(group, log);
-        var earlier = progress.Latest;
-        var before = log.SealedBytes(0).All;
-        var horizon = _horizons.Of(group).At(ClusterClock.Of(_time).ConfirmedMs, partition.Config.TombstoneGraceMs);
-        var (stable, aborted) = await _shards.AskAsync(group, shard =>
-            shard.Find(group)?.Machine is Partition { Trimmer.Holds.IsEmpty: true } state ? (state.StableOffset, state.Aborted) : default).WaitAsync(cancellationToken);
-        if (stable == 0 || (step == CompactionStep.Compact && stable <= earlier.To))
-        {
-            PutOff(partition, "An open transaction or a backup blocks it, or its replica is still starting.");
-            return;
-        }
-
-        var compactor = new PartitionCompactor(_map ??= new OffsetMap(_options.MapBytesMax), stable, aborted);
-        var outcome = step == CompactionStep.Compact
-            ? await compactor.RunAsync(log, earlier.To, horizon, cancellationToken)
-            : await compactor.DropTombstonesAsync(log, earlier, horizon, cancellationToken);
-        var isCut = !ReferenceEquals(progress.Life, log.Life) || (step == CompactionStep.Compact
-            ? outcome.To <= earlier.To
-            : outcome.Remaining.First < Math.Min(horizon, earlier.To));
-        if (isCut)
-        {
-            PutOff(partition, "Its segments changed during compaction.");
-            return;
-        }
-
-        progress.Note(outcome, step);
-        _clean.Set(group, progress.Life, outcome.CleanTo);
-        Counters.RunEnded(outcome.Superseded, outcome.Tombstones, before, log.SealedBytes(0).All);
-        _logger.PartitionCompacted(
-            partition,
-            outcome.To,
-            before,
-            log.SealedBytes(0).All,
-            outcome.Superseded,
-            outcome.Tombstones,
-            _time.GetElapsedTime(started).TotalSeconds);
-    }
 
     private void PutOff(PartitionInfo partition, string reason)
     {

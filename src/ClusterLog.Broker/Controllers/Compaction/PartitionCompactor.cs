@@ -17,7 +17,7 @@ namespace ClusterLog.Broker.Controllers.Compaction;
 /// rest. The horizon is what they do agree on: below it, no replica holds what a mark deletes.
 /// </para>
 /// </summary>
-/// <param name="stableOffset">Records from here on may still be aborted, and supersede nothing.</param>
+/// <param name="stableOffset">Records from here on may still be aborted or are too young: they change nothing.</param>
 /// <param name="aborted">These records supersede nothing, and are removed.</param>
 internal sealed class PartitionCompactor(OffsetMap map, long stableOffset = long.MaxValue, AbortedOffsets aborted = default)
 {
@@ -27,6 +27,10 @@ internal sealed class PartitionCompactor(OffsetMap map, long stableOffset = long
     private long _countedTo;
     private long _superseded;
     private long _tombstones;
+    private bool _isStopped;
+
+    /// <summary>Once this is false, nothing more is removed, and the run counts as cut short.</summary>
+    public Func<bool> IsWanted { get; init; } = static () => true;
 
     /// <summary>Compacts what lies before an offset that it finds.</summary>
     /// <param name="log">The partition's log.</param>
@@ -42,7 +46,7 @@ internal sealed class PartitionCompactor(OffsetMap map, long stableOffset = long
         var until = Math.Min(log.SealedOffset, stableOffset);
         await log.ReadAsync(from, entry => entry.NextOffset <= stableOffset && Note(entry, ref until), cancellationToken);
         Begin(until, Math.Min(horizon, until));
-        return await log.RewriteAsync(until, Compact, concerns: null, cancellationToken)
+        return await log.RewriteAsync(until, Compact, concerns: null, cancellationToken) && !_isStopped
             ? new(until, Math.Min(until, _understoodTo), _superseded, _tombstones, _remaining)
             : new(from, 0, _superseded, _tombstones, _remaining);
     }
@@ -66,7 +70,7 @@ internal sealed class PartitionCompactor(OffsetMap map, long stableOffset = long
         {
             Superseded = 0,
             Tombstones = _tombstones,
-            Remaining = known.After(_remaining, isDone ? below : 0),
+            Remaining = known.After(_remaining, isDone && !_isStopped ? below : 0),
         };
     }
 
@@ -99,7 +103,8 @@ internal sealed class PartitionCompactor(OffsetMap map, long stableOffset = long
 
     private byte[]? Compact(LogEntry entry)
     {
-        if (entry.Kind != EntryKind.Data)
+        _isStopped = _isStopped || !IsWanted();
+        if (_isStopped || entry.Kind != EntryKind.Data)
         {
             return null;
         }
@@ -116,7 +121,7 @@ internal sealed class PartitionCompactor(OffsetMap map, long stableOffset = long
 
     private bool Keeps(BatchRecord record)
     {
-        if (aborted.Contains(record.Offset))
+        if (record.Offset < stableOffset && aborted.Contains(record.Offset))
         {
             return Drop(record.Offset, ref _superseded);
         }

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.State.Metadata;
 
 namespace ClusterLog.Broker.Controllers.Compaction;
 
@@ -13,6 +14,8 @@ internal sealed class PartitionProgress
     private TimeSpan? _dirtySince;
     private TimeSpan? _waitingSince;
     private long _waitingBehind;
+    private bool _hasSealedOverdue;
+    private bool _needsErasure;
 
     /// <param name="life">That of the log.</param>
     public PartitionProgress(object life)
@@ -29,36 +32,58 @@ internal sealed class PartitionProgress
     /// <summary>A run has ended.</summary>
     public void Note(CompactionOutcome outcome, CompactionStep step)
     {
+        // The first run stands in for those before a restart.
+        _needsErasure |= outcome.Superseded > 0 || Latest.To == 0;
         Latest = outcome;
         if (step == CompactionStep.Compact)
         {
-            _dirtySince = null;
+            (_dirtySince, _hasSealedOverdue) = (null, false);
         }
+    }
+
+    /// <summary>Whether values were removed since the last call, of which the WAL may have copies.</summary>
+    public bool TakeErasure()
+    {
+        (var needsErasure, _needsErasure) = (_needsErasure, false);
+        return needsErasure;
     }
 
     /// <summary>
     /// What to do next. A run is due at once when as much is dirty as <see cref="CompactionOptions.DirtyPercentMin"/> says,
     /// and with less after a while that is longer the less it is: so everything comes to be compacted, and a run never reads
-    /// much for little. On a full disk nothing waits.
+    /// much for little. On a full disk, and at the maximum lag, nothing waits.
     /// </summary>
     /// <param name="horizon">Tombstones below it may go.</param>
     /// <param name="now">By a monotonic clock.</param>
-    public CompactionStep Next(LogDirt dirt, long horizon, TimeSpan now, CompactionOptions options)
+    /// <param name="config">Its dirty ratio and segment time replace those of the broker.</param>
+    public CompactionStep Next(LogDirt dirt, long horizon, TimeSpan now, CompactionOptions options, TopicConfig config)
     {
         _dirtySince = dirt.Dirty + dirt.Growing == 0 ? null : _dirtySince ?? now;
         var waited = now - (_dirtySince ?? now);
-        if (dirt.IsUrgent)
+        if (dirt is { IsOverdue: true, HasUnsealedRecords: true } && !_hasSealedOverdue)
+        {
+            // First, so that one run is enough.
+            _hasSealedOverdue = true;
+            return CompactionStep.EndSegment;
+        }
+
+        if (dirt.IsUrgent || (dirt.IsOverdue && (dirt.Dirty > 0 || dirt.HasUnsealedRecords)))
         {
             return dirt.Dirty > 0 ? CompactionStep.Compact : CompactionStep.EndSegment;
         }
 
-        if (IsDue(dirt.Dirty, dirt.Sealed, waited, options))
+        var percentMin = config.CompactionDirtyRatio < 0 ? options.DirtyPercentMin : 100 * config.CompactionDirtyRatio;
+        if (IsDue(dirt.Dirty, dirt.Sealed, waited, percentMin, options))
         {
             return CompactionStep.Compact;
         }
 
-        var mayEnd = dirt.Growing >= EarlyBytes || waited >= options.SegmentAgeMax;
-        if (mayEnd && IsDue(dirt.Dirty + dirt.Growing, dirt.Sealed + dirt.Growing, waited, options))
+        // The records may have come just after the previous round.
+        var isOld = dirt.HasUnsealedRecords
+            && config.SegmentMs != TopicConfig.Unlimited
+            && (waited + options.Interval).TotalMilliseconds >= config.SegmentMs;
+        var mayEnd = isOld || dirt.Growing >= EarlyBytes || waited >= options.SegmentAgeMax;
+        if (mayEnd && IsDue(dirt.Dirty + dirt.Growing, dirt.Sealed + dirt.Growing, waited, percentMin, options))
         {
             return CompactionStep.EndSegment;
         }
@@ -86,7 +111,7 @@ internal sealed class PartitionProgress
         return now - _waitingSince.Value;
     }
 
-    private static bool IsDue(long dirty, long all, TimeSpan waited, CompactionOptions options)
+    private static bool IsDue(long dirty, long all, TimeSpan waited, double percentMin, CompactionOptions options)
     {
         if (dirty == 0)
         {
@@ -94,7 +119,6 @@ internal sealed class PartitionProgress
         }
 
         var percent = 100.0 * dirty / all;
-        return percent >= options.DirtyPercentMin
-            || waited * percent >= options.SegmentAgeMax * options.DirtyPercentMin;
+        return percent >= percentMin || waited * percent >= options.SegmentAgeMax * percentMin;
     }
 }

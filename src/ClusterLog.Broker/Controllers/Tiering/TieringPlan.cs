@@ -50,7 +50,8 @@ internal sealed record TieringPlan(
         var wanted = Math.Max(
             config.LocalRetentionBytes == TopicConfig.Unlimited ? 0 : log.OffsetOfLastBytes(config.LocalRetentionBytes),
             config.LocalRetentionMs == TopicConfig.Unlimited ? 0 : partition.Ages.SkipOlder(
-                Math.Max(partition.StartOffset, log.FirstOffset), Excess.CutoffOf(config.LocalRetentionMs, partition.UnixNow)));
+                Math.Max(partition.StartOffset, log.FirstOffset),
+                Excess.CutoffOf(Excess.LimitOf(config.LocalRetentionMs), partition.UnixNow)));
 
         // Message ids are read from the local log after a restart.
         var allowed = Math.Min(manifest.NextOffset, partition.HasMessageIds ? partition.MessageIdsFrom : long.MaxValue);

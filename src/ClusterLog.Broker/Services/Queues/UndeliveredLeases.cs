@@ -30,8 +30,18 @@ internal sealed class UndeliveredLeases(IShards shards, TimeProvider time, Func<
     }
 
     /// <summary>Takes the expired records out of what was read, and discards them. If that fails, a later sweep does.</summary>
-    public LeaseRead RemoveExpired(SubscribedPartition asked, LeaseRead read, LeaseExpiry expiry) =>
-        read.Leases.Count == 0 || read.Leases[0].First >= Math.Max(expiry.TtlEnd, expiry.ExpiriesEnd) ? read : Remove(asked, read, FindExpired(read, expiry));
+    /// <remarks>So it does with records that another leader had, and compaction has removed from this one.</remarks>
+    public LeaseRead RemoveExpired(SubscribedPartition asked, LeaseRead read, LeaseExpiry expiry)
+    {
+        if (asked.Partition.Config.WasCompacted)
+        {
+            read = Remove(asked, read, MissingRecords.Of(read.Batches), DiscardReason.Purged);
+        }
+
+        return read.Leases.Count == 0 || read.Leases[0].First >= Math.Max(expiry.TtlEnd, expiry.ExpiriesEnd)
+            ? read
+            : Remove(asked, read, FindExpired(read, expiry), DiscardReason.Expired);
+    }
 
     private OffsetSet FindExpired(LeaseRead read, LeaseExpiry expiry)
     {
@@ -53,7 +63,7 @@ internal sealed class UndeliveredLeases(IShards shards, TimeProvider time, Func<
         return expired.Offsets;
     }
 
-    private LeaseRead Remove(SubscribedPartition asked, LeaseRead read, OffsetSet expired)
+    private LeaseRead Remove(SubscribedPartition asked, LeaseRead read, OffsetSet expired, DiscardReason reason)
     {
         if (expired.Count == 0 || read.Leases.SelectMany(ExpiredOf).ToList() is not { Count: > 0 } ranges)
         {
@@ -61,8 +71,8 @@ internal sealed class UndeliveredLeases(IShards shards, TimeProvider time, Func<
         }
 
         var (partition, subscription) = asked;
-        var change = new DiscardChange(
-            subscription.Id, ranges, DiscardReason.Expired, subscription.Settings.Policy.DeadLettersDiscards is true, read.Leases[0].Token);
+        var deadLetters = reason == DiscardReason.Expired && subscription.Settings.Policy.DeadLettersDiscards is true;
+        var change = new DiscardChange(subscription.Id, ranges, reason, deadLetters, read.Leases[0].Token);
         shards.Post(partition.Group, new DiscardWork(partition, subscription, change)
         {
             DeadlineMilliseconds = time.GetMilliseconds() + QueueWork.CommitMilliseconds,

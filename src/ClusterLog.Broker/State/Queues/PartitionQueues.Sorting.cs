@@ -69,7 +69,11 @@ internal sealed partial class PartitionQueues
         backlog.HasReady(UnixNow, queue);
         var exchange = backlog.Delayed.BeginExchange(queue.Aside.Count);
         var task = exchange is null && FindGap(backlog, queue) is { } gap
-            ? new SortTask(_partition.Address, info, backlog, gap) { PlainEnd = Bounds.PlainEnd, Aborted = _partition.Aborted }
+            ? new SortTask(_partition.Address, info, backlog, gap)
+            {
+                PlainEnd = _partition.Address.Config.WasCompacted ? 0 : Bounds.PlainEnd,
+                Aborted = _partition.Aborted,
+            }
             : null;
         return new SortNeed(backlog.Delayed, backlog.Delayed.HasTimetable, exchange, task);
     }
@@ -106,6 +110,7 @@ internal sealed partial class PartitionQueues
     private bool IsSorted(SubscriptionInfo subscription) =>
         subscription.Settings.IsSorted
         || _sortedForDiscards.Contains(subscription.Id)
+        || _partition.Address.Config.WasCompacted
         || _partition.DeliveriesFrom < _partition.HighWatermark
         || Table.Find(subscription.Id) is { Aside.Count: > 0 };
 

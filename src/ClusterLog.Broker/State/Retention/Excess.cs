@@ -10,6 +10,9 @@ internal readonly record struct Excess(long BySize, long ByAge, long Cutoff)
 
     public long End => Math.Max(BySize, ByAge);
 
+    /// <summary>A retention time as an age limit. Zero means none for other limits, but keeps nothing here.</summary>
+    public static long LimitOf(long retentionMs) => retentionMs == 0 ? 1 : retentionMs;
+
     /// <summary>The cutoff of an age limit; a limit below 1 means none.</summary>
     public static long CutoffOf(long limitMs, long unixNow) => limitMs > 0 ? unixNow - Math.Min(limitMs, long.MaxValue / 2) : NoCutoff;
 }

@@ -148,6 +148,12 @@ internal sealed class PartitionRetention(IRetentionHost partition)
     private long StartBySize(long first)
     {
         var bytes = Config.RetentionBytes;
+        if (bytes == 0 && Config.HasRetention)
+        {
+            // Also what has not reached the segments yet.
+            return partition.HighWatermark;
+        }
+
         var start = bytes == TopicConfig.Unlimited || !Config.HasRetention ? 0 : OffsetOfLastBytes(bytes);
         return start <= first ? start : OffsetOfLastBytes(Math.Max(0, bytes - _pace.StepBytes));
     }
@@ -162,7 +168,7 @@ internal sealed class PartitionRetention(IRetentionHost partition)
     }
 
     private long AgeCutoff() => Math.Max(
-        Config.HasRetention ? Excess.CutoffOf(Config.RetentionMs, partition.ConfirmedNow) : Excess.NoCutoff,
+        Excess.CutoffOf(Config.HasRetention ? Excess.LimitOf(Config.RetentionMs) : 0, partition.ConfirmedNow),
         Config.Depth.Sheds ? Excess.CutoffOf(Config.Depth.AgeMs, partition.ConfirmedNow) : Excess.NoCutoff);
 
     /// <summary>

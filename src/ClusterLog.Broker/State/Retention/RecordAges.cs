@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Retention;
@@ -55,7 +56,11 @@ internal sealed class RecordAges(IRetentionHost partition)
         var config = partition.Address.Config;
         _shortestLimit = partition.Address.ServedSubscriptions
             .SelectMany(static subscription => new[] { subscription.Settings.Depth.AgeMs, subscription.Settings.Policy.TtlMs ?? 0 })
-            .Concat([config.Depth.AgeMs, config.HasRetention ? config.RetentionMs : 0, config.LocalRetentionMs])
+            .Concat([config.Depth.AgeMs, config.HasRetention ? Excess.LimitOf(config.RetentionMs) : 0])
+            .Append(Excess.LimitOf(config.LocalRetentionMs))
+            .Concat(config.Cleanup.Has(CleanupPolicy.Compact)
+                ? [config.CompactionLagMinMs, config.CompactionLagMaxMs]
+                : Array.Empty<long>())
             .Min(static limit => limit > 0 ? limit : Never);
         MarkSoon();
     }

@@ -31,6 +31,9 @@ internal sealed record RetentionPace(LogPace Log, CheckpointPace Checkpoints, lo
     /// <summary>The shard looks once a second.</summary>
     private const long StepMillisecondsMin = 1_000;
 
+    /// <summary>A short <c>segment.time</c> causes checkpoints and trims at most this often.</summary>
+    private const long SegmentTimeStepMillisecondsMin = 30_000;
+
     private const long SegmentAgeMillisecondsMax = 30L * 86_400_000;
 
     /// <summary>
@@ -46,11 +49,28 @@ internal sealed record RetentionPace(LogPace Log, CheckpointPace Checkpoints, lo
     /// </param>
     public static RetentionPace Of(TopicConfig config, StorageOptions storage)
     {
-        var pace = OfRetention(config, storage);
+        var pace = OfRetention(config, storage).WithSegmentTime(config.SegmentMs);
         var largest = pace.Log.SegmentBytesMax > 0 ? pace.Log.SegmentBytesMax : storage.SegmentBytesMax;
         return config.SegmentBytes == TopicConfig.Unlimited
             ? pace
             : pace with { Log = pace.Log with { SegmentBytesMax = Math.Min(largest, Math.Max(config.SegmentBytes, storage.SegmentFlushBytes)) } };
+    }
+
+    // A closed segment leaves the disk only after a checkpoint and a trim, so these follow it.
+    private RetentionPace WithSegmentTime(long segmentMs)
+    {
+        if (segmentMs == TopicConfig.Unlimited)
+        {
+            return this;
+        }
+
+        var step = Math.Max(segmentMs, SegmentTimeStepMillisecondsMin);
+        return this with
+        {
+            Log = Log with { SegmentAgeWanted = TimeSpan.FromMilliseconds(segmentMs) },
+            Checkpoints = Checkpoints with { AgeMaxMilliseconds = Math.Min(Checkpoints.AgeMaxMilliseconds, step) },
+            StepMilliseconds = Math.Min(StepMilliseconds, step),
+        };
     }
 
     private static RetentionPace OfRetention(TopicConfig config, StorageOptions storage)
@@ -96,7 +116,10 @@ internal sealed record RetentionPace(LogPace Log, CheckpointPace Checkpoints, lo
             stepTime);
     }
 
-    private static long Local(long total, long local) => local == TopicConfig.Unlimited ? total : Least(total, local);
+    private static long Local(long total, long local) =>
+        local == TopicConfig.Unlimited ? total
+        : total == TopicConfig.Unlimited ? local
+        : Math.Min(total, local);
 
     /// <summary>The lower of a limit of retention and one of depth; <see cref="TopicConfig.Unlimited"/> where there is neither.</summary>
     private static long Least(long retention, long depth) =>

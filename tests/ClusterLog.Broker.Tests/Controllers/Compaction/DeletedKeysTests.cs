@@ -88,6 +88,46 @@ public sealed class DeletedKeysTests
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Overwrite_WithAMaximumLag_LeavesTheValueInNoFile()
+    {
+        await using var cluster = await StartAsync(brokers: 3, options =>
+        {
+            options.Compaction.SegmentAgeMax = TimeSpan.FromDays(1);
+        });
+        await using var client = cluster.CreateClient();
+        await CreateAsync(client, new() { ["cleanup"] = "compact" });
+        await using var producer = client.CreateProducer();
+        await WriteAsync(producer, _ => "to-be-erased");
+        await WriteAsync(producer, key => key % 2 == 0 ? "second" : null);
+        Assert.True(IsInAnyFile());
+
+        var lag = new Dictionary<string, string> { ["max.compaction.lag.ms"] = "100" };
+        await client.Admin.AlterTopicAsync(Topic, lag, Cancelled);
+
+        // The round trip leaves the brokers time between two searches.
+        await EventuallyAsync(async () => (await ReadAsync(client)).Count == Keys && !IsInAnyFile());
+        await RestartAsync(cluster, static () => { });
+        await CheckAsync(client, "second");
+
+        bool IsInAnyFile()
+        {
+            try
+            {
+                return Enumerable.Range(1, 3)
+                    .SelectMany(id => Directory.GetDirectories(cluster.OptionsOf(id).DataDirectory))
+                    .SelectMany(static folder => Directory.GetFiles(folder, "*", SearchOption.AllDirectories))
+                    .Any(static path => File.ReadAllBytes(path).AsSpan().IndexOf("to-be-erased"u8) >= 0);
+            }
+            catch (FileNotFoundException)
+            {
+                // A file was renamed or deleted meanwhile, so look again.
+                return true;
+            }
+        }
+    }
+
+    [Fact]
     public async Task CompactAndDelete_WhileBothRun_ServesTheLatestBehindTheStart()
     {
         await using var cluster = await StartAsync(brokers: 1, options =>

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Controllers.Compaction;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.State.Metadata;
 
 namespace ClusterLog.Broker.Tests.Controllers.Compaction;
 
@@ -9,6 +10,7 @@ public sealed class PartitionProgressTests
 
     private readonly CompactionOptions _options = new();
     private readonly PartitionProgress _progress = new(new object());
+    private TopicConfig _config = TopicConfig.Default;
 
     [Fact]
     public void Next_OfNothing_IsNone() =>
@@ -59,6 +61,25 @@ public sealed class PartitionProgressTests
     }
 
     [Fact]
+    public void Next_Overdue_SealsOnceAndThenRunsForLittle()
+    {
+        var dirt = new LogDirt(10, 100 * MiB, 10) { IsOverdue = true, HasUnsealedRecords = true };
+        Assert.Equal(CompactionStep.EndSegment, Next(dirt, minutes: 0));
+        Assert.Equal(CompactionStep.Compact, Next(dirt, minutes: 0));
+    }
+
+    [Fact]
+    public void Next_WithSegmentTimeAndDirtyRatio_FollowsTheTopic()
+    {
+        var small = new LogDirt(0, 49_000, 1_000) { HasUnsealedRecords = true };
+        _config = new TopicConfig { SegmentMs = 120_000, CompactionDirtyRatio = 0.01 };
+        Assert.Equal(CompactionStep.None, Next(small, minutes: 0));
+        Assert.Equal(CompactionStep.None, Next(small with { HasUnsealedRecords = false }, minutes: 2));
+        Assert.Equal(CompactionStep.EndSegment, Next(small, minutes: 2));
+        Assert.Equal(CompactionStep.Compact, Next(new LogDirt(1_000, 50_000, 0), minutes: 2));
+    }
+
+    [Fact]
     public void Next_OnceTheHorizonHasPassedATombstone_IsARunOverThose()
     {
         var left = new TombstoneMap(1_000);
@@ -83,5 +104,5 @@ public sealed class PartitionProgressTests
     }
 
     private CompactionStep Next(LogDirt dirt, int minutes, long horizon = 0) =>
-        _progress.Next(dirt, horizon, TimeSpan.FromMinutes(minutes), _options);
+        _progress.Next(dirt, horizon, TimeSpan.FromMinutes(minutes), _options, _config);
 }

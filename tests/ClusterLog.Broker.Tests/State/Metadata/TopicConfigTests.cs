@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Retention;
@@ -56,13 +57,17 @@ public sealed class TopicConfigTests
 
     [Theory]
     [InlineData("retention=1", "Unknown topic setting 'retention'. The settings are cleanup, retention.bytes, ")]
-    [InlineData("cleanup=none", "cleanup must be 'delete', 'compact', 'compact,delete' or 'acked'; found 'none'.")]
+    [InlineData("cleanup=x", "cleanup must be 'delete', 'compact', 'compact,delete', 'acked' or 'none'; found 'x'.")]
+    [InlineData("cleanup=none overflow=drop-oldest depth.records=1", "cannot be combined with cleanup=none")]
+    [InlineData("compaction.lag.min=2h compaction.lag.max=1h", "must not exceed compaction.lag.max")]
+    [InlineData("compaction.dirty.ratio=1.1", "must be -1 or a number from 0 to 1")]
+    [InlineData("compaction.dirty.ratio=NaN", "must be -1 or a number from 0 to 1")]
+    [InlineData("segment.time=0", "segment.time must be -1 or a duration of at least 1ms")]
     [InlineData("cleanup=delete,delete", "found 'delete,delete'.")]
-    [InlineData("retention.bytes=0", "retention.bytes must be -1 or a size in bytes")]
-    [InlineData("retention.bytes=-2", "found '-2'.")]
+    [InlineData("retention.bytes=-2MiB", "retention.bytes must be -1 or a size in bytes")]
     [InlineData("retention.bytes=many", "found 'many'.")]
     [InlineData("retention.bytes=99999999999TiB", "found '99999999999TiB'.")]
-    [InlineData("retention.time=0", "retention.time must be -1 or a duration of at least 1ms")]
+    [InlineData("retention.time=-2", "retention.time must be -1 or a duration")]
     [InlineData("retention.time=10", "found '10'.")]
     [InlineData("retention.time=-1h", "found '-1h'.")]
     [InlineData("durability=ram", "durability must be 'disk' or 'memory'; found 'ram'.")]
@@ -87,6 +92,47 @@ public sealed class TopicConfigTests
         var error = Assert.Throws<BrokerException>(() => TopicConfigText.Parse(Settings(given)));
         Assert.Equal(ErrorCode.InvalidArgument, error.Code);
         Assert.Contains(expected, error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("retention.bytes=-7", "retention.bytes=-1")]
+    [InlineData("retention.ms=9223372036854775806", "retention.time=-1")]
+    [InlineData("retention.ms=0", "retention.time=0")]
+    [InlineData("cleanup.policy=[]", "cleanup=none")]
+    [InlineData("max.compaction.lag.ms=9223372036854775807", "compaction.lag.max=-1")]
+    [InlineData("min.compaction.lag.ms=9223372036854775807", "compaction.lag.min=922337203685477ms")]
+    [InlineData("min.cleanable.dirty.ratio=1.0E-2", "compaction.dirty.ratio=0.01")]
+    [InlineData("message.timestamp.type=LogAppendTime", "timestamp.type=append")]
+    public void Parse_KafkaSpelling_MeansOurs(string kafka, string ours) =>
+        Assert.Equal(Written(TopicConfigText.Parse(Settings(ours))), Written(TopicConfigText.Parse(Settings(kafka))));
+
+    [Theory]
+    [InlineData("delete")]
+    [InlineData("acked")]
+    [InlineData("none")]
+    public void Apply_CompactionTurnedOff_IsRemembered(string cleanup)
+    {
+        var state = State();
+        var config = new TopicConfig { Cleanup = CleanupPolicy.Compact };
+        Assert.True(Apply(state, new CreateTopicCommand("t", 1, 1, 0, [[1]]) { Config = config }).IsOk);
+        var before = state.Snapshot with { FeatureLevel = FeatureLevel.KafkaTools };
+
+        var (after, result) = TopicConfigRules.Alter(before, Alter($"cleanup={cleanup}"));
+
+        Assert.True(result.IsOk);
+        state.Restore(after.Version, MetadataSnapshotCodec.Encode(after));
+        var stored = state.Snapshot.Topics["t"].Partitions[0].Config;
+        Assert.True(stored.MayHaveCompacted);
+        Assert.Null(stored.RefuseQueues());
+    }
+
+    [Fact]
+    public void SegmentTime_Tiny_MakesFewFiles()
+    {
+        var pace = RetentionPace.Of(new TopicConfig { SegmentMs = 1 }, new()).Log;
+
+        Assert.True(pace.IsOld(TimeSpan.FromSeconds(2), segments: 1));
+        Assert.False(pace.IsOld(TimeSpan.FromDays(365), segments: 200));
     }
 
     [Fact]
@@ -121,8 +167,8 @@ public sealed class TopicConfigTests
     {
         var bad = new[]
         {
-            new TopicConfig { Cleanup = CleanupPolicy.None }, new TopicConfig { Cleanup = (CleanupPolicy)4 },
-            new TopicConfig { RetentionBytes = 0 }, new TopicConfig { RetentionMs = -2 },
+            new TopicConfig { Cleanup = (CleanupPolicy)8 }, new TopicConfig { Cleanup = (CleanupPolicy)4 },
+            new TopicConfig { RetentionBytes = -2 }, new TopicConfig { RetentionMs = -2 },
             new TopicConfig { Durability = (Durability)2 }, new TopicConfig { TombstoneGraceMs = -1 },
             new TopicConfig { MaxRecordBytes = 0 }, new TopicConfig { MaxRecordBytes = 1L << 31 },
             new TopicConfig { DeduplicationMs = -1 }, new TopicConfig { DeduplicationMs = TopicConfig.DeduplicationMsMax + 1 },
@@ -166,7 +212,7 @@ public sealed class TopicConfigTests
     }
 
     [Theory]
-    [InlineData("cleanup=delete", "compaction cannot be turned off, so cleanup must be 'compact' or 'compact,delete'")]
+    [InlineData("cleanup=delete", "compaction cannot be turned off below feature level 25")]
     [InlineData("durability=memory", "durability cannot be changed below feature level 3")]
     public void Apply_OfAnAlterationThatATopicCannotTake_IsRefusedInWords(string change, string expected)
     {
@@ -179,7 +225,7 @@ public sealed class TopicConfigTests
         Assert.Equal(config, state.Snapshot.Topics["t"].Config);
         Assert.Equal(
             ErrorCode.UnknownTopic, Apply(state, Alter("retention.time=1d") with { Name = "u" }).Error);
-        var outOfRange = new TopicConfigChange().With(TopicDescriptors.RetentionBytes, 0);
+        var outOfRange = new TopicConfigChange().With(TopicDescriptors.RetentionBytes, -2);
         Assert.Equal(ErrorCode.InvalidArgument, Apply(state, new AlterTopicCommand("t", outOfRange)).Error);
     }
 

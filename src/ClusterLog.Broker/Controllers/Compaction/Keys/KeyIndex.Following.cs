@@ -32,7 +32,9 @@ internal sealed partial class KeyIndex
 
         foreach (var group in _followed.Keys)
         {
-            if (!snapshot.ByGroup.TryGetValue(group, out var partition) || partition.RunningOn(_broker).IsNone)
+            if (!snapshot.ByGroup.TryGetValue(group, out var partition)
+                || partition.RunningOn(_broker).IsNone
+                || !partition.Config.Cleanup.Has(CleanupPolicy.Compact))
             {
                 _followed.TryRemove(group, out _);
             }

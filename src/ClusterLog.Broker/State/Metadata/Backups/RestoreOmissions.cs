@@ -178,6 +178,6 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
         Source.Topics.TryGetValue(name, out var topic) && QueueRules.IsTemporary(Source, topic);
 
     private static bool HasAgeLimit(TopicInfo topic) =>
-        topic.Config is { RetentionMs: > 0 } or { Depth.AgeMs: > 0 }
+        topic.Config is { RetentionMs: >= 0 } or { Depth.AgeMs: > 0 }
         || topic.Subscriptions.Any(static one => one.Settings is { Depth.AgeMs: > 0 } or { Policy.TtlMs: > 0 });
 }

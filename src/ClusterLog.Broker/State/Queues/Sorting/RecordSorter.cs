@@ -19,6 +19,9 @@ internal sealed class RecordSorter(SortTask task) : IDisposable
     // What the queue has passed already was filtered then.
     private readonly RecordFilter? _filter = task.Gap.IsNew ? task.Subscription.Filter : null;
 
+    // A record that another leader has set aside may be compacted away here. Only a receive can end its wait.
+    private readonly bool _addsMissing = !task.Gap.IsNew && task.Partition.Config.WasCompacted;
+
     private long _end = task.Gap.First;
 
     /// <summary>Whether there is nothing more to read at this time.</summary>
@@ -118,8 +121,11 @@ internal sealed class RecordSorter(SortTask task) : IDisposable
             return opened.Message;
         }
 
+        var next = reader.Header.BaseOffset;
         while (reader.TryRead(out var record))
         {
+            AddMissing(next, record.Offset);
+            next = record.Offset + 1;
             if (_filter is null || _filter.Matches(record))
             {
                 var key = _isByKey ? KeyOf(record, reader.Deliveries) : 0;
@@ -127,7 +133,16 @@ internal sealed class RecordSorter(SortTask task) : IDisposable
             }
         }
 
+        AddMissing(next, reader.Header.NextOffset);
         return reader.Error;
+    }
+
+    private void AddMissing(long first, long end)
+    {
+        for (var offset = first; _addsMissing && offset < end; offset++)
+        {
+            Add(new SortedRecord(offset));
+        }
     }
 
     private void Add(in SortedRecord record)

@@ -1,0 +1,84 @@
+using ClusterLog.Broker.Foundation.Clocks;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Storage.Compaction;
+
+namespace ClusterLog.Broker.Controllers.Compaction;
+
+/// <content>One run over the partition that was chosen.</content>
+internal sealed partial class Compactor
+{
+    private async Task CompactAsync(
+        PartitionInfo partition, LogCompaction log, CompactionStep step, CancellationToken cancellationToken)
+    {
+        var (started, group) = (_time.GetTimestamp(), partition.Group);
+        var progress = ProgressOf(group, log);
+        var earlier = progress.Latest;
+        var before = log.SealedBytes(0).All;
+        var horizon = _horizons.Of(group).At(ClusterClock.Of(_time).ConfirmedMs, partition.Config.TombstoneGraceMs);
+        if (await PrepareAsync(partition, earlier.To, step, cancellationToken) is not { } compactor)
+        {
+            return;
+        }
+
+        var outcome = step == CompactionStep.Compact
+            ? await compactor.RunAsync(log, earlier.To, horizon, cancellationToken)
+            : await compactor.DropTombstonesAsync(log, earlier, horizon, cancellationToken);
+        var isCut = !ReferenceEquals(progress.Life, log.Life) || (step == CompactionStep.Compact
+            ? outcome.To <= earlier.To
+            : outcome.Remaining.First < Math.Min(horizon, earlier.To));
+        if (isCut)
+        {
+            PutOff(partition, "Its segments or settings changed during compaction.");
+            return;
+        }
+
+        _compacted.Add(group);
+        progress.Note(outcome, step);
+        _clean.Set(group, progress.Life, outcome.CleanTo);
+        Counters.RunEnded(outcome.Superseded, outcome.Tombstones, before, log.SealedBytes(0).All);
+        _logger.PartitionCompacted(
+            partition,
+            outcome.To,
+            before,
+            log.SealedBytes(0).All,
+            outcome.Superseded,
+            outcome.Tombstones,
+            _time.GetElapsedTime(started).TotalSeconds);
+    }
+
+    /// <summary>Null if the partition cannot be compacted now; it is put off then.</summary>
+    private async Task<PartitionCompactor?> PrepareAsync(
+        PartitionInfo partition, long from, CompactionStep step, CancellationToken cancellationToken)
+    {
+        var group = partition.Group;
+        var (stable, aborted) = await _shards.AskAsync(group, shard =>
+            shard.Find(group)?.Machine is Partition { Trimmer.Holds.IsEmpty: true } state
+                ? (Math.Min(state.StableOffset, CompactionLags.Of(state, partition.Config, from).End), state.Aborted)
+                : default).WaitAsync(cancellationToken);
+        if (stable == 0 || (step == CompactionStep.Compact && stable <= from))
+        {
+            PutOff(partition, "An open transaction or a backup blocks it, or its replica is still starting.");
+            return null;
+        }
+
+        // The offset is taken first. Settings that hold after that held for all records below it, so a broker with
+        // stale metadata never compacts what was written after compaction was turned off.
+        if (!await TryCatchUpAsync().WaitAsync(cancellationToken))
+        {
+            PutOff(partition, "The topic's settings cannot be confirmed, because the metadata has no leader.");
+            return null;
+        }
+
+        return new PartitionCompactor(_map ??= new OffsetMap(_options.MapBytesMax), stable, aborted)
+        {
+            IsWanted = () => IsStillWanted(partition),
+        };
+    }
+
+    private bool IsStillWanted(PartitionInfo partition) =>
+        _metadata().ByGroup.TryGetValue(partition.Group, out var current)
+        && IsCompacted(current)
+        && current.Config.CompactionLagMinMs <= partition.Config.CompactionLagMinMs;
+}
