@@ -16,6 +16,9 @@ internal sealed class KeyedRecords
     /// <summary>The group has agreed that tombstones before this offset may go.</summary>
     public long Horizon { get; private set; }
 
+    /// <summary>While compaction is off, the log's end when that was acknowledged.</summary>
+    public long? OffFrom { get; set; }
+
     /// <summary>The latest committed record of each key.</summary>
     public IReadOnlyDictionary<string, (long Offset, bool IsTombstone)> Latest => _latest;
 

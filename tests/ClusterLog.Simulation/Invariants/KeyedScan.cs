@@ -57,6 +57,7 @@ internal sealed class KeyedScan(World world, InvariantChecker checker) : ISchedu
                 && Read(replica) is { } holding)
             {
                 found.Add(holding);
+                CheckOff(leader.Group, keyed, holding);
             }
         }
 
@@ -65,6 +66,21 @@ internal sealed class KeyedScan(World world, InvariantChecker checker) : ISchedu
             if (latest.IsTombstone && latest.Offset >= keyed.StartOffset && found.Find(holding => holding.Lacks(latest.Offset)) is { } without)
             {
                 CheckDeleted(leader.Group, key, latest.Offset, without, found);
+            }
+        }
+    }
+
+    private static void CheckOff(GroupId group, KeyedRecords keyed, Holding holding)
+    {
+        var from = Math.Max(keyed.OffFrom ?? long.MaxValue, keyed.StartOffset);
+        for (var offset = from; offset < holding.End; offset++)
+        {
+            if (holding.Lacks(offset))
+            {
+                throw new ViolationException(
+                    nameof(Invariant.NothingCompactedWhenOff),
+                    $"group {group}: replica {holding.Replica} lacks offset {offset}, but compaction has been off "
+                    + $"since offset {keyed.OffFrom}");
             }
         }
     }
@@ -133,6 +149,8 @@ internal sealed class KeyedScan(World world, InvariantChecker checker) : ISchedu
         private readonly HashSet<long> _offsets = [];
 
         public ReplicaId Replica => replica;
+
+        public long End => end;
 
         /// <summary>Of each key the oldest record.</summary>
         public Dictionary<string, long> Oldest { get; } = [];

@@ -37,7 +37,7 @@ internal sealed class ReplicaProbe(Replica replica) : IReplicaView
     public LogIndex ConfigurationIndex => replica.ConfigurationIndex;
 
     public bool IsCompacted =>
-        replica.Machine is Partition partition && partition.Address.Config.Cleanup.HasFlag(CleanupPolicy.Compact);
+        replica.Machine is Partition partition && partition.Address.Config.MayHaveCompacted;
 
     public ulong StateDigest() => replica.Machine switch
     {

@@ -58,6 +58,15 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
             world.After((long)(world.Seed % 3) * 10_000_000, () => RaiseUntilThere(FeatureLevel.Tenants));
         }
 
+        // Half of the compacted topics are not compacted for a while.
+        var toggles = ClusterWorkload.RandomOf(world, 9_111);
+        foreach (var topic in workload.Plan.Topics.Where(topic => topic.IsKeyed && toggles.Next(2) == 0))
+        {
+            var offAt = toggles.Between(1, world.Settings.SafetyTime / 2);
+            var offFor = toggles.Between(1, world.Settings.SafetyTime / 2);
+            world.After(offAt, () => TurnCompactionOff(topic, offFor));
+        }
+
         foreach (var change in workload.Plan.Changes)
         {
             world.At(change.At, new ScheduledAction(() => Carry(change)));
@@ -126,6 +135,30 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
             },
             () => world.After(WorldSettings.Second, () => CreateUntilThere(topic)));
     }
+
+    private void TurnCompactionOff(PlannedTopic topic, long duration) =>
+        SetCleanupUntilThere(topic, CleanupPolicy.Delete, groups =>
+        {
+            var records = groups.ConvertAll(workload.Checker.GroupOf).FindAll(static group => group.Keyed is not null);
+            records.ForEach(static group => group.Keyed!.OffFrom = group.CommittedEnd);
+            world.After(duration, () =>
+            {
+                records.ForEach(static group => group.Keyed!.OffFrom = null);
+                SetCleanupUntilThere(topic, topic.Config.Cleanup, static _ => { });
+            });
+        });
+
+    private void SetCleanupUntilThere(PlannedTopic topic, CleanupPolicy cleanup, Action<List<GroupId>> onSet) => Call(
+        _random.Next(1, world.Brokers.Count + 1),
+        async (life, answer) =>
+        {
+            await RaiseAsync(life, FeatureLevel.KafkaTools);
+            var change = new TopicConfigChange().With(TopicDescriptors.Cleanup, cleanup);
+            await life.MetadataService.AlterTopicAsync(topic.Name, change, Timeout, CancellationToken.None);
+            var partitions = life.Metadata.Snapshot.Topics[topic.Name].Partitions;
+            answer(() => onSet([.. partitions.Select(static partition => partition.Group)]));
+        },
+        () => world.After(WorldSettings.Second, () => SetCleanupUntilThere(topic, cleanup, onSet)));
 
     private void SubscribeUntilThere(PlannedSubscription subscription) => Call(
         _random.Next(1, world.Brokers.Count + 1),

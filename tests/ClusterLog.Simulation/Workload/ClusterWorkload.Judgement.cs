@@ -18,7 +18,7 @@ internal sealed partial class ClusterWorkload
     {
         foreach (var partition in Newest(world).ByGroup.Values)
         {
-            if (!partition.Config.Cleanup.HasFlag(CleanupPolicy.Compact)
+            if (!partition.Config.MayHaveCompacted
                 && !IsOfLetters(partition)
                 && FindLeader(world, partition.Group) is { } leader)
             {
