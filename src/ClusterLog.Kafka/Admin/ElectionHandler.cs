@@ -22,7 +22,7 @@ internal sealed class ElectionHandler(ClientServices services)
             call => Task.FromResult(Enum.IsDefined(body.Type)
                 ? _assignments.Read(call, AclOperation.Alter)
                 : throw new KafkaErrorException(KafkaError.InvalidRequest, $"Election type {body.Type} is unknown.")));
-        var wanted = body.Topics is null ? ListAll(snapshot) : NamedPartitions.Flatten(body.Topics);
+        var wanted = body.Topics is null ? ListNeeded(snapshot, body.Type) : NamedPartitions.Flatten(body.Topics);
         var elections = await wanted.MapAsync(async key => (Key: key, Outcome: snapshot is null
             ? new Outcome<PartitionInfo>(error, message, null)
             : await request.CallAsync(KafkaErrors.OfCluster, call => BeginAsync(call, snapshot, key, body))));
@@ -34,35 +34,41 @@ internal sealed class ElectionHandler(ClientServices services)
             request.Connection.Closed);
         request.Waited += services.Time.GetElapsedTime(started);
 
-        // Kafka leaves out the partitions that need no election, unless the request names them.
         var topics =
             from election in elections
-            where body.Topics is not null || election.Outcome.Error != KafkaError.ElectionNotNeeded
             group Conclude(election.Key.Partition, election.Outcome) by election.Key.Topic into topic
             select new PartitionResults(topic.Key, [.. topic]);
         return new(request.ThrottleMs, error, [.. topics]);
     }
 
-    private static IEnumerable<(string Topic, int Partition)> ListAll(MetadataSnapshot? snapshot) =>
+    // Kafka leaves out the partitions that need no election, unless the request names them.
+    private IEnumerable<(string Topic, int Partition)> ListNeeded(MetadataSnapshot? snapshot, ElectionType type) =>
         from partition in snapshot?.ByGroup.Values ?? []
-        where !partition.IsInternal
+        where !partition.IsInternal && IsNeeded(partition, type)
         select (partition.Topic, partition.Partition);
+
+    private bool IsNeeded(PartitionInfo partition, ElectionType type)
+    {
+        var leader = services.Leaders.LeaderOf(partition.Group).Leader;
+        return leader.IsNone
+            || !services.Health!.Sync.Table.IsUp(leader.Value)
+            || (type == ElectionType.Preferred && !_assignments.IsLedByPreferred(partition));
+    }
 
     private async Task<PartitionInfo> BeginAsync(
         KafkaCall call, MetadataSnapshot snapshot, (string Topic, int Partition) key, ElectLeadersRequest body)
     {
         var partition = _assignments.Find(snapshot, key.Topic, key.Partition);
-        var leader = services.Leaders.LeaderOf(partition.Group).Leader;
-        if (body.Type == ElectionType.Unclean && (leader.IsNone || !services.Health!.Sync.Table.IsUp(leader.Value)))
+        if (!IsNeeded(partition, body.Type))
+        {
+            throw new KafkaErrorException(KafkaError.ElectionNotNeeded, $"{partition} needs no election.");
+        }
+
+        if (body.Type == ElectionType.Unclean)
         {
             throw new KafkaErrorException(
                 KafkaError.EligibleLeadersNotAvailable,
                 $"{partition} elects a leader once a majority of its replicas is up. There are no unclean elections.");
-        }
-
-        if (body.Type == ElectionType.Unclean || _assignments.IsLedByPreferred(partition))
-        {
-            throw new KafkaErrorException(KafkaError.ElectionNotNeeded, $"Broker {leader.Value} leads {partition}.");
         }
 
         if (!_assignments.CanPreferredLead(partition))

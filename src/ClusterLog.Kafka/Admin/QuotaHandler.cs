@@ -83,7 +83,7 @@ internal sealed class QuotaHandler(SecurityService security)
 
             if (!Enum.IsDefined(filter.Match) || (filter.Match == EntityMatch.Exact) != (filter.Name is not null))
             {
-                throw Invalid("A filter matches a name, the default or any entity, and has a name only in the first case.");
+                throw Invalid("A filter must match one name, or else the default or any entity without a name.");
             }
         }
 
@@ -121,7 +121,8 @@ internal sealed class QuotaHandler(SecurityService security)
         var changes = entry.Changes.Select(static one => one.IsRemoval ? $"no {one.Key}" : $"{one.Key}={TextOf(one)}");
         var client = entity.ClientId.Length > 0 ? $" of client id '{entity.ClientId}'" : "";
         var command = new AlterQuotaCommand(SecurityChange.NewId(), entity.User, limits, hints);
-        return security.AlterQuotaAsync(call, command, $"set the quota{client}: {string.Join(", ", changes)}", isDryRun);
+        var detail = $"set the quota{client}: {string.Join(", ", changes)}";
+        return security.AlterQuotaAsync(call, command, detail, isDryRun);
     }
 
     private static void Validate(Change change)
@@ -137,8 +138,8 @@ internal sealed class QuotaHandler(SecurityService security)
         var isValid = change.Value is > 0 and <= Unlimited && (!isByteRate || double.IsInteger(change.Value));
         if (!change.IsRemoval && !isValid)
         {
-            throw Invalid(
-                $"{change.Key} must be a positive {(isByteRate ? "64-bit integer" : "number")}; found {TextOf(change)}.");
+            var kind = isByteRate ? "64-bit integer" : "number";
+            throw Invalid($"{change.Key} must be a positive {kind}; found {TextOf(change)}.");
         }
     }
 

@@ -22,6 +22,6 @@ internal sealed record ApiVersionsResponse(
 
     public sealed record Entry(short Key, short Min, short Max);
 
-    /// <summary>A range of levels. The minimum comes first in a supported feature, and last in a finalized one.</summary>
+    /// <summary>A range of levels. The minimum is first if it is supported, and second if finalized.</summary>
     public sealed record Feature(string Name, short First, short Second);
 }

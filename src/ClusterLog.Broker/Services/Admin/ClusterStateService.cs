@@ -52,7 +52,8 @@ internal sealed class ClusterStateService(ClientServices services)
         }
         catch (PeerUnavailableException error)
         {
-            throw new BrokerException(ErrorCode.MetadataNotAvailable, $"The controller is unreachable: {error.Message}");
+            throw new BrokerException(
+                ErrorCode.MetadataNotAvailable, $"The controller is unreachable: {error.Message}");
         }
     }
 

@@ -7,7 +7,7 @@ using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Services.Admin;
 
-/// <content>Changes of single SCRAM credentials and single quota limits, which is how Kafka clients make them.</content>
+/// <content>Changes of single SCRAM credentials and single quota limits, as Kafka clients make them.</content>
 internal sealed partial class SecurityService
 {
     /// <summary>The mechanisms and iteration counts of the users who have a password.</summary>
