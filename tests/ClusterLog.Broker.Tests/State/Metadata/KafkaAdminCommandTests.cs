@@ -17,7 +17,7 @@ public sealed class KafkaAdminCommandTests
     private static readonly GroupId First = new(1);
     private static readonly GroupId Second = new(2);
 
-    private MetadataSnapshot _state = MetadataSnapshot.Empty with { FeatureLevel = FeatureLevel.KafkaTools };
+    private MetadataSnapshot _state = MetadataSnapshot.Empty;
     private int _downBroker;
 
     public KafkaAdminCommandTests()
@@ -27,6 +27,7 @@ public sealed class KafkaAdminCommandTests
             Apply(new RegisterBrokerCommand(new BrokerInfo(broker, "h", 1, "p:1", "", "v", broker)));
         }
 
+        _state = _state with { FeatureLevel = FeatureLevel.KafkaTools };
         Apply(new CreateTopicCommand("t", 2, 3, 5, [[1, 2, 3], [1, 2, 3]]) { IsPinned = true });
     }
 
