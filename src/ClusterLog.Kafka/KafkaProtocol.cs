@@ -41,13 +41,18 @@ internal sealed class KafkaProtocol : IClientProtocol
 
     private KafkaApi[] Session() =>
     [
-        KafkaApi.Of((KafkaRequest _, ApiVersionsRequest _) =>
-            Task.FromResult(KafkaFeatures.AddTo(
-                ApiVersionsResponse.Of(KafkaError.None, Apis.Values.OrderBy(static api => api.Versions.Key)),
-                _services.Metadata.Snapshot)), quota: null),
+        KafkaApi.Of<ApiVersionsRequest, ApiVersionsResponse>(ListVersionsAsync, quota: null),
         KafkaApi.Of((KafkaRequest request, SaslHandshakeRequest body) => Task.FromResult(request.Connection.Sasl.Begin(request, body.Mechanism)), quota: null),
         KafkaApi.Of((KafkaRequest request, SaslAuthenticateRequest body) => request.Connection.Sasl.StepAsync(request, body.Token), quota: null),
     ];
+
+    private Task<ApiVersionsResponse> ListVersionsAsync(KafkaRequest request, ApiVersionsRequest body)
+    {
+        request.Connection.IsLibrdkafka = body.SoftwareName.Contains("rdkafka", StringComparison.Ordinal)
+            || body.SoftwareName.StartsWith("confluent-kafka", StringComparison.Ordinal);
+        var response = ApiVersionsResponse.Of(KafkaError.None, Apis.Values.OrderBy(static api => api.Versions.Key));
+        return Task.FromResult(KafkaFeatures.AddTo(response, _services.Metadata.Snapshot));
+    }
 
     private static KafkaApi[] Data(ProduceHandler produce, FetchHandler fetch, OffsetHandler offsets) =>
     [

@@ -40,7 +40,7 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     /// <summary>Whether fetches and the latest offset include open and aborted transactions.</summary>
     public bool ReadsUncommitted { get; set; }
 
-    /// <summary>The Kafka share group as which the caller consumes. Its rights cover the subscriptions it owns.</summary>
+    /// <summary>The Kafka share group as which the caller consumes. Its rights cover its subscriptions.</summary>
     public string? ShareGroup { get; set; }
 
     /// <summary>Whether fetches return transaction markers, for the protocol to translate, instead of holes.</summary>

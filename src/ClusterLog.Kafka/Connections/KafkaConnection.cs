@@ -28,6 +28,9 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
 
     public SequenceGaps Gaps { get; } = new();
 
+    /// <summary>Whether the client has named itself as librdkafka, or as a library that is built on it.</summary>
+    public bool IsLibrdkafka { get; set; }
+
     /// <summary>How many times larger the last fetched batches were once decompressed.</summary>
     public int FetchExpansion { get; set; } = 1;
 

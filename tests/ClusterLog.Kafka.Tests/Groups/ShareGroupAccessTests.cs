@@ -5,6 +5,7 @@ using ClusterLog.Client;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Groups;
 using ClusterLog.Kafka.Tests.Connections;
+using ClusterLog.Kafka.Tests.Shares;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Sasl;
@@ -16,6 +17,26 @@ namespace ClusterLog.Kafka.Tests.Groups;
 public sealed class ShareGroupAccessTests(SecureBroker cluster) : IClassFixture<SecureBroker>
 {
     private MetadataSnapshot Metadata => cluster.Hosts[0].Metadata.Snapshot;
+
+    [Fact]
+    public async Task Consumer_WithOnlyReadOnGroupAndTopic_GetsRecordsAndDeadLetters()
+    {
+        var (user, topic) = (await cluster.CreateUserAsync(), await cluster.CreateTopicAsync());
+        await GrantReadAsync(user, AclResourceType.Topic, topic);
+        using var group = await OpenAsync(user, NewName());
+        await group.UntilAssignedAsync(1, topic);
+        using var producer = cluster.Producer(cluster.Login("admin"));
+        await producer.ProduceAsync(topic, new() { Value = "bad" }, Cancelled);
+        string[] settings = [.. cluster.Login(user), $"group.id={group.Name}", "share.acknowledgement.mode=explicit"];
+        using var consumer = new ShareConsumer(cluster.Config(settings), topic);
+
+        ShareRecord[] records = [];
+        await UntilAsync(() => (records = consumer.Poll(TimeSpan.FromSeconds(1))).Length > 0);
+        consumer.Acknowledge(records.Single(), ShareVerdict.Reject);
+
+        Assert.Equal(Confluent.Kafka.ErrorCode.NoError, consumer.Commit(Patience).Values.Single());
+        await UntilAsync(async () => (await cluster.ReadNativeAsync($"{group.Name}.dead")).Length == 1);
+    }
 
     [Fact]
     public async Task DeadLetterTopic_IsCreatedAndReused_ButNeverAnotherUsersTopic()

@@ -2,6 +2,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Admin;
 using ClusterLog.Kafka.Data;
 using ClusterLog.Kafka.Groups;
+using ClusterLog.Kafka.Tests.Shares;
 using ClusterLog.Kafka.Wire;
 
 namespace ClusterLog.Kafka.Tests.Groups;
@@ -134,8 +135,13 @@ public sealed class ShareGroupTests(SingleBroker cluster)
         await group.UntilAssignedAsync(0, NewName());
         Assert.Equal(KafkaError.FencedMemberEpoch, (await group.BeatAsync(epoch: group.Epoch + 1)).Error);
         var refused = await group.BeatAsync([compacted]);
-        Assert.Equal(KafkaError.TopicAuthorizationFailed, refused.Error);
+        Assert.Equal(KafkaError.InvalidRequest, refused.Error);
         Assert.Contains("cleanup=compact", refused.Message, StringComparison.Ordinal);
+
+        using var librdkafka = new ShareConsumer(cluster.Config($"group.id={group.Name}"), compacted);
+        Exception? shown = null;
+        await UntilAsync(() => (shown = Record.Exception(() => librdkafka.Poll(TimeSpan.FromSeconds(1)))) is not null);
+        Assert.Contains("cleanup=compact", shown!.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -129,9 +129,10 @@ internal sealed class ShareGroupService(ClientServices services, ShareSubscriber
             }
             catch (BrokerException error)
             {
-                // This is the only error of a heartbeat that clients survive, and whose message they all show.
                 var message = $"Share group '{group}' cannot consume topic '{topic.Name}'. {error.Message}";
-                throw new BrokerException(error.Code, message) { Reason = GroupError.TopicDenied };
+                throw error.Code == ErrorCode.AccessDenied
+                    ? new BrokerException(error.Code, message) { Reason = GroupError.TopicDenied }
+                    : new BrokerException(ErrorCode.InvalidArgument, message);
             }
         }
 

@@ -21,7 +21,7 @@ internal sealed partial class ConsumerGroup(string name)
     /// <summary>Set if its current or last members use the classic Kafka protocol. The coordinator then assigns nothing.</summary>
     public ClassicGroup? Classic { get; set; }
 
-    /// <summary>Whether it is a Kafka share group, which has members but no plans or offsets. Set until it is deleted.</summary>
+    /// <summary>Whether it is a Kafka share group, which has no plans or offsets. Set until it is deleted.</summary>
     public bool IsShare { get; set; }
 
     /// <summary>The last entry that changed members, subscriptions or who has what.</summary>

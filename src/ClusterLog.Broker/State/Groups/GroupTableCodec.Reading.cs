@@ -44,7 +44,8 @@ internal static partial class GroupTableCodec
             ReadTopic(ref reader, group, places);
         }
 
-        group.Classic = count > GroupFieldCount && !reader.TryReadNil() ? ClassicGroupCodec.Read(ref reader, group) : null;
+        var isClassic = count > GroupFieldCount && !reader.TryReadNil();
+        group.Classic = isClassic ? ClassicGroupCodec.Read(ref reader, group) : null;
         group.IsShare = count > GroupFieldCount + 1 && reader.ReadBoolean();
         StateFields.SkipRest(ref reader, count, GroupFieldCount + 2);
         return group;
