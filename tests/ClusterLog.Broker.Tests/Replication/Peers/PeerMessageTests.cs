@@ -7,6 +7,7 @@ using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Testing;
@@ -29,6 +30,10 @@ public sealed class PeerMessageTests
             "941800909195A17402C30304",
             new SyncReport(default, []) { Tenants = [new("t", 2, true, 3, 4)] },
             SyncReport.Kind);
+        AssertBytes(
+            "9451020791920509",
+            new ShareLeaderRequest(ShareOperation.Seek, new(7), [new(new(5), 9)]),
+            ShareLeaders.Kind);
         Assert.Equal("9105", Convert.ToHexString(LeavingNotice.Encode().Span));
         Assert.Equal("9106", Convert.ToHexString(MembersQuestion.EncodeRequest().Span));
     }
@@ -40,6 +45,7 @@ public sealed class PeerMessageTests
         AssertBytes("920107", new FoundingResponse((FoundingAnswer)1, 7));
         AssertBytes("930307A16D", new MembersResponse(new(3), 7, "m"));
         AssertBytes("91919205FF", new LagResponse([new(5, -1)]));
+        AssertBytes("919193000509", new ShareLeaderResponse([new(ErrorCode.None, 5, 9)]));
         AssertBytes("9200A16D", new LetterResponse(ErrorCode.None, "m"));
         AssertBytes("9400A16D0300", new MetadataResult(ErrorCode.None, "m", new(3)));
         AssertBytes("939101910291A0", new ProbeResponse([1], [2], [""]));
