@@ -139,7 +139,7 @@ internal sealed class ShareLeaders(ClientServices services)
             return new(code, end, Lag: 0);
         }
 
-        var found = await new OffsetService(services).SearchAsync(
+        var found = await new OffsetSearch(services).SearchAsync(
             partition, new(partition.Topic, partition.Partition, timestamp), isUncommitted: false);
         return new(found.Error, found.Offset < 0 ? end : found.Offset, Lag: 0);
     }
