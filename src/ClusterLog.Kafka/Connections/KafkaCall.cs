@@ -13,7 +13,11 @@ internal sealed class KafkaCall : ServiceRequest
     private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public KafkaCall(KafkaRequest request)
-        : base(request.Connection.Caller, request.Connection.Services) => (_request, StartedAt) = (request, Services.Time.GetTimestamp());
+        : base(request.Connection.Caller, request.Connection.Services)
+    {
+        (_request, StartedAt) = (request, Services.Time.GetTimestamp());
+        Caller.MayMoveKeys = true;
+    }
 
     public override string ApiName => _request.Api.Name;
 
