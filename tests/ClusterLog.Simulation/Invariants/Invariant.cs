@@ -124,6 +124,9 @@ internal enum Invariant
     /// <summary>A generation of a Kafka group has one leader and one assignment, and cannot commit after a later one has.</summary>
     GenerationsAreFenced,
 
+    /// <summary>A share group's member keeps its topics through failovers, and the group takes no offsets.</summary>
+    ShareMembershipIsDurable,
+
     /// <summary>
     /// While a Kafka group changes its protocol, no two members consume one partition. Its owner's commits are
     /// accepted, and an earlier owner's are not.
