@@ -114,6 +114,11 @@ internal sealed class Load : IAsyncDisposable
         {
             await client.Admin.CreateSubscriptionAsync(run.Subscription, run.RecordsTopic, QueueWork.Options, cancellationToken);
         }
+
+        if (run.Settings.Kafka is not null)
+        {
+            await ShareWork.CreateAsync(run, client, cancellationToken);
+        }
     }
 
     private async Task StepAsync(

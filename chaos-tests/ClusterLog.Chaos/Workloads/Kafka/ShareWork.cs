@@ -21,15 +21,31 @@ internal sealed class ShareWork(RunContext run, KafkaClients clients)
 
     private readonly ShareLedger _ledger = new();
 
-    /// <summary>Of the topic, the group and its subscription.</summary>
-    private string Name => $"{run.Name}.shares";
+    private string Name => NameOf(run);
+
+    /// <summary>Creates the topic and the group's subscription, before any fault.</summary>
+    public static async Task CreateAsync(RunContext run, ClusterLogClient client, CancellationToken cancellationToken)
+    {
+        var name = NameOf(run);
+        var topic = new CreateTopicOptions { Partitions = run.Settings.Partitions, Config = Load.AgeRetention };
+
+        // Faults outlast the locks, and must not turn records into dead letters.
+        var settings = new Dictionary<string, string>(QueueWork.Options.Settings)
+        {
+            [SubscriptionSetting.FailuresMax] = "0",
+        };
+        await client.Admin.CreateTopicAsync(name, topic, cancellationToken);
+        await client.Admin.CreateSubscriptionAsync(name, name, new() { Settings = settings }, cancellationToken);
+    }
 
     public static IWorkload Start(RunContext run, KafkaClients clients) =>
         new AdminWork(run, "shares", (_, finishing, token) => new ShareWork(run, clients).RunAsync(finishing, token));
 
+    /// <summary>Of the topic, the group and its subscription.</summary>
+    private static string NameOf(RunContext run) => $"{run.Name}.shares";
+
     private async Task RunAsync(CancellationToken finishing, CancellationToken cancellationToken)
     {
-        await CreateAsync(cancellationToken);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var consuming = Task.WhenAll(Enumerable.Range(1, Consumers).Select(number => Task.Factory.StartNew(
             () => Consume(number, stop.Token),
@@ -51,19 +67,6 @@ internal sealed class ShareWork(RunContext run, KafkaClients clients)
         }
 
         run.History.Write(RunFunctions.Shares, null, Outcome.Ok, _ledger.Audit());
-    }
-
-    // Faults outlast the locks, and must not turn records into dead letters.
-    private async Task CreateAsync(CancellationToken cancellationToken)
-    {
-        await using var client = run.NewClient("shares", TimeSpan.FromSeconds(60));
-        var topic = new CreateTopicOptions { Partitions = run.Settings.Partitions, Config = Load.AgeRetention };
-        var settings = new Dictionary<string, string>(QueueWork.Options.Settings)
-        {
-            [SubscriptionSetting.FailuresMax] = "0",
-        };
-        await client.Admin.CreateTopicAsync(Name, topic, cancellationToken);
-        await client.Admin.CreateSubscriptionAsync(Name, Name, new() { Settings = settings }, cancellationToken);
     }
 
     private async Task ProduceAsync(CancellationToken finishing, CancellationToken cancellationToken)
