@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Kafka.Shares;
 using ClusterLog.Web.Sessions;
 using ClusterLog.Web.Ui.Controls;
 using Microsoft.AspNetCore.Components;
@@ -71,6 +72,27 @@ public sealed partial class ConsoleAccessTests(AccessCluster cluster) : IClassFi
 
         Assert.Equal(Answer.Ok, page.Code);
         Assert.Equal(isListed, page.Text.Contains("Role%3Aadmin", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task DeadLettersPage_ShowsWhatAShareConsumerRejected()
+    {
+        const string Queue = AccessScene.Own;
+        await cluster.Scene.RestoreAsync();
+        await cluster.GrantAsync(["Read Group b-shop", "Read Topic b-shop", "Read Subscription b-shop"]);
+        using var caller = await KafkaCaller.OpenAsync(new(cluster, AccessCluster.User, Queue));
+        var id = cluster.Host.Metadata.Snapshot.Topics[Queue].Id;
+        var fetched = (ShareFetchResponse)await caller.AskAsync(
+            new ShareFetchRequest(Queue, "m", 0, 60_000, 1, 1 << 20, 1, 1, 0, false, [new(id, [new(0, [])])], []));
+        var offset = fetched.Topics[0].Partitions[0].Acquired[0].First;
+        AcknowledgedRange rejected = new(offset, offset, [AcknowledgeType.Reject]);
+
+        await caller.AskAsync(new ShareAcknowledgeRequest(Queue, "m", -1, false, [new(id, [new(0, [rejected])])]));
+
+        Assert.Equal(Answer.Ok, caller.Last.Code);
+        await GatewayCluster.UntilAsync(async () =>
+            (await RenderAsync(cluster, AccessScene.Creator, $"/dead-letters/view?name={Queue}")).Text
+                .Contains("rejected by a share consumer", StringComparison.Ordinal));
     }
 
     private static Dictionary<string, Type> PagesOf(AccessCluster cluster) => (

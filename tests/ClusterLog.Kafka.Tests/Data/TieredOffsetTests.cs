@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Client;
 using ClusterLog.Kafka.Data;
+using ClusterLog.Kafka.Tests.Shares;
 using Confluent.Kafka;
 
 namespace ClusterLog.Kafka.Tests.Data;
@@ -33,6 +34,10 @@ public sealed class TieredOffsetTests
         var read = cluster.Read(topic, 1)[0].Message;
         Assert.True(large == read.Value);
         Assert.Equal(new Timestamp(first.Timestamp.UnixTimestampMs, TimestampType.LogAppendTime), read.Timestamp);
+
+        await cluster.Native.Admin.CreateSubscriptionAsync(topic, topic, cancellationToken: Cancelled);
+        using var sharing = new ShareConsumer(cluster.Config($"group.id={topic}"), topic);
+        Assert.True(large == sharing.Poll(Patience)[0].Value);
 
         async Task AlterAsync(Dictionary<string, string> settings)
         {
