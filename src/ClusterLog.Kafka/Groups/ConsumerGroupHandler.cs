@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol.Text;
@@ -14,7 +15,8 @@ internal sealed class ConsumerGroupHandler(ConsumerGroupService groups)
         // From version 1, the client chooses its id.
         var id = request.Version == 0 && body is { MemberEpoch: 0, MemberId: "" } ? Guid.NewGuid().ToString() : body.MemberId;
         var (error, message, assignment) = await request.CallGroupAsync(call => groups.HeartbeatAsync(call, Validate(body with { MemberId = id })));
-        var intervalMs = groups.TimingOf(body.Group).IntervalMs;
+        var intervalMs = GroupSettings.Of(request.Services.Metadata.Snapshot, body.Group)
+            .ConsumerTiming(request.Services.Options.Groups.KafkaSession).IntervalMs;
         if (assignment is null)
         {
             // This API reports a group of another protocol as not found.
@@ -25,7 +27,8 @@ internal sealed class ConsumerGroupHandler(ConsumerGroupService groups)
         // Every response has the assignment, so a lost one needs no recovery.
         var topics = assignment.Assignment.GroupBy(
             static one => one.TopicId, static one => one.Partition, static (topic, partitions) => new PartitionsById(topic, [.. partitions]));
-        return new(request.ThrottleMs, error, null, id, ConsumerMember.Narrow(assignment.MemberEpoch), intervalMs, new([.. topics]));
+        var epoch = ConsumerMember.Narrow(assignment.MemberEpoch);
+        return new(request.ThrottleMs, error, null, id, epoch, intervalMs, new([.. topics]));
     }
 
     private static ConsumerHeartbeat Validate(ConsumerGroupHeartbeatRequest body) => body switch

@@ -137,7 +137,8 @@ internal sealed class GroupAdminHandler(GroupService groups)
             info.Id, GroupText.OrNull(info.InstanceId), GroupText.OrNull(info.Rack),
             kafka is { IsAway: true } ? ConsumerHeartbeat.Restarting : ConsumerMember.Narrow(member.Epoch), info.ClientName, $"/{info.Host}",
             [.. info.Subscription.Topics.Where(topic => kafka?.Named.Includes(topic) != false)], GroupText.OrNull(kafka?.Regex),
-            Describe(member.Assigned), Describe(member.Target), info.Kafka is ClassicMember ? ClassicType : ConsumerType);
+            Describe(member.Assigned), Describe(member.Target),
+            info.Kafka is ClassicMember ? ClassicType : ConsumerType);
 
         static DescribedAssignment Describe(AssignedTopic[] topics) =>
             new([.. topics.Select(static topic => new DescribedPartitions(topic.Id, topic.Name, topic.Partitions))]);

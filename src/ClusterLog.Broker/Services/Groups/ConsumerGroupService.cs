@@ -60,7 +60,7 @@ internal sealed class ConsumerGroupService(ClientServices services)
         }
     }
 
-    public MemberTiming TimingOf(string group) =>
+    private MemberTiming TimingOf(string group) =>
         GroupSettings.Of(services.Metadata.Snapshot, group).ConsumerTiming(services.Options.Groups.KafkaSession);
 
     private Task<MemberInfo> FindAsync(ConsumerHeartbeat heartbeat) => _router.AskAsync<MemberInfo>(heartbeat.Group, (work, machine) =>
