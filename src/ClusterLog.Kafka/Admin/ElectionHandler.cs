@@ -14,6 +14,7 @@ internal sealed class ElectionHandler(ClientServices services)
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
 
     private readonly AssignmentService _assignments = new(services);
+    private readonly PreferredLeaders _preferred = new(services);
 
     public async Task<ElectLeadersResponse> ElectAsync(KafkaRequest request, ElectLeadersRequest body)
     {
@@ -25,10 +26,10 @@ internal sealed class ElectionHandler(ClientServices services)
         var wanted = body.Topics is null ? ListNeeded(snapshot, body.Type) : NamedPartitions.Flatten(body.Topics);
         var elections = await wanted.MapAsync(async key => (Key: key, Outcome: snapshot is null
             ? new Outcome<PartitionInfo>(error, message, null)
-            : await request.CallAsync(KafkaErrors.OfCluster, call => BeginAsync(call, snapshot, key, body))));
+            : await request.CallAsync(KafkaErrors.OfCluster, call => BeginAsync(call, key, body))));
 
         var (timeout, started) = (services.AdminTimeout(body.TimeoutMs), services.Time.GetTimestamp());
-        await _assignments.WaitForPreferredAsync(
+        await _preferred.WaitForPreferredAsync(
             [.. elections.Select(static one => one.Outcome.Value).OfType<PartitionInfo>()],
             timeout < WaitMax ? timeout : WaitMax,
             request.Connection.Closed);
@@ -52,13 +53,13 @@ internal sealed class ElectionHandler(ClientServices services)
         var leader = services.Leaders.LeaderOf(partition.Group).Leader;
         return leader.IsNone
             || !services.Health!.Sync.Table.IsUp(leader.Value)
-            || (type == ElectionType.Preferred && !_assignments.IsLedByPreferred(partition));
+            || (type == ElectionType.Preferred && !_preferred.IsLedByPreferred(partition));
     }
 
     private async Task<PartitionInfo> BeginAsync(
-        KafkaCall call, MetadataSnapshot snapshot, (string Topic, int Partition) key, ElectLeadersRequest body)
+        KafkaCall call, (string Topic, int Partition) key, ElectLeadersRequest body)
     {
-        var partition = _assignments.Find(snapshot, key.Topic, key.Partition);
+        var partition = _assignments.Find(call, key.Topic, key.Partition);
         if (!IsNeeded(partition, body.Type))
         {
             throw new KafkaErrorException(KafkaError.ElectionNotNeeded, $"{partition} needs no election.");
@@ -71,7 +72,7 @@ internal sealed class ElectionHandler(ClientServices services)
                 $"{partition} elects a leader once a majority of its replicas is up. There are no unclean elections.");
         }
 
-        if (!_assignments.CanPreferredLead(partition))
+        if (!_preferred.CanPreferredLead(partition))
         {
             throw new KafkaErrorException(
                 KafkaError.PreferredLeaderNotAvailable,
@@ -83,7 +84,7 @@ internal sealed class ElectionHandler(ClientServices services)
     }
 
     private PartitionResults.Partition Conclude(int index, Outcome<PartitionInfo> begun) =>
-        begun.Value is { } partition && !_assignments.IsLedByPreferred(partition)
+        begun.Value is { } partition && !_preferred.IsLedByPreferred(partition)
             ? new(index, KafkaError.RequestTimedOut, $"The leadership of {partition} is still being transferred.")
             : new(index, begun.Error, begun.Message);
 }

@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
@@ -12,8 +10,6 @@ namespace ClusterLog.Broker.Services.Admin;
 /// <summary>Manual assignments of partitions, and elections of their preferred leaders.</summary>
 internal sealed class AssignmentService(ClientServices services)
 {
-    private static readonly TimeSpan LeaderPollInterval = TimeSpan.FromMilliseconds(50);
-
     private readonly MoveService _moves = new(services);
 
     /// <summary>Requires a right on the cluster, and returns the current metadata.</summary>
@@ -66,9 +62,9 @@ internal sealed class AssignmentService(ClientServices services)
     public async Task ReassignAsync(
         ServiceRequest request, string topic, int number, ImmutableArray<int> brokers, int timeoutMs)
     {
-        var snapshot = Read(request, AclOperation.Alter);
+        request.Access.Cluster(AclOperation.Alter);
         request.AuditChange($"topic:{topic}", $"move partition {number} to brokers [{string.Join(", ", brokers)}]");
-        var partition = Find(snapshot, topic, number);
+        var partition = Find(request, topic, number);
         if (brokers.IsEmpty)
         {
             throw new BrokerException(ErrorCode.InvalidReplicaCount, $"The assignment of {partition} is empty.");
@@ -76,7 +72,7 @@ internal sealed class AssignmentService(ClientServices services)
 
         if (brokers.Length > partition.Replicas.Length)
         {
-            await _moves.ReserveReplicasAsync(topic, brokers.Length, partition, request.Caller.Closed);
+            await _moves.ReserveReplicasAsync(request, topic, brokers.Length, partition);
         }
 
         await PinAsync(request, partition, brokers, timeoutMs);
@@ -85,19 +81,6 @@ internal sealed class AssignmentService(ClientServices services)
             services.Logger.WarnIfEven($"Partition {partition}", brokers.Length);
         }
     }
-
-    /// <summary>Whether the first replica is in sync, on a broker that leader balancing gives partitions to.</summary>
-    public bool CanPreferredLead(PartitionInfo partition)
-    {
-        var (broker, health) = (partition.Replicas[0].Value, services.Health!.Sync.Table);
-        return services.Metadata.Snapshot.Brokers.GetValueOrDefault(broker)?.State == BrokerState.Active
-            && health.FitnessOf(broker) < BrokerFitness.Unwritable
-            && health.HealthOf(partition, broker) == ReplicaHealth.InSync;
-    }
-
-    /// <summary>Whether the first replica leads, as far as this broker knows.</summary>
-    public bool IsLedByPreferred(PartitionInfo partition) =>
-        services.Leaders.LeaderOf(partition.Group).Leader.Value == partition.Replicas[0].Value;
 
     /// <summary>Pins the first replica as the leader. Leader balancing transfers the leadership soon after.</summary>
     public Task ElectPreferredAsync(ServiceRequest request, PartitionInfo partition, int timeoutMs)
@@ -108,21 +91,10 @@ internal sealed class AssignmentService(ClientServices services)
         return partition.IsPinned ? Task.CompletedTask : PinAsync(request, partition, [], timeoutMs);
     }
 
-    /// <summary>Waits until the preferred replicas lead, or the time is up.</summary>
-    public async Task WaitForPreferredAsync(
-        IReadOnlyList<PartitionInfo> partitions, TimeSpan timeout, CancellationToken cancellationToken)
+    /// <summary>Finds a partition to change, also of an internal topic.</summary>
+    public PartitionInfo Find(ServiceRequest request, string topic, int number)
     {
-        var started = services.Time.GetTimestamp();
-        while (!partitions.All(IsLedByPreferred) && services.Time.GetElapsedTime(started) < timeout)
-        {
-            await Task.Delay(LeaderPollInterval, services.Time, cancellationToken);
-        }
-    }
-
-    /// <summary>Also finds the partitions of internal topics.</summary>
-    public PartitionInfo Find(MetadataSnapshot snapshot, string topic, int number)
-    {
-        if (snapshot.FindPlaced(topic, number) is { } partition)
+        if (Read(request, AclOperation.Alter).FindPlaced(topic, number) is { } partition)
         {
             return partition;
         }

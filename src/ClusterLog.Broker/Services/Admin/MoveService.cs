@@ -105,7 +105,7 @@ internal sealed class MoveService(ClientServices services)
             add, services.Metadata.Snapshot, services.NewProbe(), request.Caller.MayMoveKeys, request.Caller.Closed);
         if (replicas != 0)
         {
-            await ReserveReplicasAsync(name, replicas, only: null, request.Caller.Closed);
+            await ReserveReplicasAsync(request, name, replicas, only: null);
             await services.MetadataService.ChangeAsync(
                 new SetReplicaCountCommand(name, replicas) { Guard = TopicGuard.Of(name, topicId) },
                 $"The replica count of topic '{name}' is set to {replicas}",
@@ -128,8 +128,7 @@ internal sealed class MoveService(ClientServices services)
 
     /// <summary>Holds the bytes of additional replicas against the tenant's limit.</summary>
     /// <param name="only">The partition that gets them; null for all.</param>
-    public async Task ReserveReplicasAsync(
-        string name, int replicas, PartitionInfo? only, CancellationToken cancellationToken)
+    public async Task ReserveReplicasAsync(ServiceRequest request, string name, int replicas, PartitionInfo? only)
     {
         var snapshot = services.Metadata.Snapshot;
         if (!services.Health!.Sync.Tenants.TryFindLimited(snapshot, name, out var account))
@@ -144,7 +143,7 @@ internal sealed class MoveService(ClientServices services)
             && snapshot.Topics.TryGetValue(name, out var topic))
         {
             topic = only is null ? topic : topic with { Partitions = [only] };
-            await ReplicaCountCheck.ReserveAsync(topic, replicas, account, services.NewProbe(), cancellationToken);
+            await ReplicaCountCheck.ReserveAsync(topic, replicas, account, services.NewProbe(), request.Caller.Closed);
         }
     }
 
