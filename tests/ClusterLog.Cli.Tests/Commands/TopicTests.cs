@@ -19,10 +19,11 @@ public sealed class TopicTests
     [InlineData("2", "warning: Topic orders has 2 replicas and is unavailable when 1 of them is down")]
     [InlineData("4", "warning: Topic orders has 4 replicas and is unavailable when 2 of them are down")]
     [InlineData("3", "")]
-    public async Task Create_EvenReplicaCount_WarnsOnStandardErrorOnly(string replicas, string warning)
+    public async Task Alter_EvenReplicaCount_WarnsOnStandardErrorOnly(string replicas, string warning)
     {
         using var runner = new CommandRunner();
-        Assert.Equal(0, await runner.RunAsync("topic", "create", "orders", "--replicas", replicas, "-o", "json"));
+        runner.Cluster.With("orders", 1);
+        Assert.Equal(0, await runner.RunAsync("topic", "alter", "orders", "--replicas", replicas, "-o", "json"));
         Assert.Equal(warning, runner.Error.Split(',')[0]);
         Assert.DoesNotContain("warning", runner.Output, StringComparison.Ordinal);
     }

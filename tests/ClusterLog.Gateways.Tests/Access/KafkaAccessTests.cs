@@ -110,6 +110,7 @@ public sealed class KafkaAccessTests(AccessCluster cluster) : IClassFixture<Acce
             Lists = "b-shop",
         },
         Of(n => new WriteTxnMarkersRequest([new(1, 0, false, [new(n, [0])], 0, 0)]), "Alter Cluster *", InvalidRequest),
+        .. KafkaAdminOperations.Rows,
     ]);
 
     public static TheoryData<string> Operations => Table.Names;
@@ -249,7 +250,7 @@ public sealed class KafkaAccessTests(AccessCluster cluster) : IClassFixture<Acce
 
     private static string NameOf<T>() => "Kafka" + typeof(T).Name[..^"Request".Length];
 
-    private static Operation Of<T>(
+    internal static Operation Of<T>(
         Func<string, T> request,
         string rights,
         KafkaError expected = None,
