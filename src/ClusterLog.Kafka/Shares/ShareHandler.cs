@@ -128,7 +128,7 @@ internal sealed class ShareHandler(ClientServices services)
         session.Update(
             from topic in body.Topics from one in topic.Partitions select new SharePartition(topic.Id, one.Index),
             from topic in body.Forgotten from index in topic.Partitions select new SharePartition(topic.Id, index));
-        await _settler.ReleaseMovedAsync(session);
+        await _settler.ReleaseMovedAsync(request, session);
         if (!_sessions.TryCharge(key))
         {
             await CloseAsync(request, key);

@@ -57,7 +57,7 @@ internal sealed class ShareSettler(ClientServices services)
         // It is not the records' fault if the broker stops.
         var verb = services.IsStopping ? SettleVerb.Release : SettleVerb.Fail;
         session.RemoveExpired(services.Time.GetMilliseconds());
-        await ReleaseMovedAsync(session);
+        await ReleaseMovedAsync(request, session);
         await session.ListHeld().MapAsync(key => request.RunAsync(ErrorOf, call =>
         {
             var items = session.Find(key).Select(lease => ItemOf(lease, verb, delayMs: 0, reason));
@@ -71,21 +71,30 @@ internal sealed class ShareSettler(ClientServices services)
     /// Releases the session's records in partitions that have another leader now. Their leases have moved with the
     /// partition, but clients do not acknowledge them there, because Kafka's locks end with the leadership.
     /// </summary>
-    public Task ReleaseMovedAsync(ShareSession session) => session.ListHeld().MapAsync(async key =>
+    public async Task ReleaseMovedAsync(KafkaRequest request, ShareSession session)
     {
-        if (ShareTarget.FindPartition(services, key) is not { } partition
-            || services.OtherBroker(services.Leaders.LeaderOf(partition.Group).Leader) is not { } leader
-            || partition.FindShared(session.Group) is not { } subscription)
-        {
-            return false;
-        }
+        await session.ListHeld().MapAsync(ReleaseThereAsync);
 
-        var held = session.Find(key);
-        Array.ForEach(held, lease => session.Remove(key, lease));
-        SettledItem[] items = [.. held.Select(static lease => ItemOf(lease, SettleVerb.Release))];
-        return items.Length > 0
-            && await _settler.TryReleaseOnAsync(leader.BrokerId, new(partition, subscription), items, ReleaseTimeoutMs);
-    });
+        async Task<Outcome<bool>> ReleaseThereAsync(SharePartition key)
+        {
+            if (ShareTarget.FindPartition(services, key) is not { } partition
+                || services.OtherBroker(services.Leaders.LeaderOf(partition.Group).Leader) is not { } leader
+                || partition.FindShared(session.Group) is not { } subscription
+                || session.Find(key) is not { Length: > 0 } held)
+            {
+                return default;
+            }
+
+            Array.ForEach(held, lease => session.Remove(key, lease));
+            var items = Array.ConvertAll(held, static lease => ItemOf(lease, SettleVerb.Release));
+            return await request.CallAsync(ErrorOf, call =>
+            {
+                call.ShareGroup = session.Group;
+                return _settler.TryReleaseOnAsync(
+                    call, leader.BrokerId, new(partition, subscription), items, ReleaseTimeoutMs);
+            });
+        }
+    }
 
     /// <summary>Ends the leases of records that a fetch does not send.</summary>
     public Task AbandonAsync(KafkaRequest request, string group, ShareTarget target, SettledItem[] items) =>

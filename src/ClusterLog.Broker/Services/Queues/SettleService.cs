@@ -72,21 +72,22 @@ internal sealed class SettleService(ClientServices services)
     /// Has a partition's new leader release leases that this broker granted. If that fails, they expire.
     /// </summary>
     public async Task<bool> TryReleaseOnAsync(
-        int leader, SubscribedPartition found, IReadOnlyList<SettledItem> items, int timeoutMs)
+        ServiceRequest request, int leader, SubscribedPartition found, IReadOnlyList<SettledItem> items, int timeoutMs)
     {
+        request.Access.Queue(found.Subscription.Name, found.Partition.Topic);
         if (services.Metadata.Snapshot.FeatureLevel < FeatureLevel.KafkaTools)
         {
             return false;
         }
 
         var (partition, subscription) = found;
-        var request = new ReleaseRequest(
+        var question = new ReleaseRequest(
             partition.Topic, partition.Partition, partition.Group, subscription.Id, found.FromClient(items));
         try
         {
             var response = await services.Peers.RequestAsync(
                 new(leader),
-                PeerMessage.Encode(request, ReleaseQuestion.Kind),
+                PeerMessage.Encode(question, ReleaseQuestion.Kind),
                 TimeSpan.FromMilliseconds(timeoutMs),
                 CancellationToken.None);
             return PeerMessage.Decode<ReleaseResponse>(response) is { Error: ErrorCode.None };
