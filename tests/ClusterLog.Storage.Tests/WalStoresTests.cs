@@ -75,8 +75,10 @@ public sealed class WalStoresTests
         Assert.InRange(Files(), 2, files / 2);
     }
 
-    [Fact]
-    public void EraseWal_AfterATrim_LeavesOnlyWhatSegmentsNeed()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void EraseWal_AfterATrim_LeavesOnlyWhatSegmentsNeed(bool isDiskFull)
     {
         // Payloads depend on the index alone, so the two groups use different ones.
         List<LogEntry> kept = [];
@@ -95,7 +97,21 @@ public sealed class WalStoresTests
         Trim(Other, deleted[^1].Index.Value);
         Assert.Contains(deleted, IsOnDisk);
 
-        _machine.Engine.EraseWal();
+        if (isDiskFull)
+        {
+            // The erasure waits, because it could not replace the files.
+            var files = _machine.Disk.Paths("wal").ToArray();
+            _machine.Options.MinFreeBytes = _machine.Disk.FreeBytes;
+            _machine.Engine.EraseWal();
+            _machine.RunAll();
+            Assert.Equal(files, _machine.Disk.Paths("wal"));
+            _machine.Options.MinFreeBytes = 0;
+        }
+        else
+        {
+            _machine.Engine.EraseWal();
+        }
+
         _machine.RunAll();
 
         Assert.DoesNotContain(deleted, IsOnDisk);

@@ -13,21 +13,18 @@ internal sealed class WalErasure(IStorageDisk disk)
     private volatile bool _isRequested;
     private ulong _endEpoch;
 
+    public bool IsRequested => _isRequested;
+
     /// <summary>Any thread.</summary>
     public void Request() => _isRequested = true;
 
     /// <summary>Whether a file may hold data that is to be erased. Any thread.</summary>
     public bool Covers(WalFile file) => file.Epoch < Volatile.Read(ref _endEpoch);
 
-    /// <summary>If requested, deletes the spares and covers all other files. The thread of the WAL's files.</summary>
+    /// <summary>Deletes the spares and covers all other files. The thread of the WAL's files.</summary>
     /// <param name="nextEpoch">Of the first file that does not exist yet.</param>
-    public bool TryBegin(Queue<string> spares, ulong nextEpoch)
+    public void Begin(Queue<string> spares, ulong nextEpoch)
     {
-        if (!_isRequested)
-        {
-            return false;
-        }
-
         _isRequested = false;
         while (spares.TryDequeue(out var spare))
         {
@@ -36,6 +33,5 @@ internal sealed class WalErasure(IStorageDisk disk)
 
         disk.SyncDirectory(StorageLayout.WalFolder);
         Volatile.Write(ref _endEpoch, nextEpoch);
-        return true;
     }
 }

@@ -27,6 +27,7 @@ internal sealed class WalFiles
 {
     private const int StoresPerSpare = 8;
     private const int FreeFilesWanted = 4;
+    private const int FreeFilesForErasure = 2;
 
     private readonly IStorageDisk _disk;
     private readonly StorageOptions _options;
@@ -132,8 +133,9 @@ internal sealed class WalFiles
     /// <summary>Does one step; false when there is nothing to do, or nothing before the next retry.</summary>
     public bool RunOnce()
     {
-        if (!Maker.IsFull && _stores.Erasure.TryBegin(_spares, _nextEpoch))
+        if (_stores.Erasure.IsRequested && CanReplaceFiles())
         {
+            _stores.Erasure.Begin(_spares, _nextEpoch);
             _onlyReserved.Clear();
             _stores.LookAgain();
             Ready();
@@ -205,7 +207,7 @@ internal sealed class WalFiles
         var free = Maker.NewName("free");
         _disk.Rename(file.Path, free);
         _disk.SyncDirectory(StorageLayout.WalFolder);
-        if (file.FileBytes == FileBytes && file.BytesKept == long.MaxValue && !_stores.Erasure.Covers(file))
+        if (file.FileBytes == FileBytes && file.BytesKept == long.MaxValue && !EraseOrPostpone(file))
         {
             _spares.Enqueue(free);
         }
@@ -215,6 +217,22 @@ internal sealed class WalFiles
             _disk.SyncDirectory(StorageLayout.WalFolder);
         }
     }
+
+    // Returns whether to delete the file now.
+    private bool EraseOrPostpone(WalFile file)
+    {
+        var isCovered = _stores.Erasure.Covers(file);
+        if (isCovered && !CanReplaceFiles())
+        {
+            _stores.Erasure.Request();
+            return false;
+        }
+
+        return isCovered;
+    }
+
+    // On a full disk, the existing files are what lets the broker log the deletions that free space.
+    private bool CanReplaceFiles() => _disk.FreeBytes - _options.MinFreeBytes >= FreeFilesForErasure * FileBytes;
 
     // Compaction, and keeping records in WAL files, need free space long before the disk is full.
     private bool IsSpaceScarce() => _disk.FreeBytes - _options.MinFreeBytes < (FreeFilesWanted + _spares.Count) * _options.WalFileBytes;
