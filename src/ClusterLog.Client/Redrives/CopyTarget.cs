@@ -20,6 +20,9 @@ internal sealed class CopyTarget(TopicDescription topic, SubscriptionDescription
 
     public bool DeletesAcked => Find(topic.Config, TopicSetting.Cleanup) == "acked";
 
+    /// <summary>The topic's own limit; <see cref="long.MaxValue"/> if it has none.</summary>
+    public long RecordBytesMax => Limit(topic.Config, TopicSetting.MaxRecordBytes);
+
     /// <summary>Null if the topic or the subscription is deleted, or the subscription reads other topics.</summary>
     public static async Task<CopyTarget?> FindAsync(
         ClusterAccess access, string subscription, string topic, CancellationToken cancellationToken)

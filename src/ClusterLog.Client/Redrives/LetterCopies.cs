@@ -12,6 +12,9 @@ namespace ClusterLog.Client.Redrives;
 /// <summary>Produces the copies of dead letters that their subscription will deliver. One call at a time.</summary>
 internal sealed class LetterCopies(ClusterAccess access, string subscription, RedriveOptions redrive)
 {
+    /// <summary>An upper bound on what the encoding adds to a record, or to a header.</summary>
+    private const int FramingBytesMax = 32;
+
     private IReadOnlyList<SubscriptionDescription>? _subscriptions;
 
     /// <summary>Why the first requested copy that could not be made was left; null if there was none.</summary>
@@ -27,25 +30,16 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
     /// <exception cref="ClusterLogException">A letter does not say where it came from. Nothing was copied.</exception>
     public async Task<CopyBatch> ProduceAsync(IEnumerable<LeasedRecord> letters, CancellationToken cancellationToken)
     {
-        // The size limit is the broker's to enforce.
-        var options = new ProducerOptions { Linger = TimeSpan.Zero, AllowDuplicateHeaders = true };
-        options.RecordBytesMax = (int)options.BufferBytesMax;
-
-        // A Kafka producer may have stored a large original only because it compressed it.
         var groups = letters.GroupBy(TopicOf).ToArray();
-        if (groups.SelectMany(static topic => topic).Any(IsLarge))
-        {
-            options.Compression = CompressionType.Zstd;
-        }
-
-        var producer = new Producer(access, options);
-        await using var closing = producer.ConfigureAwait(false);
+        var producers = (Plain: NewProducer(CompressionType.None), Compressing: NewProducer(CompressionType.Zstd));
+        await using var closingPlain = producers.Plain.ConfigureAwait(false);
+        await using var closingCompressing = producers.Compressing.ConfigureAwait(false);
         var batch = new CopyBatch();
         foreach (var topic in groups)
         {
             try
             {
-                await CopyAsync(producer, topic.Key, [.. topic], batch, cancellationToken).ConfigureAwait(false);
+                await CopyAsync(producers, topic.Key, [.. topic], batch, cancellationToken).ConfigureAwait(false);
             }
             catch (ClusterLogException error)
             {
@@ -69,14 +63,34 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
         return RedriveMessageId.Prefix + Convert.ToHexString(hash.GetHashAndReset(), 0, 16).ToLowerInvariant();
     }
 
-    private static bool IsLarge(LeasedRecord letter) => letter.Record.Value?.Length > ProtocolLimits.RecordBytesMax;
+    private Producer NewProducer(CompressionType compression)
+    {
+        // The size limit is the broker's to enforce.
+        var options = new ProducerOptions { Linger = TimeSpan.Zero, AllowDuplicateHeaders = true };
+        (options.RecordBytesMax, options.Compression) = ((int)options.BufferBytesMax, compression);
+        return new Producer(access, options);
+    }
+
+    /// <summary>Whether a Kafka producer may have stored the original only because it compressed it.</summary>
+    private bool IsLarge(ProducerRecord original, CopyTarget target)
+    {
+        var limit = redrive.Destination is null ? target.RecordBytesMax : long.MaxValue;
+        var bytes = FramingBytesMax + (long)(original.Key?.Length ?? 0) + (original.Value?.Length ?? 0)
+            + (original.Headers ?? []).Sum(static header =>
+                (long)FramingBytesMax + Encoding.UTF8.GetByteCount(header.Name) + (header.Value?.Length ?? 0));
+        return bytes > Math.Min(limit, ProtocolLimits.RecordBytesMax);
+    }
 
     private string? TopicOf(LeasedRecord letter) => redrive.IsMove
         ? redrive.Destination ?? letter.Record.GetHeader(LetterHeaders.Subscription)
         : LetterOriginals.PartitionOf(letter).Topic;
 
     private async Task CopyAsync(
-        Producer producer, string? topic, LeasedRecord[] letters, CopyBatch batch, CancellationToken cancellationToken)
+        (Producer Plain, Producer Compressing) producers,
+        string? topic,
+        LeasedRecord[] letters,
+        CopyBatch batch,
+        CancellationToken cancellationToken)
     {
         if (await FindTargetAsync(topic, cancellationToken).ConfigureAwait(false) is not { } target)
         {
@@ -92,7 +106,8 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
         List<(LeasedRecord Letter, Task<ClusterLogException?> Sent)> copies = [];
         foreach (var letter in letters[..room])
         {
-            var copy = ToCopy(letter, target);
+            var original = ToCopy(letter, target);
+            var copy = redrive.EditCopy?.Invoke(original) ?? original;
             if (!target.Accepts(copy))
             {
                 batch.Gone++;
@@ -100,8 +115,16 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
                 continue;
             }
 
+            // The broker counts a copy's compressed size only if it is alone in its batch.
+            var isLarge = IsLarge(original, target);
+            if (isLarge)
+            {
+                await Task.WhenAll(copies.Select(static one => one.Sent)).ConfigureAwait(false);
+            }
+
+            var producer = isLarge ? producers.Compressing : producers.Plain;
             copies.Add((letter, TrySendAsync(producer, letter, copy, cancellationToken)));
-            if (copy.MessageId is not null)
+            if (isLarge || copy.MessageId is not null)
             {
                 // A topic that still remembers the id does not store the copy. That has to be known before the next.
                 await copies[^1].Sent.ConfigureAwait(false);
@@ -142,7 +165,7 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
 
         // Only a leased letter is safe from concurrent redrives. Others need the id that identifies their letter.
         var id = redrive.IsMove || letter.Deliveries == 0 ? null : record.GetHeader(LetterHeaders.MessageId);
-        var copy = new ProducerRecord(target.Topic, record.Value)
+        return new ProducerRecord(target.Topic, record.Value)
         {
             Key = record.Key,
 
@@ -152,7 +175,6 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
             MessageId = RedriveMessageId.Hide(id),
             Headers = [.. LetterHeaders.OfOriginal(record)],
         };
-        return redrive.EditCopy?.Invoke(copy) ?? copy;
     }
 
     /// <returns>Null once the copy is stored.</returns>
@@ -177,7 +199,8 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
             if (report.IsDuplicate && letter.Deliveries == 1 && !redrive.IsMove)
             {
                 // No interrupted run had this letter: it was redriven before, and made pending again on purpose.
-                report = await SendAsync(null).ConfigureAwait(false);
+                // The new id is never a duplicate, and still tells the broker that this is a copy.
+                report = await SendAsync($"{RedriveMessageId.Prefix}{Guid.NewGuid():N}").ConfigureAwait(false);
             }
 
             HasCopied = true;

@@ -32,6 +32,29 @@ public sealed class CompressedSizeTests(SingleBroker cluster)
     }
 
     [Fact]
+    public async Task Redrive_ToATopicWithALowLimit_CopiesCompressedRecordsInOrder()
+    {
+        var topic = await CreateAsync("max.record.bytes", "2000");
+        Dictionary<string, string> settings = new() { ["dead.letter.topic"] = topic + "d" };
+        await cluster.Native.Admin.CreateTopicAsync(topic + "d", 1, cancellationToken: Cancelled);
+        await cluster.Native.Admin.CreateSubscriptionAsync(topic, topic, new() { Settings = settings }, Cancelled);
+        using var producer = cluster.Producer(Compressing);
+        await using var worker = cluster.Native.OpenWorker(topic);
+        string[] values = ["a", new('b', 100_000), new('c', 2000), "d", new('e', 3000)];
+        foreach (var value in values)
+        {
+            await producer.ProduceAsync(topic, new() { Value = value }, Cancelled);
+            await worker.RejectAsync(await worker.ReceiveAsync(1, Patience, Cancelled), "no", Cancelled);
+        }
+
+        cluster.Read(topic + "d", values.Length);
+        var redrive = await cluster.Native.Admin.RedriveAsync(topic, new() { Copies = true }, Cancelled);
+
+        Assert.Equal(values.Length, redrive.Redriven);
+        Assert.Equal([.. values, .. values], (await cluster.ReadNativeAsync(topic)).Select(TextOf));
+    }
+
+    [Fact]
     public async Task Produce_ToATopicWithALowLimit_CountsTheSentBatch_AndStillTakesBatchesOfSmallRecords()
     {
         var topic = await CreateAsync("max.record.bytes", "2000");

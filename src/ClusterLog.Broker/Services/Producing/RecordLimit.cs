@@ -10,6 +10,9 @@ namespace ClusterLog.Broker.Services.Producing;
 /// <summary>How large the records of a topic can be.</summary>
 internal static class RecordLimit
 {
+    /// <summary>What a redrive copy's batch may have beyond its original's, mainly for the message id.</summary>
+    private const int RedriveOverheadBytes = 128;
+
     /// <summary>
     /// The broker's limit, or the topic's if that is higher. The topic's waits for the feature level, because older
     /// brokers cannot replicate such records.
@@ -37,7 +40,7 @@ internal static class RecordLimit
     /// <param name="sentBytes">Null for native producers, whose limit counts uncompressed records.</param>
     public static bool MayExpand(
         ReadOnlySpan<byte> batch, int? sentBytes, TopicConfig config, LimitOptions limits, MetadataSnapshot metadata) =>
-        (sentBytes ?? (IsCompressedRedrive(batch) ? batch.Length : null)) is { } bytes
+        (sentBytes ?? (IsCompressedRedrive(batch) ? batch.Length - RedriveOverheadBytes : null)) is { } bytes
         && batch.Length <= limits.FrameBytesMax - ProtocolLimits.ProduceOverheadBytesMax
         && FitsAsSent(bytes, config, limits, metadata);
 
