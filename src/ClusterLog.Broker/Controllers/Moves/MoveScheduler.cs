@@ -101,7 +101,10 @@ internal sealed class MoveScheduler : IAsyncDisposable
     /// <summary>Returns whether it proposed anything. The next round plans the moves.</summary>
     private async Task<bool> RaiseReplicaCountsAsync(MetadataSnapshot snapshot, CancellationToken cancellationToken)
     {
-        var lacking = ReplicaGrowth.FindLacking(snapshot, ReplicasDefault).Where(static one => one.Topic.ReplicaCount < one.Replicas).ToArray();
+        var lacking = ReplicaGrowth.FindLacking(snapshot, ReplicasDefault)
+            .Where(static one => one.Topic.ReplicaCount < one.Replicas)
+            .Where(static one => MinInSyncRule.RefuseCount(one.Topic, one.Replicas) is null)
+            .ToArray();
         foreach (var (topic, replicas) in lacking)
         {
             _logger.ReplicaCountRaised(topic.Name, topic.ReplicaCount, replicas);

@@ -1,4 +1,3 @@
-using System.Globalization;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
@@ -23,21 +22,29 @@ internal sealed class TopicSettingsInput(MetadataSnapshot snapshot, BrokerOption
     public TopicConfig ForNewTopic(IReadOnlyList<KeyValuePair<string, string>> settings, int replicas)
     {
         replicas = replicas > 0 ? replicas : Math.Min(options.Topics.ReplicasDefault, snapshot.Brokers.Count);
-        return TopicConfigText.ForNewTopic(Parse(settings, TopicConfig.Default, replicas));
+        return TopicConfigText.ForNewTopic(Parse(settings, TopicConfig.Default, [replicas]));
     }
 
     /// <inheritdoc cref="ForNewTopic" path="/exception"/>
     public TopicConfigChange ForChange(string name, IReadOnlyList<KeyValuePair<string, string>> settings)
     {
         var topic = snapshot.Topics.GetValueOrDefault(name);
-        return Parse(settings, topic?.Config ?? TopicConfig.Default, topic?.ReplicaCount ?? 1);
+        return topic is null
+            ? Parse(settings, TopicConfig.Default, [1])
+            : Parse(settings, topic.Config, [topic.ReplicaCount, .. topic.Partitions.Select(CountOf)]);
+
+        int CountOf(PartitionInfo partition) => partition.ReplicaCountIn(snapshot);
     }
 
     private TopicConfigChange Parse(
-        IReadOnlyList<KeyValuePair<string, string>> settings, TopicConfig before, int replicas)
+        IReadOnlyList<KeyValuePair<string, string>> settings, TopicConfig before, int[] replicaCounts)
     {
         var change = TopicConfigText.ParseChange(settings);
-        TopicDescriptors.Table.ThrowIfInvalid(RefuseMinInSync(change.Values.KafkaValues, replicas));
+        foreach (var replicas in replicaCounts.Distinct())
+        {
+            TopicDescriptors.Table.ThrowIfInvalid(MinInSyncRule.Refuse(change.Values, replicas));
+        }
+
         var canStoreText = snapshot.FeatureLevel >= FeatureLevel.KafkaTools
             || (snapshot.ClusterId != 0 && FeatureGate.IsAboutToRise(FeatureLevel.KafkaTools, snapshot));
         change = canStoreText ? settings.Aggregate(change, KeepText) : WithoutNewDefaults(change);
@@ -45,15 +52,6 @@ internal sealed class TopicSettingsInput(MetadataSnapshot snapshot, BrokerOption
         TopicDescriptors.Table.ThrowIfInvalid(RefuseGrowth(before.KafkaValues, change.ApplyTo(before).KafkaValues));
         return change;
     }
-
-    // Like Kafka, this caps the value at the replica count.
-    private static string? RefuseMinInSync(KafkaValues values, int replicas) =>
-        values.Find(KafkaTopicSettings.MinInSyncReplicas) is { } text
-        && KafkaTopicSettings.Majority(replicas) is var majority
-        && Math.Min(int.Parse(text, CultureInfo.InvariantCulture), replicas) > majority
-            ? $"min.insync.replicas={text} is not supported, because writes commit on a majority, which is "
-                + $"{majority} of {replicas} replicas; lower it, or use more replicas"
-            : null;
 
     // Older brokers cannot store the newer settings. Leave out those that ask for what the topic does anyway, so that
     // only the others fail with FeatureLevelTooLow.

@@ -1,7 +1,9 @@
 using ClusterLog.Broker.Controllers.Balancing;
 using ClusterLog.Broker.Controllers.Moves;
+using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
@@ -73,6 +75,31 @@ public sealed class KafkaAdminCommandTests
     }
 
     [Fact]
+    public void ReplicaCount_ThatCannotMeetMinInSync_IsRefusedByName()
+    {
+        const string Setting = "min.insync.replicas";
+        Apply(new SetReplicaCountCommand("t", 4));
+        Apply(new PinPartitionCommand(First, [1, 2, 3], 1));
+        Assert.Contains(Setting, Assert.Throws<BrokerException>(SetThree).Message, StringComparison.Ordinal);
+
+        Apply(new PinPartitionCommand(First, [1, 2, 3, 4], 1));
+        SetThree();
+        MetadataCommand[] lowering = [new SetReplicaCountCommand("t", 3), new PinPartitionCommand(First, [1, 2, 3], 1)];
+        Assert.All(lowering, command =>
+            Assert.Contains(Setting, Apply(command, ErrorCode.InvalidReplicaCount), StringComparison.Ordinal));
+
+        // Two replicas both have every write, which is all that Kafka would wait for.
+        Apply(new SetReplicaCountCommand("t", 2));
+        Apply(new SetReplicaCountCommand("t", 3), ErrorCode.InvalidReplicaCount);
+
+        void SetThree()
+        {
+            var change = new TopicSettingsInput(_state, new()).ForChange("t", [new(Setting, "3")]);
+            Apply(new AlterTopicCommand("t", change));
+        }
+    }
+
+    [Fact]
     public void Commands_ThatOlderBrokersWouldMisread_NeedTheLevel()
     {
         MetadataCommand[] commands =
@@ -124,7 +151,7 @@ public sealed class KafkaAdminCommandTests
 
     private IReadOnlyList<PlannedMove> Plan() => MovePlanner.Next(_state, All, new HashSet<int>(), movesMax: 10);
 
-    private void Apply(MetadataCommand command, ErrorCode expected = ErrorCode.None)
+    private string Apply(MetadataCommand command, ErrorCode expected = ErrorCode.None)
     {
         var options = new MetadataOptions
         {
@@ -138,5 +165,6 @@ public sealed class KafkaAdminCommandTests
             : MetadataState.Apply(before, MetadataCommandCodec.Decode(MetadataCommandCodec.Encode(prepared), out _)!);
         Assert.True(result.Error == expected, $"{result.Error}: {result.Message}");
         _state = MetadataSnapshotCodec.Decode(MetadataSnapshotCodec.Encode(after));
+        return result.Message;
     }
 }

@@ -44,6 +44,12 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
             yield return $"Topic '{name}' has {count} of its {topic.ReplicaCount} replicas: there are too few brokers.";
         }
 
+        if (target.Topics.GetValueOrDefault(name) is { } restored
+            && MinInSyncRule.Refuse(topic.Config, restored.ReplicaCount) is { } tooFew)
+        {
+            yield return $"Topic '{name}': {tooFew}.";
+        }
+
         if (topic.Partitions.Any(static partition => partition.IsPinned || partition.OwnReplicaCount > 0))
         {
             yield return $"The manual replica assignments of '{name}' are not restored.";

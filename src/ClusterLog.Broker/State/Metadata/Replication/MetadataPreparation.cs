@@ -29,7 +29,10 @@ internal static class MetadataPreparation
             AlterTopicCommand alter when CheckOwner(alter.Name, snapshot) is { } refusal => Checked(command, refusal, snapshot),
             AddPartitionsCommand add when CheckOwner(add.Name, snapshot) is { } refusal => Checked(command, refusal, snapshot),
             AddPartitionsCommand add => PrepareMore(add, snapshot, options),
-            SetReplicaCountCommand set => Checked(command, CheckReplicas(set.Name, set.ReplicaCount, snapshot), snapshot),
+            SetReplicaCountCommand set when CheckReplicas(set.Name, set.ReplicaCount, snapshot) is { } refusal =>
+                Checked(command, refusal, snapshot),
+            SetReplicaCountCommand set when snapshot.Topics.TryGetValue(set.Name, out var resized) =>
+                Assigned(command, MinInSyncRule.RefuseCount(resized, set.ReplicaCount), snapshot),
             AssignReplicasCommand assign => Checked(command, CheckMove(assign, snapshot), snapshot),
             PinPartitionCommand { Brokers.IsEmpty: false } pin
                 when snapshot.ByGroup.TryGetValue(pin.Group, out var moved) =>

@@ -47,6 +47,13 @@ internal static class ManualAssignment
             }
         }
 
+        if (partition is not null
+            && brokers.Length != partition.ReplicaCountIn(snapshot)
+            && MinInSyncRule.Refuse(partition.Config, brokers.Length) is { } tooFew)
+        {
+            return Explain(brokers, tooFew);
+        }
+
         // A move waits for a broker that it adds. One that it keeps counts towards the new majority at once.
         var down = brokers.Count(broker =>
             options.FitnessOf(broker) == BrokerFitness.Down && (partition is null || Holds(broker)));
