@@ -16,7 +16,6 @@ internal sealed class KafkaCall : ServiceRequest
         : base(request.Connection.Caller, request.Connection.Services)
     {
         (_request, StartedAt) = (request, Services.Time.GetTimestamp());
-        Caller.MayMoveKeys = true;
     }
 
     public override string ApiName => _request.Api.Name;

@@ -42,7 +42,7 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
 
     public override async Task RunAsync()
     {
-        HasShakenHands = Caller.WantsIds = true;
+        HasShakenHands = Caller.WantsIds = Caller.MayMoveKeys = true;
         try
         {
             if (TlsRefusal is { } refusal)
