@@ -68,6 +68,10 @@ internal sealed class PeerEvents : IPeerEvents
                 _leaders.ForgetLeader(leader.Group, peer);
                 _shards.Post(leader.Group, new ReplicaStoppedWork(leader.Group, peer, leader.Term));
             }
+            else if (leader.IsResignation)
+            {
+                _leaders.ForgetLeader(leader.Group, peer);
+            }
             else
             {
                 _leaders.Update(leader.Group, leader.Term, leader.Leader);

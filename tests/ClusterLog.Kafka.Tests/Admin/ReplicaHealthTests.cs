@@ -55,6 +55,37 @@ public sealed class ReplicaHealthTests
         Assert.True(status.Groups.Single(one => one.Topic == topic).IsUnderReplicated);
     }
 
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Leader_LosesItsMajority_IsReportedByNoBroker_UntilItHasOneAgain()
+    {
+        await using var cluster = new KafkaCluster();
+        await cluster.InitializeAsync();
+        using var client = cluster.Connect();
+        var topic = NewName();
+        await client.AskAsync<CreateTopicsResponse>(
+            new CreateTopicsRequest([new(topic, -1, -1, [new(0, [2, 3])], [])], 60_000, false));
+        await cluster.SettleAsync();
+        await UntilAsync(async () => await LeaderAsync() == 2);
+
+        await cluster.KillAsync(3);
+
+        await UntilAsync(async () => await DescribeAsync(cluster, 1, topic) == "in sync ; offline 3");
+        await UntilAsync(async () => await DescribeAsync(cluster, 2, topic) == "in sync ; offline 3");
+        Assert.Equal(-1, await LeaderAsync());
+        await UntilAsync(async () =>
+            (await cluster.Native.Admin.ListTopicsAsync(Cancelled)).Single().LeaderlessPartitions == 1);
+
+        await cluster.StartAsync(3);
+        await UntilAsync(async () => await DescribeAsync(cluster, 1, topic) == "in sync 2,3; offline ");
+
+        async Task<int> LeaderAsync()
+        {
+            var request = new MetadataRequest([new(Guid.Empty, topic)], false, false, false);
+            return (await client.AskAsync<MetadataResponse>(request)).Topics[0].Partitions[0].Leader;
+        }
+    }
+
     private static async Task<string> DescribeAsync(KafkaCluster cluster, int broker, string topic)
     {
         using var client = cluster.Connect(broker);

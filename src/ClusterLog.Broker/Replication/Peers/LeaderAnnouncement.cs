@@ -10,4 +10,11 @@ namespace ClusterLog.Broker.Replication.Peers;
 /// <param name="Group">The group that is led.</param>
 /// <param name="Term">The term in which the leader was elected.</param>
 /// <param name="Leader">The broker that leads it; none when the sender's replica has stopped.</param>
-internal readonly record struct LeaderAnnouncement(GroupId Group, Term Term, ReplicaId Leader);
+internal readonly record struct LeaderAnnouncement(GroupId Group, Term Term, ReplicaId Leader)
+{
+    /// <summary>Whether the sender says that it no longer leads, although its replica still runs.</summary>
+    public bool IsResignation => Term == default && !Leader.IsNone;
+
+    /// <summary>No leader has term 0, so older brokers take this for an outdated announcement.</summary>
+    public static LeaderAnnouncement Resignation(GroupId group, ReplicaId sender) => new(group, default, sender);
+}

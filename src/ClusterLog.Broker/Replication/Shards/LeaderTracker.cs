@@ -1,16 +1,20 @@
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Raft;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Replication.Shards;
 
 /// <summary>Tracks which leader a replica knows and since when, and reports each change. Runs on the replica's shard.</summary>
-internal sealed class LeaderTracker(Replica replica, RaftCore core, ProposalQueue proposals)
+internal sealed class LeaderTracker(Replica replica, Shard shard, RaftCore core, ProposalQueue proposals)
 {
     private ReplicaId _knownLeader;
     private Term _knownTerm;
     private long _knownSince = replica.NowMilliseconds;
     private Term _campaignedIn;
     private bool _wasLeader;
+
+    // The term in which this replica led, until it learns of a successor or resigns.
+    private Term? _ledIn;
 
     /// <summary>
     /// For how many milliseconds the replica has known the present leader in its term; or, where it knows none, for how long
@@ -40,6 +44,7 @@ internal sealed class LeaderTracker(Replica replica, RaftCore core, ProposalQueu
         }
 
         _wasLeader = leads;
+        ResignIfUnreplaced();
         replica.Machine.OnLeaderChanged(core.Leader, leads);
     }
 
@@ -51,6 +56,22 @@ internal sealed class LeaderTracker(Replica replica, RaftCore core, ProposalQueu
         if (leader != _knownLeader || (!leader.IsNone && core.Term != _knownTerm))
         {
             (_knownLeader, _knownTerm, _knownSince) = (leader, core.Term, replica.NowMilliseconds);
+        }
+    }
+
+    // A successor's announcement normally replaces this leader's. None comes if it stepped down within its term, as
+    // after losing its majority, or if the election that deposed it has failed.
+    private void ResignIfUnreplaced()
+    {
+        if (!core.Leader.IsNone)
+        {
+            _ledIn = core.Role == RaftRole.Leader ? core.Term : null;
+        }
+        else if (_ledIn is { } term && (core.Term == term || core.Role != RaftRole.Follower))
+        {
+            _ledIn = null;
+            replica.Services.Leaders.ForgetLeader(replica.Group, replica.Identity);
+            shard.Announce(LeaderAnnouncement.Resignation(replica.Group, replica.Identity));
         }
     }
 

@@ -67,7 +67,7 @@ internal sealed partial class Replica
         var firstChoice = preferred.IsNone ? founders[0] : preferred;
         _handover = new LeaderHandover(this, _core, founders.FirstOrDefault(founder => founder != firstChoice) == identity);
         _handover.Prefer(firstChoice);
-        _leaderTracker = new LeaderTracker(this, _core, _requests.Proposals);
+        _leaderTracker = new LeaderTracker(this, shard, _core, _requests.Proposals);
         _reconciler = new MembershipReconciler(this, _core);
     }
 
