@@ -29,7 +29,7 @@ internal record AclBinding(sbyte Type, string? Name, AclPattern Pattern, string?
         acl.ResourceType == AclResourceType.Cluster ? ClusterName : acl.ResourceName,
         acl.IsPrefix ? AclPattern.Prefixed : AclPattern.Literal,
         acl.Principal,
-        acl.Host,
+        AclHost.ToJava(acl.Host),
         (sbyte)acl.Operation,
         acl.IsDeny ? AclPermission.Deny : AclPermission.Allow);
 
@@ -39,7 +39,7 @@ internal record AclBinding(sbyte Type, string? Name, AclPattern Pattern, string?
             {
                 IsPrefix = Pattern == AclPattern.Prefixed,
                 IsDeny = Permission == AclPermission.Deny,
-                Host = host,
+                Host = AclHost.ToStored(host),
             }
             : throw new KafkaErrorException(KafkaError.InvalidRequest, "An ACL needs a literal or prefixed name, a principal, a host, and allow or deny.");
 
@@ -48,7 +48,7 @@ internal record AclBinding(sbyte Type, string? Name, AclPattern Pattern, string?
         && (Operation == Any || Operation == acl.Operation)
         && (Permission == AclPermission.Any || Permission == acl.Permission)
         && (Principal ?? acl.Principal) == acl.Principal
-        && (Host ?? acl.Host) == acl.Host
+        && (Host is null || AclHost.ToJava(Host) == acl.Host)
         && (Pattern is AclPattern.Any or AclPattern.Match || Pattern == acl.Pattern)
         && (Name is null || Name == acl.Name || (Pattern == AclPattern.Match && acl.Covers(Name)));
 
