@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
@@ -7,12 +8,24 @@ namespace ClusterLog.Broker.Connections;
 /// <content>Frames that are large, or too large.</content>
 internal abstract partial class FramedConnection
 {
+    /// <summary>How much of a discarded frame may be kept for its response.</summary>
+    protected const int DiscardKeepsBytesMax = 1 << 20;
+
     /// <summary>Whether the client may send a large record in a frame above Limits.FrameBytesMax.</summary>
     protected virtual bool SendsLargeFrames => true;
+
+    /// <summary>After the login, a frame above the limit goes to <see cref="DiscardAsync"/> up to this size.</summary>
+    protected virtual int DiscardedFrameBytesMax => 0;
 
     private int FrameBytesMax => !IsEstablished ? Services.Options.Limits.HandshakeFrameBytesMax
         : SendsLargeFrames ? Services.Options.Limits.LargeFrameBytesMax
         : Services.Options.Limits.FrameBytesMax;
+
+    /// <summary>Reads past a frame above the limit, whose prefix was consumed. False ends the connection.</summary>
+    protected virtual Task<bool> DiscardAsync(PipeReader input, int length) => Task.FromResult(false);
+
+    private bool MayDiscard(in ReadOnlySequence<byte> buffer) =>
+        IsEstablished && FrameReader.PeekLength(buffer, _isBigEndian) <= DiscardedFrameBytesMax;
 
     /// <summary>Receives and starts a large request, whose prefix was consumed. False ends the connection.</summary>
     private async Task<bool> TakeLargeFrameAsync(PipeReader input, int length)
@@ -20,6 +33,12 @@ internal abstract partial class FramedConnection
         // The frame timeout runs only while the broker waits for the client.
         NotePartialFrame(0);
         await WaitForRoomAsync();
+        if (length > FrameBytesMax)
+        {
+            Interlocked.Exchange(ref _lastFrameAt, Services.Time.GetTimestamp());
+            return NotePartialFrame(DiscardKeepsBytesMax) && await DiscardAsync(input, length) && NotePartialFrame(0);
+        }
+
         using var frame = new LargeFrame(Services, length);
         await frame.ReserveAsync(ReadCancellation);
         Interlocked.Exchange(ref _lastFrameAt, Services.Time.GetTimestamp());

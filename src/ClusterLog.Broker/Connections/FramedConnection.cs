@@ -200,7 +200,7 @@ internal abstract partial class FramedConnection
         {
             var (frameBytesMax, rest) = (FrameBytesMax, buffer);
             var status = FrameReader.TryReadFrame(ref rest, frameBytesMax, out var frame, _isBigEndian);
-            if (status == FrameStatus.NeedMoreData)
+            if (status == FrameStatus.NeedMoreData || (status == FrameStatus.TooLarge && MayDiscard(buffer)))
             {
                 return true;
             }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
+using System.IO.Pipelines;
 using ClusterLog.Broker.Connections;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
@@ -40,6 +41,8 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
     // Not the client's disconnect: a producer with acks=0 leaves as soon as it has sent.
     protected override CancellationToken ReadCancellation => _closing.Token;
 
+    protected override int DiscardedFrameBytesMax => OversizedProduce.BytesMax;
+
     public override async Task RunAsync()
     {
         HasShakenHands = Caller.WantsIds = Caller.MayMoveKeys = true;
@@ -79,9 +82,29 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
         _closing.Cancel();
     }
 
-    protected override bool Dispatch(in ReadOnlySequence<byte> frame)
+    protected override bool Dispatch(in ReadOnlySequence<byte> frame) => Start(frame, oversizedBytes: 0);
+
+    protected override async Task<bool> DiscardAsync(PipeReader input, int length)
     {
-        var request = new KafkaRequest(this, _answered);
+        try
+        {
+            var headers = await new OversizedProduce(input, length, DiscardKeepsBytesMax, ReadCancellation).ReadAsync();
+            return Start(new(headers), length);
+        }
+        catch (InvalidDataException error)
+        {
+            Services.Metrics.ConnectionClosedByBroker("frame_too_large");
+            Refuse(
+                ErrorCode.FrameTooLarge,
+                $"A frame has at most {Services.Options.Limits.LargeFrameBytesMax} bytes; this one has {length}, and "
+                + $"{error.Message}.");
+            return false;
+        }
+    }
+
+    private bool Start(in ReadOnlySequence<byte> frame, int oversizedBytes)
+    {
+        var request = new KafkaRequest(this, _answered) { OversizedBytes = oversizedBytes };
         if (!request.TryKeep(frame))
         {
             Close("Buffered requests and responses exceed Limits.BytesBufferedMax.");
@@ -184,7 +207,7 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
                 throw new BrokerException(call.Code, call.Message!);
             }
 
-            if (Caller.Quota.TryAdmit(call, quota, request.Frame.Length))
+            if (Caller.Quota.TryAdmit(call, quota, Math.Max(request.Frame.Length, request.OversizedBytes)))
             {
                 return;
             }

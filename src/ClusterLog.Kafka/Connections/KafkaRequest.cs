@@ -29,6 +29,9 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
 
     public ReadOnlyMemory<byte> Frame { get; private set; }
 
+    /// <summary>The size of a Produce request that was too large, so that its records were discarded; else 0.</summary>
+    public int OversizedBytes { get; init; }
+
     public KafkaApi Api { get; set; } = null!;
 
     public short Version { get; set; }

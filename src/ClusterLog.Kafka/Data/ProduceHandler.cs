@@ -59,6 +59,7 @@ internal sealed class ProduceHandler(ClientServices services)
                 var target = new TopicPartition(topic.Name, partition.Index);
                 try
                 {
+                    RequireWithinLimit(request);
                     var stored = body.Acks is -1 or 0 or 1
                         ? Import(importer, topic.Name, partition.Records, out var header)
                         : throw new KafkaErrorException(KafkaError.InvalidRequiredAcks, $"acks must be 0, 1 or all; found {body.Acks}.");
@@ -77,6 +78,19 @@ internal sealed class ProduceHandler(ClientServices services)
         }
 
         return batches;
+    }
+
+    private void RequireWithinLimit(KafkaRequest request)
+    {
+        if (request.OversizedBytes > 0)
+        {
+            var limits = services.Options.Limits;
+            throw new KafkaErrorException(
+                KafkaError.MessageTooLarge,
+                $"The request has {request.OversizedBytes} bytes; the maximum is {limits.LargeFrameBytesMax} "
+                + $"(socket.request.max.bytes). A record has at most {RecordLimit.Expanded(limits)} bytes, even if "
+                + "the topic's max.message.bytes is higher.");
+        }
     }
 
     private ReadOnlyMemory<byte> Import(

@@ -27,8 +27,9 @@ internal sealed class BatchImporter(LimitOptions limits, long now, string? deadl
         ReadOnlyMemory<byte> batch, out KafkaBatchHeader header, int topicBytesMax = 0, bool mayExpand = false)
     {
         _recordLimit = mayExpand ? (RecordLimit.Expanded(limits), "after decompression")
-            : topicBytesMax > limits.RecordBytesMax ? (topicBytesMax, "the topic's max.message.bytes")
-            : (limits.RecordBytesMax, "Limits.RecordBytesMax");
+            : topicBytesMax <= limits.RecordBytesMax ? (limits.RecordBytesMax, "Limits.RecordBytesMax")
+            : topicBytesMax < RecordLimit.Expanded(limits) ? (topicBytesMax, "the topic's max.message.bytes")
+            : (topicBytesMax, "the broker's limit, even if the topic's max.message.bytes is higher");
         try
         {
             header = KafkaBatchHeader.Read(batch);
