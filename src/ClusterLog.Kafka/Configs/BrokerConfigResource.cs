@@ -41,16 +41,18 @@ internal sealed class BrokerConfigResource(ClientServices services) : IConfigRes
         var options = _brokers.ReadOptions(call);
         if (name.Length == 0)
         {
-            return Task.FromResult<ConfigDescription[]>([.. Throttles(broker: null)]);
+            return Task.FromResult<ConfigDescription[]>([.. Dynamic(broker: null)]);
         }
 
         RequireOwn(name, options.BrokerId);
-        return Task.FromResult<ConfigDescription[]>([.. BrokerConfigs.Of(services), .. Throttles(options.BrokerId)]);
+        var defaults = BrokerConfigs.Of(services)
+            .Select(static one => one with { IsReadOnly = !DynamicBrokerSettings.All.ContainsKey(one.Name) });
+        return Task.FromResult(Dynamic(options.BrokerId).UnionBy(defaults, static one => one.Name).ToArray());
     }
 
     public Task AlterAsync(KafkaCall call, string name, ConfigEdit edit)
     {
-        var settings = edit.Resetting(BrokerThrottles.Names).Resolve(static _ => null);
+        var settings = edit.Resetting(DynamicBrokerSettings.All.Keys).Resolve(static _ => null);
         return _throttles.AlterAsync(
             call, IdOf(name), [.. settings.Select(static one => (one.Name, one.Value))], edit.ValidateOnly);
     }
@@ -62,22 +64,20 @@ internal sealed class BrokerConfigResource(ClientServices services) : IConfigRes
         : throw new KafkaErrorException(
             KafkaError.InvalidRequest, $"A broker id must be a whole number; found '{PrintableText.Shorten(name)}'.");
 
-    private IEnumerable<ConfigDescription> Throttles(int? broker)
+    private IEnumerable<ConfigDescription> Dynamic(int? broker)
     {
         var snapshot = services.Metadata.Snapshot;
-        foreach (var name in BrokerThrottles.Names)
+        foreach (var (name, allowed) in DynamicBrokerSettings.All)
         {
             var own = broker is null ? [] : Find(broker, ConfigSource.DynamicBroker);
             ConfigSynonym[] values = [.. own, .. Find(null, ConfigSource.DynamicDefault)];
             if (values is [var first, .. var rest])
             {
-                yield return new(name, first.Value, first.Source, ConfigType.Long) { Fallbacks = rest };
+                yield return new(name, first.Value, first.Source, allowed.Type) { Fallbacks = rest };
             }
 
             ConfigSynonym[] Find(int? owner, ConfigSource source) =>
-                BrokerThrottles.Find(snapshot, owner, name) is { } rate
-                    ? [new(name, ConfigDescription.Text(rate), source)]
-                    : [];
+                BrokerThrottles.Find(snapshot, owner, name) is { } text ? [new(name, text, source)] : [];
         }
     }
 }

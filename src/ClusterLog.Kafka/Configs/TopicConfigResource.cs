@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.State.Metadata;
@@ -6,6 +7,7 @@ using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Kafka.Configs;
 
@@ -20,11 +22,11 @@ internal sealed class TopicConfigResource(ClientServices services) : IConfigReso
     public KafkaError ErrorOf(ErrorCode code) => KafkaErrors.OfConfig(code);
 
     public Task<ConfigDescription[]> DescribeAsync(KafkaCall call, string name) => Task.FromResult(
-        TopicConfigs.Describe(_previews.Find(call, name, AclOperation.DescribeConfigs), services.Options));
+        TopicConfigs.Describe(Find(call, name, AclOperation.DescribeConfigs), services.Options));
 
     public Task AlterAsync(KafkaCall call, string name, ConfigEdit edit)
     {
-        var topic = _previews.Find(call, name, AclOperation.AlterConfigs);
+        var topic = Find(call, name, AclOperation.AlterConfigs);
         var current = TopicConfigs.Describe(topic, services.Options);
         var settings = TopicConfigs.ToSettings(edit
             .Resetting(KafkaTopicSettings.All.Select(static setting => setting.Name))
@@ -42,5 +44,18 @@ internal sealed class TopicConfigResource(ClientServices services) : IConfigReso
             from topic in services.Metadata.Snapshot.Topics.Values
             where !topic.IsInternal && access.CanSee(AclResourceType.Topic, topic.Name)
             select topic.Name);
+    }
+
+    private TopicInfo Find(KafkaCall call, string name, AclOperation operation)
+    {
+        try
+        {
+            return _previews.Find(call, name, operation);
+        }
+        catch (BrokerException error) when (error.Code == ErrorCode.UnknownTopic && !TopicName.IsValid(name))
+        {
+            throw new KafkaErrorException(
+                KafkaError.InvalidTopic, $"'{PrintableText.Shorten(name)}' is not a valid topic name.");
+        }
     }
 }

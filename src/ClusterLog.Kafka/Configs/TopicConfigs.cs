@@ -70,16 +70,13 @@ internal static class TopicConfigs
             _ => null,
         };
         return problem is null
-            ? Normalize(config) ?? config.Value ?? SettingText.Default
+            ? config.Value ?? SettingText.Default
             : throw new KafkaErrorException(KafkaError.InvalidConfig, problem);
     }
 
-    private static string? Normalize(ConfigValue config) =>
-        config.Value is null ? null : KafkaTopicSettings.Find(config.Name)?.Values.Normalize(config.Value);
-
     private static ConfigDescription Describe(KafkaTopicSetting setting, TopicInfo topic, BrokerOptions options)
     {
-        var value = topic.Config.KafkaValues.Find(setting.Name);
+        var value = topic.Config.KafkaValues.FindText(setting.Name);
         if (value is null && setting.Descriptor?.Differs(topic.Config, TopicConfig.Default) == true)
         {
             value = setting.Descriptor.FormatForKafka(topic.Config, options.Limits);

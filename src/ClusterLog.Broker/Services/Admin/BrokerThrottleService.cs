@@ -6,16 +6,14 @@ using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Services.Admin;
 
-/// <summary>Changes <see cref="BrokerThrottles"/>, the only broker settings that can change at run time.</summary>
+/// <summary>Changes the throttles and the other <see cref="DynamicBrokerSettings"/>.</summary>
 internal sealed class BrokerThrottleService(ClientServices services)
 {
-    private static readonly KafkaValueType Rate = KafkaValueType.Long(min: 0);
-
     private readonly CatalogService _catalog = new(services);
 
     /// <param name="request">Needs AlterConfigs on the cluster.</param>
     /// <param name="broker">Null for the cluster's default.</param>
-    /// <param name="settings">A null value removes a setting. Removing any other than a throttle does nothing.</param>
+    /// <param name="settings">A null value removes a setting. Removing one that cannot be set does nothing.</param>
     /// <param name="validateOnly">Whether to stop before the change.</param>
     public async Task AlterAsync(
         ServiceRequest request, int? broker, IReadOnlyList<(string Name, string? Value)> settings, bool validateOnly)
@@ -30,20 +28,17 @@ internal sealed class BrokerThrottleService(ClientServices services)
             throw new BrokerException(ErrorCode.InvalidArgument, $"{problem}.");
         }
 
-        var rates = settings
-            .Where(static setting => BrokerThrottles.Names.Contains(setting.Name))
-            .Select(static setting => (setting.Name, Value: Rate.Normalize(setting.Value ?? "")))
-            .ToList();
-        if (validateOnly || rates.Count == 0)
+        var known = settings.Where(static setting => DynamicBrokerSettings.All.ContainsKey(setting.Name)).ToList();
+        if (validateOnly || known.Count == 0)
         {
             return;
         }
 
         request.AuditChange(
             broker is null ? "cluster" : $"broker:{broker}",
-            "set " + string.Join(", ", rates.Select(static rate => $"{rate.Name}={rate.Value ?? "default"}")));
-        var changes = rates
-            .Select(rate => BrokerThrottles.Change(broker, rate.Name, rate.Value))
+            "set " + string.Join(", ", known.Select(static one => $"{one.Name}={one.Value?.Trim() ?? "default"}")));
+        var changes = known
+            .Select(setting => BrokerThrottles.Change(broker, setting.Name, setting.Value))
             .Select(change => change with { Entry = CatalogService.Stamp(request, change.Entry) });
         var command = new AlterCatalogCommand(SecurityChange.NewId(), [.. changes]);
         await _catalog.CommitAsync(request, command, timeoutMs: 0);
@@ -52,7 +47,7 @@ internal sealed class BrokerThrottleService(ClientServices services)
     private static string? Refuse((string Name, string? Value) setting) => setting switch
     {
         (_, null) => null,
-        var (name, value) when BrokerThrottles.Names.Contains(name) => Rate.Refuse(name, value),
+        var (name, value) when DynamicBrokerSettings.All.TryGetValue(name, out var type) => type.Refuse(name, value),
         _ => $"The broker setting '{PrintableText.Shorten(setting.Name)}' cannot be changed at run time. Set it on "
             + "the topics, or in the broker's configuration",
     };

@@ -40,7 +40,11 @@ internal sealed class TopicSettingsInput(MetadataSnapshot snapshot, BrokerOption
         IReadOnlyList<KeyValuePair<string, string>> settings, TopicConfig before, int[] replicaCounts)
     {
         var change = TopicConfigText.ParseChange(settings);
-        foreach (var replicas in replicaCounts.Distinct())
+
+        // A topic that asked for two replicas and got three can have a value above its majority. Tools set it again.
+        var isKept = change.Values.KafkaValues.Find(KafkaTopicSettings.MinInSyncReplicas)
+            == before.KafkaValues.Find(KafkaTopicSettings.MinInSyncReplicas);
+        foreach (var replicas in isKept ? [] : replicaCounts.Distinct())
         {
             TopicDescriptors.Table.ThrowIfInvalid(MinInSyncRule.Refuse(change.Values, replicas));
         }
@@ -58,9 +62,9 @@ internal sealed class TopicSettingsInput(MetadataSnapshot snapshot, BrokerOption
     private static TopicConfigChange WithoutNewDefaults(TopicConfigChange change)
     {
         var unneeded = change.Values.KafkaValues.Entries
-            .Where(static hint => hint.Value is null
+            .Where(hint => hint.Value is null
                 || hint.Key == KafkaTopicSettings.MinInSyncReplicas
-                || hint.Value == KafkaTopicSettings.Find(hint.Key)!.Default);
+                || change.Values.KafkaValues.Find(hint.Key) == KafkaTopicSettings.Find(hint.Key)!.Default);
         var hints = change.Values.KafkaValues.Without(unneeded.Select(static hint => hint.Key));
         var values = change.Values with { KafkaValues = hints };
         var defaults = change.Named.Where(setting =>
@@ -72,7 +76,7 @@ internal sealed class TopicSettingsInput(MetadataSnapshot snapshot, BrokerOption
     private TopicConfigChange KeepText(TopicConfigChange change, KeyValuePair<string, string> given)
     {
         if (KafkaTopicSettings.FindGiven(given.Key) is not { Descriptor: { } descriptor } setting
-            || setting.Values.Normalize(given.Value) is not { } text)
+            || setting.Values.Normalize(given.Value) is null)
         {
             return change;
         }
@@ -87,8 +91,8 @@ internal sealed class TopicSettingsInput(MetadataSnapshot snapshot, BrokerOption
         var isShown = setting.Name
                 is not (KafkaTopicSettings.LocalRetentionMs or KafkaTopicSettings.LocalRetentionBytes)
             && descriptor.Differs(change.Values, TopicConfig.Default)
-            && descriptor.FormatForKafka(change.Values, options.Limits) == text;
-        return isShown ? change : change.WithKafkaValue(setting.Name, text);
+            && descriptor.FormatForKafka(change.Values, options.Limits) == given.Value;
+        return isShown ? change : change.WithKafkaValue(setting.Name, given.Value);
     }
 
     private string? RefuseGrowth(KafkaValues before, KafkaValues after)

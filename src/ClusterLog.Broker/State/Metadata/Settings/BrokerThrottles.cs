@@ -7,7 +7,8 @@ namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>
 /// The rates that Kafka's tools set on brokers for the duration of a reassignment. Each is a catalog entry named
-/// BROKER/SETTING, where an empty broker id stands for the cluster's default.
+/// BROKER/SETTING, where an empty broker id stands for the cluster's default. The other
+/// <see cref="DynamicBrokerSettings"/> are stored in the same way.
 /// </summary>
 internal static class BrokerThrottles
 {
@@ -23,16 +24,13 @@ internal static class BrokerThrottles
         [LeaderRate, "follower.replication.throttled.rate", "replica.alter.log.dirs.io.max.bytes.per.second"];
 
     /// <param name="broker">Null for the cluster's default.</param>
-    /// <param name="name">One of <see cref="Names"/>.</param>
+    /// <param name="name">One of <see cref="DynamicBrokerSettings"/>.</param>
     public static CatalogKey KeyOf(int? broker, string name) =>
         new(Kind, AclResourceType.Cluster, SecurityNames.Any, $"{broker}/{name}");
 
-    /// <summary>The rate in bytes per second, or null if it is not set.</summary>
-    public static long? Find(MetadataSnapshot snapshot, int? broker, string name) =>
-        snapshot.Catalog.Find(KeyOf(broker, name)) is { } entry
-        && long.TryParse(entry.Value.Span, CultureInfo.InvariantCulture, out var rate)
-            ? rate
-            : null;
+    /// <summary>The text that was set, or null.</summary>
+    public static string? Find(MetadataSnapshot snapshot, int? broker, string name) =>
+        snapshot.Catalog.Find(KeyOf(broker, name)) is { } entry ? Encoding.UTF8.GetString(entry.Value.Span) : null;
 
     /// <summary>Sets a rate, or removes it if it is null.</summary>
     public static CatalogChange Change(int? broker, string name, string? rate) => rate is null
@@ -41,7 +39,8 @@ internal static class BrokerThrottles
 
     /// <summary>The limit on a broker's reads for new replicas, or null if its own setting applies.</summary>
     public static long? CatchUpBytesPerSecond(MetadataSnapshot snapshot, int broker) =>
-        (Find(snapshot, broker, LeaderRate) ?? Find(snapshot, null, LeaderRate)) is { } rate
+        (Find(snapshot, broker, LeaderRate) ?? Find(snapshot, null, LeaderRate)) is { } text
+        && long.TryParse(text.AsSpan().Trim(), CultureInfo.InvariantCulture, out var rate)
             ? Math.Max(rate, BytesPerSecondMin)
             : null;
 }

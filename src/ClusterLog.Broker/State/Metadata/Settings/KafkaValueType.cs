@@ -27,6 +27,12 @@ internal sealed class KafkaValueType
         static text => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
             && value is >= 0 and <= 1 ? text : null);
 
+    public static KafkaValueType Positive { get; } = new(
+        ConfigType.Double,
+        "a number above 0",
+        static text => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
+            && value > 0 ? text : null);
+
     public static KafkaValueType Version { get; } = new(
         ConfigType.String,
         "a version such as 3.0-IV1",
@@ -59,11 +65,9 @@ internal sealed class KafkaValueType
     public static string[] Split(string list) =>
         list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>The text that Kafka would report for a value, or null if Kafka would reject the value.</summary>
+    /// <summary>The normal form of a value, or null if Kafka would reject the value.</summary>
     public string? Normalize(string text) =>
-        text.Trim() is var trimmed && trimmed.Length <= (Type == ConfigType.List ? LengthMax : ScalarLengthMax)
-            ? _normalize(trimmed)
-            : null;
+        text.Length <= (Type == ConfigType.List ? LengthMax : ScalarLengthMax) ? _normalize(text.Trim()) : null;
 
     /// <summary>Why Kafka would reject the value, or null.</summary>
     public string? Refuse(string name, string text) =>

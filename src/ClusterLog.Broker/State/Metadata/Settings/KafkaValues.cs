@@ -14,7 +14,12 @@ internal sealed record KafkaValues(ImmutableSortedDictionary<string, string?> En
     /// <summary>About the size that it adds to the metadata.</summary>
     public int SizeBytes { get; } = Entries.Sum(static entry => entry.Key.Length + (entry.Value?.Length ?? 0));
 
-    public string? Find(string name) => Entries.GetValueOrDefault(name);
+    /// <summary>The value in its normal form, such as "true" for " TRUE".</summary>
+    public string? Find(string name) =>
+        FindText(name) is { } text ? KafkaTopicSettings.Find(name)?.Values.Normalize(text) ?? text : null;
+
+    /// <summary>The text exactly as it was set, which Kafka clients get back.</summary>
+    public string? FindText(string name) => Entries.GetValueOrDefault(name);
 
     public KafkaValues With(string name, string? value) => new(Entries.SetItem(name, value));
 

@@ -26,7 +26,7 @@ internal static class TopicConfigText
     {
         var table = TopicDescriptors.Table;
         var change = table.ParseChange<TopicConfigChange>(
-            settings.Where(static given => FindHint(given.Key) is null), TopicConfig.Default);
+            settings.Where(static given => FindHint(given.Key) is null).Select(Normalize), TopicConfig.Default);
         foreach (var (name, text) in settings)
         {
             if (FindHint(name) is { } hint)
@@ -35,7 +35,7 @@ internal static class TopicConfigText
                 var isReset = text.Trim().Equals(SettingText.Default, StringComparison.OrdinalIgnoreCase);
                 table.ThrowIfInvalid(isRepeated ? $"{hint.Name} is given more than once" : null);
                 table.ThrowIfInvalid(isReset ? null : hint.Values.Refuse(hint.Name, text));
-                change = change.WithKafkaValue(hint.Name, isReset ? null : hint.Values.Normalize(text));
+                change = change.WithKafkaValue(hint.Name, isReset ? null : text);
             }
         }
 
@@ -48,12 +48,15 @@ internal static class TopicConfigText
         .. TopicDescriptors.Table.Format(config),
         .. from entry in config.KafkaValues.Entries
            where FindHint(entry.Key) is not null
-           select KeyValuePair.Create(entry.Key, entry.Value ?? SettingText.Default),
+           select KeyValuePair.Create(entry.Key, config.KafkaValues.Find(entry.Key) ?? SettingText.Default),
     ];
 
     /// <exception cref="BrokerException">InvalidArgument: this broker cannot honor a value.</exception>
     public static void RequireSupported(TopicConfig config, BrokerOptions options) =>
         TopicDescriptors.Table.RequireSupported(config, options);
+
+    private static KeyValuePair<string, string> Normalize(KeyValuePair<string, string> given) =>
+        new(given.Key, KafkaTopicSettings.FindGiven(given.Key)?.Values.Normalize(given.Value) ?? given.Value);
 
     private static KafkaTopicSetting? FindHint(string name) =>
         KafkaTopicSettings.FindGiven(name) is { Descriptor: null } hint ? hint : null;
