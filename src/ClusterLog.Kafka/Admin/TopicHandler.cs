@@ -91,13 +91,15 @@ internal sealed class TopicHandler(ClientServices services)
         services.RequireCaughtUp();
         var active = services.Metadata.Snapshot.Brokers.Values.Count(static one => one.State == BrokerState.Active);
         var addsThird = replicas == 2 && active >= 3;
+        var requested = replicas;
         replicas = addsThird ? 3 : replicas;
         if (body.ValidateOnly)
         {
-            return _previews.Create(call, topic.Name, partitions, replicas, settings);
+            return _previews.Create(call, topic.Name, partitions, replicas, settings, requested);
         }
 
-        var created = await _topics.CreateAsync(call, topic.Name, partitions, replicas, settings, body.TimeoutMs);
+        var created = await _topics.CreateAsync(
+            call, topic.Name, partitions, replicas, settings, body.TimeoutMs, requested);
         if (addsThird)
         {
             services.Logger.ThirdReplicaAdded(topic.Name);
@@ -144,7 +146,8 @@ internal sealed class TopicHandler(ClientServices services)
     private async Task GrowAsync(KafkaCall call, CreatePartitionsRequest.Topic topic, CreatePartitionsRequest body)
     {
         var placement = topic.Assignments is [_, ..] assignments
-            ? assignments.Select(static one => one.Brokers.ToImmutableArray()).ToImmutableArray()
+            ? ThirdReplicas.Add(
+                [.. assignments.Select(static one => one.Brokers.ToImmutableArray())], topic.Name, services)
             : default(ImmutableArray<ImmutableArray<int>>?);
         await _previews.GrowAsync(call, topic.Name, topic.Count, placement);
         if (!body.ValidateOnly)

@@ -23,6 +23,23 @@ public sealed class AssignmentTests(KafkaCluster cluster) : IDisposable
     }
 
     [Fact]
+    public async Task TopicThatAskedForTwoReplicas_TakesWhatKafkaAllowsForTwo()
+    {
+        using var admin = cluster.Admin();
+        var created = await CreateAsync(new(_topic, 1, 2, [], [new("min.insync.replicas", "3")]));
+        Assert.Equal((KafkaError.None, 3), (created.Error, (int)created.Replicas));
+        await cluster.SettleAsync();
+
+        var resource = new ConfigResource { Type = ResourceType.Topic, Name = _topic };
+        await admin.AlterConfigsAsync(new() { [resource] = [new() { Name = "min.insync.replicas", Value = "3" }] });
+        await admin.CreatePartitionsAsync(
+            [new() { Topic = _topic, IncreaseTo = 3, ReplicaAssignments = [[1, 2], [3, 1]] }]);
+        await cluster.SettleAsync();
+
+        Assert.Equal([[1, 2, 3], [3, 1, 2]], (await DescribeAsync()).Skip(1).Select(one => one.Replicas));
+    }
+
+    [Fact]
     public async Task ManualAssignment_IsKeptExactly_AndItsFirstReplicaLeads()
     {
         using var admin = cluster.Admin();

@@ -20,11 +20,17 @@ internal sealed class TopicPreviewService(ClientServices services)
                 ErrorCode.UnknownTopic, $"Topic '{PrintableText.Shorten(name)}' does not exist.");
     }
 
-    public TopicInfo Create(ServiceRequest request, string name, int partitions, int replicas, IReadOnlyList<KeyValuePair<string, string>> settings)
+    public TopicInfo Create(
+        ServiceRequest request,
+        string name,
+        int partitions,
+        int replicas,
+        IReadOnlyList<KeyValuePair<string, string>> settings,
+        int? requestedReplicas = null)
     {
         request.Access.CreateTopic(name);
         services.RequireCaughtUp();
-        var config = new TopicSettingsInput(services).ForNewTopic(settings, replicas);
+        var config = new TopicSettingsInput(services).ForNewTopic(settings, requestedReplicas ?? replicas);
         return services.MetadataService.Preview(new CreateTopicCommand(name, partitions, replicas, CreationId: 0, []) { Config = config }).Topics[name];
     }
 

@@ -13,13 +13,21 @@ namespace ClusterLog.Broker.Services.Admin;
 internal sealed class TopicService(ClientServices services)
 {
     public async Task<TopicInfo> CreateAsync(
-        ServiceRequest request, string name, int partitions, int replicas, IReadOnlyList<KeyValuePair<string, string>> settings, int timeoutMs)
+        ServiceRequest request,
+        string name,
+        int partitions,
+        int replicas,
+        IReadOnlyList<KeyValuePair<string, string>> settings,
+        int timeoutMs,
+        int? requestedReplicas = null)
     {
         request.Access.CreateTopic(name);
         request.AuditChange(
             $"topic:{name}",
             AuditDetails.With($"create the topic{AuditDetails.Counts("with", partitions, replicas)}", settings));
-        var config = new TopicSettingsInput(services).ForNewTopic(settings, replicas);
+
+        // Kafka caps min.insync.replicas at the count that the client asked for, which can be below the one it gets.
+        var config = new TopicSettingsInput(services).ForNewTopic(settings, requestedReplicas ?? replicas);
         var topic = await services.MetadataService.CreateTopicAsync(
             name,
             partitions,
