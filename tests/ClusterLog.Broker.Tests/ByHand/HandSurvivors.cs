@@ -177,10 +177,11 @@ internal sealed class HandSurvivors : IDisposable
     });
 
     /// <summary>The bytes of a broker's segment files.</summary>
-    public long BytesOnDisk(int broker) =>
+    public long BytesOnDisk(int broker) => Segments(broker).Sum(static file => file.Length);
+
+    public IEnumerable<FileInfo> Segments(int broker) =>
         new DirectoryInfo(Path.Combine(Cluster[broker].Folder, SegmentSnapshot.FolderOf(Info.Group)))
-            .EnumerateFiles("*" + SegmentName.Extension)
-            .Sum(static file => file.Length);
+            .EnumerateFiles("*" + SegmentName.Extension);
 
     public void RestartAll()
     {

@@ -99,6 +99,27 @@ public sealed partial class TieredStorageTests : IAsyncDisposable
         Assert.Equal([foreign], Objects);
     }
 
+    [Theory]
+    [InlineData("ms")]
+    [InlineData("bytes")]
+    public async Task ZeroRetention_DeletesOnlyFromTheTierThatItNames(string unit)
+    {
+        await StartAsync();
+        await _cluster.WaitUntilLevelAsync(FeatureLevel.KafkaTools, Token);
+        await AlterAsync($"remote.storage=true local.retention.{unit}=0 segment.ms=1 segment.bytes=16KiB");
+        await ProduceAsync();
+        await UntilAsync(static partition => partition.Replica.Log.FirstOffset > 70);
+        Assert.Equal(Values(0), await ReadAsync("t"));
+
+        await AlterAsync($"retention.{unit}=0");
+        await UntilAsync(partition => partition.StartOffset == Records && Objects.Length == 0);
+        await AlterAsync($"retention.{unit}=-1");
+        await UntilAsync(static partition => !partition.Address.Config.HasRetention);
+        await ProduceAsync();
+        await UntilAsync(static partition => partition.Replica.Log.FirstOffset > Records + 70);
+        Assert.Equal(Values(0), await ReadAsync("t"));
+    }
+
     [Fact]
     public async Task Consume_ObjectsOfManyBlocks_ReturnsEveryRecord()
     {

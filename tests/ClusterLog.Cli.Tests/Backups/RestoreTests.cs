@@ -52,6 +52,32 @@ public sealed class RestoreTests : BackupTestBase
     }
 
     [Fact]
+    public async Task Restore_TopicThatWasCompacted_KeepsItsSettingsAndRecords()
+    {
+        Dictionary<string, string> settings = new()
+        {
+            ["cleanup"] = "compact",
+            ["compaction.lag.min"] = "1h",
+            ["compaction.lag.max"] = "2h",
+            ["compaction.dirty.ratio"] = "0.25",
+            ["segment.time"] = "1m",
+            ["retention.bytes"] = "0",
+            ["compression.type"] = "lz4",
+        };
+        await Client.Admin.AlterTopicAsync("t", settings, Token);
+        await ProduceAsync(Record("a") with { Key = new byte[1] }, Record("b") with { Key = new byte[1] });
+        await Client.Admin.AlterTopicAsync("t", new Dictionary<string, string> { ["cleanup"] = "none" }, Token);
+        var expected = (await Client.Admin.DescribeTopicAsync("t", Token)).Config;
+        await BackupAsync("create");
+        await ReplaceClusterAsync();
+        await BackupAsync("restore");
+
+        Assert.Contains(new("compaction.lag.min", "1h"), expected);
+        Assert.Equal(expected, (await Client.Admin.DescribeTopicAsync("t", Token)).Config);
+        Assert.Equal("0a 1b", await ReadAsync());
+    }
+
+    [Fact]
     public async Task Restore_Interrupted_KeepsTheTopicClosedUntilItIsResumed()
     {
         var large = new string('x', 700_000);

@@ -81,13 +81,14 @@ internal sealed partial class Compactor
         // In a topic altered to compact, a freed record may be its key's latest value.
         var freed = partition.Address.Config.Cleanup.HasFlag(CleanupPolicy.Compact) ? FreedOffsets.None : partition.Freed;
         var deleted = isUncut ? freed.With([(0, partition.StartOffset)]) : freed;
-        if (isFull)
+        var limitsRecords = isFull || partition.Address.Config.MayHaveCompacted;
+        if (limitsRecords)
         {
             // Limiting the records instead of the segments lets the segment that holds the limit shrink too.
             deleted = new FreedOffsets(OffsetRanges.Intersect(deleted.Ranges, [(0, partition.ThinnableTo)]));
         }
 
-        return deleted.IsEmpty ? null : new Thinning(deleted, isFull ? long.MaxValue : partition.ThinnableTo);
+        return deleted.IsEmpty ? null : new Thinning(deleted, limitsRecords ? long.MaxValue : partition.ThinnableTo);
     }
 
     private async Task ThinAsync(PartitionInfo partition, LogCompaction log, Thinning thinning, CancellationToken cancellationToken)

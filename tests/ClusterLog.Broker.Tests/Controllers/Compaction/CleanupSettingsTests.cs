@@ -4,12 +4,14 @@ using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.Tests.ByHand;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Broker.Tests.State.Retention;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Raft.Membership;
 using static ClusterLog.Broker.Tests.State.Retention.TimedTopic;
 
 namespace ClusterLog.Broker.Tests.Controllers.Compaction;
@@ -45,6 +47,51 @@ public sealed class CleanupSettingsTests : IDisposable
 
         _topic.Pass(120 * Second);
         Assert.All(HandSurvivors.All, broker => Assert.Equal([2], Compact(broker)));
+    }
+
+    [Fact]
+    public void LagMin_OnAReplicaFromASnapshot_KeepsTheAges()
+    {
+        Configure(Eager with { CompactionLagMinMs = Hour });
+        Send([.. Enumerable.Repeat("trimmed", 30)]);
+        Hand.Cluster[1].Post(Hand.Info.Group, new TrimWork(Hand.Info, 30) { DeadlineMilliseconds = long.MaxValue });
+        Send("a", "a");
+        _topic.Pass(2 * Hour);
+        _topic.Send(skew: -Year, key: "a");
+        Send([.. Enumerable.Repeat("young", 12)]);
+        Assert.True(Hand.Partition.Replica.Log.FirstIndex > new LogIndex(1));
+
+        var added = new ReplicaId(4, 9);
+        Hand.Open(Hand.Cluster.Start(4), added.Incarnation);
+        Hand.Cluster.ChangeMembers(Hand.Leader, Hand.Info.Group, MemberChange.AddLearner(added));
+        Hand.Cluster.TickUntil(() => Hand.Cluster[4].Partition(Hand.Info).HighWatermark == 45);
+        Hand.Follow(Hand.Info with { Replicas = Hand.Info.Replicas.Add(added) });
+        _topic.Pass(10 * Second);
+        Assert.Equal(Enumerable.Range(31, 14).Select(static i => (long)i), Compact(4).Where(static i => i >= 30));
+
+        _topic.Pass(2 * Hour);
+        Assert.Equal([32, 44], Compact(4).Where(static i => i >= 30));
+    }
+
+    [Fact]
+    public void CompactAndDelete_ExpiredRecords_LeaveAMergedSegment()
+    {
+        Configure(Eager with { Cleanup = CleanupPolicy.Compact | CleanupPolicy.Delete, RetentionMs = 24 * Hour });
+        Send("a");
+        Compact(1);
+        _topic.Pass(20 * Hour);
+        Send("b");
+        Assert.Equal([0, 1], Compact(1));
+        Assert.Contains(Hand.Segments(1), static file => Holds(file, 0) && Holds(file, 1));
+
+        _topic.Pass(10 * Hour);
+        _topic.Pass(2 * Hour);
+        Assert.Equal(1, Hand.Partition.StartOffset);
+        Assert.Equal([1], Compact(1));
+        Assert.DoesNotContain(Hand.Segments(1), static file => Holds(file, 0));
+
+        static bool Holds(FileInfo file, long offset) =>
+            File.ReadAllText(file.FullName).Contains(HandSurvivors.ValueAt(offset), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -160,9 +207,10 @@ public sealed class CleanupSettingsTests : IDisposable
 
     private List<ReadOnlySequence<byte>> BatchesOf(int broker)
     {
-        var log = Hand.Cluster[broker].Replica(Hand.Info.Group).Log.ColdView();
+        var replica = Hand.Cluster[broker].Replica(Hand.Info.Group);
+        var (first, log) = (replica.Log.FirstIndex, replica.Log.ColdView());
         List<LogEntry> entries = [];
-        for (var next = new LogIndex(1); next <= log.LastIndex; next = entries[^1].Index.Next)
+        for (var next = first; next <= log.LastIndex; next = entries[^1].Index.Next)
         {
             entries.AddRange(log.ReadFromIndex(next, log.LastIndex, int.MaxValue));
         }

@@ -4,6 +4,7 @@ using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Storage.Encryption;
 
 namespace ClusterLog.Broker.Tests.Controllers.Compaction;
 
@@ -124,6 +125,35 @@ public sealed class DeletedKeysTests
                 // A file was renamed or deleted meanwhile, so look again.
                 return true;
             }
+        }
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task MaximumLag_WithEncryption_CompactsAndSurvivesARestart()
+    {
+        var keyFile = Path.GetTempFileName();
+        try
+        {
+            await File.WriteAllBytesAsync(keyFile, MasterKeyFile.Encode(EncryptionKey.Generate()), Cancelled);
+            await using var cluster = await StartAsync(brokers: 1, options =>
+                (options.Encryption.KeyFile, options.Compaction.SegmentAgeMax) = (keyFile, TimeSpan.FromDays(1)));
+            await using var client = cluster.CreateClient();
+            await CreateAsync(client, new() { ["cleanup"] = "compact" });
+            await using var producer = client.CreateProducer();
+            await WriteAsync(producer, _ => "first");
+            await WriteAsync(producer, key => key % 2 == 0 ? "second" : null);
+            var wal = Directory.GetFiles(Path.Combine(cluster.OptionsOf(1).DataDirectory, "wal"), "*.wal").Min();
+
+            Dictionary<string, string> lags = new() { ["compaction.lag.min"] = "1ms", ["compaction.lag.max"] = "9ms" };
+            await client.Admin.AlterTopicAsync(Topic, lags, Cancelled);
+            await EventuallyAsync(async () => (await ReadAsync(client)).Count == Keys && !File.Exists(wal));
+            await RestartAsync(cluster, static () => { });
+            await CheckAsync(client, "second");
+        }
+        finally
+        {
+            File.Delete(keyFile);
         }
     }
 
