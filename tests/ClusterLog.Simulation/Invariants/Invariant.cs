@@ -118,6 +118,9 @@ internal enum Invariant
     /// <summary>Users, ACLs and quotas result from applying each change once, in order. A retry never restores a revoked right.</summary>
     AccountsMatchHistory,
 
+    /// <summary>An acknowledged pin, quota, credential or Kafka setting is in all later metadata.</summary>
+    AdminChangesHold,
+
     /// <summary>A tenant stays within its limits and its prefix, and its neighbour is not refused.</summary>
     TenantsAreContained,
 

@@ -17,6 +17,7 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
 
     private readonly SimulatedRandom _random = ClusterWorkload.RandomOf(world, 0);
     private readonly HashSet<long> _producerIds = [];
+    private readonly AdminChanges _changes = new();
 
     /// <summary>Topics that the plan wants there from the start, and that are not known to be there yet.</summary>
     public int TopicsMissing { get; private set; }
@@ -65,6 +66,13 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
             var offAt = toggles.Between(1, world.Settings.SafetyTime / 2);
             var offFor = toggles.Between(1, world.Settings.SafetyTime / 2);
             world.After(offAt, () => TurnCompactionOff(topic, offFor));
+        }
+
+        world.Observe(_changes);
+        var kafka = ClusterWorkload.RandomOf(world, 9_115);
+        if (kafka.Next(3) == 0)
+        {
+            world.After(kafka.Between(1, world.Settings.SafetyTime / 3), () => ChangeUntilThere(step: 0));
         }
 
         foreach (var change in workload.Plan.Changes)
@@ -136,6 +144,24 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
             () => world.After(WorldSettings.Second, () => CreateUntilThere(topic)));
     }
 
+    private void ChangeUntilThere(int step) => Call(
+        _random.Next(1, world.Brokers.Count + 1),
+        async (life, answer) =>
+        {
+            await RaiseAsync(life, FeatureLevel.KafkaTools);
+            var (name, command, holds) = KafkaAdminSteps.All[step];
+            var after = await life.MetadataService.ChangeAsync(command, name, Timeout, CancellationToken.None);
+            answer(() =>
+            {
+                _changes.Expect(name, after.Version, holds);
+                if (step + 1 < KafkaAdminSteps.All.Length)
+                {
+                    world.After(WorldSettings.Second, () => ChangeUntilThere(step + 1));
+                }
+            });
+        },
+        () => world.After(WorldSettings.Second, () => ChangeUntilThere(step)));
+
     private void TurnCompactionOff(PlannedTopic topic, long duration) =>
         SetCleanupUntilThere(topic, CleanupPolicy.Delete, groups =>
         {
@@ -154,6 +180,12 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
         {
             await RaiseAsync(life, FeatureLevel.KafkaTools);
             var change = new TopicConfigChange().With(TopicDescriptors.Cleanup, cleanup);
+            if (world.Seed % 2 == 0)
+            {
+                // A maximum lag makes brokers erase their WAL, here under faults.
+                change = change.With(CompactionDescriptors.LagMax, 8_000L);
+            }
+
             await life.MetadataService.AlterTopicAsync(topic.Name, change, Timeout, CancellationToken.None);
             var partitions = life.Metadata.Snapshot.Topics[topic.Name].Partitions;
             answer(() => onSet([.. partitions.Select(static partition => partition.Group)]));
@@ -250,7 +282,7 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
     {
         ChangeKind.Transfer => new TransferWork(partition.Group, change.Choice),
         ChangeKind.Trim => new TrimChoice(partition, change.Choice),
-        _ => new AssignWork(world, life, partition, change.Choice),
+        _ => new AssignWork(world, life, partition, change.Choice) { Pins = _changes },
     };
 
     private int Choose(PlannedChange change) => 1 + (change.Choice % world.Brokers.Count);

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Faults;
+using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Workload;
@@ -18,6 +20,9 @@ namespace ClusterLog.Simulation.Workload;
 internal sealed class AssignWork(World world, BrokerLife life, PartitionInfo partition, int choice) : IShardWork
 {
     private const int ReplicasMin = 3;
+
+    /// <summary>If set, assignments are pinned once the feature level allows it, and checked by this.</summary>
+    public AdminChanges? Pins { get; init; }
 
     public void Run(Shard shard)
     {
@@ -55,8 +60,7 @@ internal sealed class AssignWork(World world, BrokerLife life, PartitionInfo par
                 }
 
                 world.Trace.Note($"operator: {partition} to brokers {string.Join(", ", wanted[i])}");
-                var command = MetadataCommandCodec.Encode(new AssignReplicasCommand(partition.Group, wanted[i]));
-                await life.Metadata.Propose(command);
+                await AssignAsync(wanted[i]);
             }
 
             world.Operator.AssignmentsOpen--;
@@ -68,6 +72,24 @@ internal sealed class AssignWork(World world, BrokerLife life, PartitionInfo par
         catch (BrokerException)
         {
             // It may come later, or never.
+        }
+    }
+
+    private async Task AssignAsync(ImmutableArray<int> brokers)
+    {
+        var (group, name) = (partition.Group, $"the pin of {partition}");
+        Pins?.Forget(name);
+        if (Pins is null || life.Metadata.Snapshot.FeatureLevel < FeatureLevel.KafkaTools)
+        {
+            await life.Metadata.Propose(MetadataCommandCodec.Encode(new AssignReplicasCommand(group, brokers)));
+            return;
+        }
+
+        var pin = new PinPartitionCommand(group, brokers, AskedAt: 0);
+        if (await life.Metadata.Propose(MetadataCommandCodec.Encode(pin)) is { IsOk: true } result)
+        {
+            Pins.Expect(name, result.Index, snapshot =>
+                !snapshot.ByGroup.TryGetValue(group, out var now) || KafkaAdminSteps.IsPinned(snapshot, now, brokers));
         }
     }
 
