@@ -3,6 +3,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Admin;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
@@ -154,7 +155,7 @@ internal sealed class MetadataHandler(ClientServices services)
         KafkaErrors.OfTopic(topic.Error),
         topic.Name,
         topic.TopicId,
-        services.Metadata.Snapshot.Topics.GetValueOrDefault(topic.Name)?.IsInternal == true,
+        services.Metadata.Snapshot.Topics.GetValueOrDefault(topic.Name)?.IsInternalToKafka() == true,
         [.. topic.Partitions.Select(partition => Translate(topic.Name, partition, listed))],
         AuthorizedOperations.Of(call, AclResourceType.Topic, topic.Name, body.IncludeTopicOperations));
 

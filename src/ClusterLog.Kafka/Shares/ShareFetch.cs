@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Queues;
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
@@ -33,9 +34,11 @@ internal sealed class ShareFetch(
     private int _bytes;
     private int _partitions;
     private bool _hasNewError;
+    private bool _hasLastAttempt;
 
     // The rest of the room is not worth the risk of leasing records that do not fit.
-    private bool IsFull => _records >= body.MaxRecords || _bytes > _bytesMax / 2 || _partitions >= PartitionsMax;
+    private bool IsFull =>
+        _hasLastAttempt || _records >= body.MaxRecords || _bytes > _bytesMax / 2 || _partitions >= PartitionsMax;
 
     private bool HasAnswer => _records > 0 || _hasNewError;
 
@@ -144,6 +147,7 @@ internal sealed class ShareFetch(
             Isolates: false)
         {
             Interrupt = interrupt,
+            ShrinksRetries = true,
         };
         var (error, message, hasRecords) = await request.CallAsync(ShareTarget.ErrorOf, async call =>
         {
@@ -179,7 +183,7 @@ internal sealed class ShareFetch(
 
         // A topic of the same name may have been created during the wait.
         var isSameTopic = received.TopicId == target.Key.TopicId;
-        var (end, isCorrupt) = isSameTopic ? Add(target.Key, received, leases) : (0, false);
+        var (end, isCorrupt) = isSameTopic ? Add(target, received, leases) : (0, false);
         SettledItem[] unsent =
         [
             .. leases.Find(0, isCorrupt ? end : 0).Select(static lease =>
@@ -196,10 +200,18 @@ internal sealed class ShareFetch(
     }
 
     /// <summary>Puts as many records into the response and the session as fit, and returns where they end.</summary>
-    private (long End, bool IsCorrupt) Add(SharePartition key, ReceiveResult received, HeldLeases leases)
+    private (long End, bool IsCorrupt) Add(ShareTarget target, ReceiveResult received, HeldLeases leases)
     {
+        var (key, failuresMax) = (target.Key, target.Subscription.Settings.FailuresMax);
+        var isLastAttempt = RetryBatches.IsAlone(received.Leases[0].Failures, failuresMax);
         lock (_lock)
         {
+            // A last attempt is the only record of its response. The partitions take turns at being asked first.
+            if (_hasLastAttempt || (isLastAttempt && _records > 0))
+            {
+                return default;
+            }
+
             var output = new PoolingArrayBufferWriter<byte>();
             var (end, bytes, storedBytes, isCorrupt) = LeaseExporter.Write(
                 received, body.MaxRecords - _records, _bytesMax - _bytes, isFirst: _records == 0, output);
@@ -232,7 +244,7 @@ internal sealed class ShareFetch(
             results.LockMs = received.LeaseMs;
             request.Connection.FetchExpansion = (int)Math.Max(1, bytes / storedBytes);
             _records += result.Acquired.Sum(static range => (int)(range.Last - range.First + 1));
-            (_bytes, _partitions) = (_bytes + bytes, _partitions + 1);
+            (_bytes, _partitions, _hasLastAttempt) = (_bytes + bytes, _partitions + 1, isLastAttempt);
             return (end, false);
         }
     }

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Admin;
 using ClusterLog.Kafka.Data;
@@ -159,6 +160,60 @@ public sealed class ShareGroupTests(SingleBroker cluster)
         Assert.Equal(KafkaError.InvalidRequest, (await group.DeleteOffsetsAsync(topic)).Topics[0].Error);
         Assert.Equal(KafkaError.None, await group.DeleteAsync());
         Assert.Equal("", Metadata.Topics[topic].Subscriptions.Single().Settings.ShareGroup);
+    }
+
+    [Fact]
+    public async Task DeletedDeadLetterTopic_CountsInTheLag_UntilAHeartbeatCreatesItAgain()
+    {
+        var topic = await cluster.CreateTopicAsync();
+        using var group = await RawShareGroup.OpenAsync(cluster);
+        await group.UntilAssignedAsync(1, topic);
+        await ProduceAsync(group, topic, 2);
+        await cluster.Native.Admin.DeleteTopicAsync($"{group.Name}.dead", cancellationToken: Cancelled);
+        using var member = new RawShareMember(cluster, group.Name, [topic]);
+        await member.FetchAsync();
+        await member.AcknowledgeAsync(0, 1, ClusterLog.Kafka.Shares.AcknowledgeType.Reject);
+        Assert.Equal([(0, 2)], await group.OffsetsAsync());
+
+        await UntilAsync(async () =>
+        {
+            await group.UntilAssignedAsync(1, topic);
+            return await group.OffsetsAsync() is [(2, 0)];
+        });
+
+        Assert.Equal(2, (await cluster.ReadNativeAsync($"{group.Name}.dead")).Length);
+    }
+
+    [Fact]
+    public async Task DeadLetterTopic_IsInternalAndMatchesNoRegex_EvenAfterTheGroupIsDeleted()
+    {
+        var topic = await cluster.CreateTopicAsync();
+        using var group = await RawShareGroup.OpenAsync(cluster, $"{topic}-worker");
+        await cluster.Native.Admin.CreateTopicAsync($"{topic}.dead", 1, cancellationToken: Cancelled);
+        await group.UntilAssignedAsync(1, topic);
+        await group.LeaveAsync();
+        await group.DeleteAsync();
+
+        var page = await group.Client.AskAsync<DescribeTopicPartitionsResponse>(
+            new DescribeTopicPartitionsRequest([new($"{group.Name}.dead"), new($"{topic}.dead")], 10, null));
+
+        Assert.Equal([true, false], page.Topics.Select(one => one.IsInternal));
+        var matches = new TopicRegexCache().Match($"{topic}.*", Metadata);
+        Assert.Equal([topic, $"{topic}.dead"], matches.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task CompactingAGroupsTopic_FailsWithTheGroupAndARemedy()
+    {
+        var topic = await cluster.CreateTopicAsync();
+        using var group = await RawShareGroup.OpenAsync(cluster);
+        await group.UntilAssignedAsync(1, topic);
+        Dictionary<string, string> compact = new() { ["cleanup"] = "compact" };
+
+        var error = await Record.ExceptionAsync(() => cluster.Native.Admin.AlterTopicAsync(topic, compact, Cancelled));
+
+        Assert.Contains($"Share group '{group.Name}'", error!.Message, StringComparison.Ordinal);
+        Assert.Contains("--delete-offsets", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

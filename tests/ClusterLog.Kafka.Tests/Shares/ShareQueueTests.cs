@@ -1,4 +1,7 @@
+using System.Globalization;
 using System.Text;
+using ClusterLog.Kafka.Shares;
+using ClusterLog.Kafka.Tests.Groups;
 using ClusterLog.Kafka.Wire;
 using Confluent.Kafka;
 using static ClusterLog.Kafka.Shares.AcknowledgeType;
@@ -26,6 +29,73 @@ public sealed class ShareQueueTests(SingleBroker cluster)
             await cluster.Native.Admin.ReadDeadLettersAsync(queue, Cancelled).CountAsync(Cancelled) == 2);
         await cluster.Native.Admin.RedriveAsync(queue, cancellationToken: Cancelled);
         Assert.Equal("0:1 1:1", await member.FetchAsync());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task BadRecord_IsTheOnlyOneToReachTheLimit(bool disconnects)
+    {
+        var queue = await CreateQueueAsync(cluster, "failures.max=5", "requeue=offset");
+        await ProduceAsync(queue, [.. Enumerable.Range(0, 20).Select(i => Record($"{i}"))]);
+        var (accepted, sizesWithBad) = (new List<int>(), new List<int>());
+
+        while (accepted.Count < 19 || sizesWithBad.Count < 5)
+        {
+            using var member = new RawShareMember(cluster, queue, [queue]);
+            var fetched = (await member.FetchAsync()).Split(' ');
+            var offsets = Array.ConvertAll(fetched, one => int.Parse(one.Split(':')[0], CultureInfo.InvariantCulture));
+            var hasBad = offsets.Contains(7);
+            sizesWithBad.AddRange(hasBad ? [offsets.Length] : []);
+            accepted.AddRange(hasBad ? [] : offsets);
+            if (!hasBad || !disconnects)
+            {
+                var verdict = hasBad ? Release : Accept;
+                await member.SendAsync([.. offsets.Select(offset => new AcknowledgedRange(offset, offset, [verdict]))]);
+            }
+        }
+
+        Assert.Equal(Enumerable.Range(0, 20).Except([7]), accepted.Order());
+        Assert.Equal([20, 20, 20, 8, 1], sizesWithBad);
+    }
+
+    [Fact]
+    public async Task LastAttempt_IsAlone_AcrossTopics()
+    {
+        var (topic, other) = (await cluster.CreateTopicAsync(), await cluster.CreateTopicAsync());
+        using var group = await RawShareGroup.OpenAsync(cluster);
+        await group.UntilAssignedAsync(2, topic, other);
+        using var failing = new RawShareMember(cluster, group.Name, [topic]);
+        await ProduceAsync(topic, Record("bad"));
+        for (var attempt = 1; attempt < 5; attempt++)
+        {
+            Assert.Equal($"0:{attempt}", await failing.FetchAsync());
+            await failing.AcknowledgeAsync(0, 0, Release);
+        }
+
+        await ProduceAsync(other, Record("good"));
+        using var member = new RawShareMember(cluster, group.Name, [other, topic]);
+        string[] responses = [await member.FetchAsync(), await member.FetchAsync()];
+
+        Assert.Equal(["0:1", "0:5"], responses.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task LateAccept_AfterTheMemberGotTheRecordAgain_FinishesIt()
+    {
+        var queue = await CreateQueueAsync(cluster, "failures.max=0", "lease=200ms");
+        await ProduceAsync(queue, Record("a"));
+        using var member = new RawShareMember(cluster, queue, [queue]);
+        await member.FetchAsync();
+        Dictionary<string, string> longer = new() { ["lease"] = "1h" };
+        await cluster.Native.Admin.AlterSubscriptionAsync(queue, longer, Cancelled);
+        await member.FetchAsync();
+
+        Assert.Equal(KafkaError.None, await member.AcknowledgeAsync(0, 0, Accept));
+
+        var described = await cluster.Native.Admin.DescribeSubscriptionAsync(queue, Cancelled);
+        Assert.Equal(1, described.Partitions.Single().LowWatermark.Value);
+        Assert.Equal(KafkaError.InvalidRecordState, await member.AcknowledgeAsync(0, 0, Accept));
     }
 
     [Fact]

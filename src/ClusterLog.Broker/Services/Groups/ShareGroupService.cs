@@ -122,6 +122,10 @@ internal sealed class ShareGroupService(ClientServices services, ShareSubscriber
                 {
                     request.Access.Subscription(subscription.Name, AclOperation.Read);
                 }
+                else if (subscription is not null && services.Time.GetElapsedTime(request.StartedAt) < budget)
+                {
+                    await subscriber.EnsureDeadLetterTopicAsync(request, subscription, budget);
+                }
             }
             catch (BrokerException error) when (error.IsTransient)
             {

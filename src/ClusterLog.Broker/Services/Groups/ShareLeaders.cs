@@ -154,9 +154,10 @@ internal sealed class ShareLeaders(ClientServices services)
                 return ShareOffset.Failed(ErrorCode.NotLeader);
             }
 
-            var first = Math.Max(partition.Queues.QueueOf(subscription).LowWatermark, partition.FirstOffset);
+            var queue = partition.Queues.QueueOf(subscription);
             var count = partition.Queues.EstimateOf(subscription);
-            return new(ErrorCode.None, first, count.Ready + count.Delayed + count.Retrying + count.InFlight);
+            var lag = count.Ready + count.Delayed + count.Retrying + count.InFlight + queue.Runs.Dead;
+            return new(ErrorCode.None, Math.Max(queue.LowWatermark, partition.FirstOffset), lag);
         });
     }
 

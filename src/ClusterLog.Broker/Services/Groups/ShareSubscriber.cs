@@ -50,6 +50,34 @@ internal sealed class ShareSubscriber(ClientServices services)
         }
     }
 
+    /// <summary>Creates a group's default dead-letter topic again if it was deleted. Never fails a heartbeat.</summary>
+    public async Task EnsureDeadLetterTopicAsync(
+        ServiceRequest request, SubscriptionInfo subscription, TimeSpan timeout)
+    {
+        var (group, name) = (subscription.Settings.ShareGroup, subscription.Settings.DeadLetterTopic);
+        if (services.Metadata.Snapshot.Topics.ContainsKey(name)
+            || name != ShareSubscriptions.DeadLetterTopicOf(subscription.Name)
+            || request.Access.Refuse(AclResourceType.Topic, subscription.Topic, AclOperation.Read) is not null)
+        {
+            return;
+        }
+
+        try
+        {
+            // The preview keeps a lasting refusal, such as a tenant's limit, out of the metadata log.
+            var create = ShareSubscriptions.CreateDeadLetterTopic(name, group, subscription.Topic);
+            services.MetadataService.Preview(create);
+            await services.MetadataService.ChangeAsync(
+                create, $"Topic '{name}' is created", timeout, request.Caller.Closed);
+            var details = $"create the deleted dead-letter topic of share group '{group}' again";
+            services.Audit.Record(request.Caller, request.ApiName, $"topic:{name}", AuditOutcome.Succeeded, details);
+        }
+        catch (BrokerException)
+        {
+            // The next heartbeat tries again. Meanwhile the records wait, and the partition's leader logs why.
+        }
+    }
+
     private static BrokerException Changed(TopicInfo topic) => new(
         ErrorCode.MetadataNotAvailable, $"Topic '{topic.Name}' or its subscriptions are changing. Try again.");
 

@@ -34,7 +34,12 @@ internal sealed class TopicRegexCache
         }
 
         var regex = Parse(pattern);
-        string[] matches = [.. snapshot.Topics.Values.Where(topic => !topic.IsInternal && regex.IsMatch(topic.Name)).Select(static topic => topic.Name)];
+        string[] matches =
+        [
+            .. from topic in snapshot.Topics.Values
+               where !topic.IsInternalToKafka() && regex.IsMatch(topic.Name)
+               select topic.Name,
+        ];
         _entries[pattern] = (snapshot.Topics, matches);
         return matches;
     }

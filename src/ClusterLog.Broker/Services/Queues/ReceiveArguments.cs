@@ -20,6 +20,9 @@ internal sealed record ReceiveArguments(
     /// <inheritdoc cref="ReceiveRequest.KeyBatches"/>
     public bool KeyBatches { get; init; }
 
+    /// <summary>Whether records near the failure limit come in small leases; see <see cref="RetryBatches"/>.</summary>
+    public bool ShrinksRetries { get; init; }
+
     /// <inheritdoc cref="ReceiveRequest.ConsumerId"/>
     public long ConsumerId { get; init; }
 

@@ -219,6 +219,7 @@ internal sealed class ReceiveService(ClientServices services)
             AwaitedEnd = asked.AwaitedEnd,
             Isolation = body.IsolationOf(subscription, holdsSuspect),
             KeyBatches = body.KeyBatches,
+            ShrinksRetries = body.ShrinksRetries && services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.KafkaTools,
             Session = services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Compatibility ? body.Session : 0,
         };
         asked.Found.Post(services, work);

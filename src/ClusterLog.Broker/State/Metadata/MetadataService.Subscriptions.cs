@@ -143,8 +143,7 @@ internal sealed partial class MetadataService
             if (subscription is CreateSubscriptionCommand { Settings.ShareGroup: { Length: > 0 } group } shared)
             {
                 // A heartbeat waits for this, so do not wait for the topic's leader.
-                var id = ShareSubscriptions.DeadLetterCreationId(group, shared.Topic);
-                var create = new CreateTopicCommand(name, PartitionCount: 1, ReplicaCount: 0, id, []);
+                var create = ShareSubscriptions.CreateDeadLetterTopic(name, group, shared.Topic);
                 await ChangeAsync(create, $"Topic '{name}' is created", timeout, cancellationToken);
                 return;
             }

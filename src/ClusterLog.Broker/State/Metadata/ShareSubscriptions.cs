@@ -74,8 +74,20 @@ internal static class ShareSubscriptions
     /// <summary>
     /// The creation id of a dead-letter topic that the brokers create for a group. Clients cannot choose one, so it
     /// proves that the group may use the topic again. It is stored, so the derivation must never change.
+    /// It is negative and even: ordinary topics have positive ids, and internal ones have -1.
     /// </summary>
-    public static long DeadLetterCreationId(string group, string topic) => (Hash(group, topic, 0) & long.MaxValue) | 1;
+    public static long DeadLetterCreationId(string group, string topic) =>
+        (Hash(group, topic, 0) | long.MinValue) & ~1L;
+
+    public static CreateTopicCommand CreateDeadLetterTopic(string name, string group, string topic) =>
+        new(name, PartitionCount: 1, ReplicaCount: 0, DeadLetterCreationId(group, topic), []);
+
+    /// <summary>
+    /// Whether Kafka's clients see the topic as internal, so that patterns skip it. That includes the dead-letter
+    /// topics created for share groups, even after the group is deleted, because Kafka creates no such topics.
+    /// </summary>
+    public static bool IsInternalToKafka(this TopicInfo topic) => topic.IsInternal
+        || (topic.CreationId < 0 && topic.Name.EndsWith(SubscriptionInfo.DeadLetterSuffix, StringComparison.Ordinal));
 
     private static ILookup<string, SubscriptionInfo> ByOwner(MetadataSnapshot snapshot) => Owners.GetValue(
         snapshot.Subscriptions,

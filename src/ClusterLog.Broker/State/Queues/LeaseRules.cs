@@ -13,4 +13,7 @@ internal enum LeaseRules : byte
 
     /// <summary>The lease may take several records of one key, in order.</summary>
     KeyBatches = 2,
+
+    /// <summary>Leases shrink as records near the failure limit; see <see cref="RetryBatches"/>. Level 25.</summary>
+    ShrinksRetries = 4,
 }

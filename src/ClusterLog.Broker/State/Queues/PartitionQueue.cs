@@ -131,9 +131,9 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
     /// <returns>How much of the room it has used.</returns>
     private long LeaseDue(int rankMin, long room, LeaseChange change, long now, in Grant grant)
     {
-        var count = 0L;
+        var (count, limit) = (0L, room);
         var isolates = change.Limits.Isolation == IsolationMode.ByBroker && !grant.IsIsolated;
-        while (count < room && FirstDue(now, rankMin, change.Limits, skipsSuspects: isolates && grant.Leases.Count > 0) is { } due)
+        while (count < limit && FirstDue(now, rankMin, change.Limits, skipsSuspects: isolates && grant.Leases.Count > 0) is { } due)
         {
             if (due.State == RunState.Leased && TryWithdrawExpired(due, change, now))
             {
@@ -147,9 +147,15 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
                 return room;
             }
 
+            limit = Math.Min(limit, RetryBatches.RecordsMax(due, change, now) - (change.RecordsMax - room));
+            if (count >= limit)
+            {
+                return room;
+            }
+
             var places = due.State == RunState.Leased ? due.Count : change.Limits.RoomForWaiting(Runs);
             places = due.Key == 0 ? places : 1;
-            var run = due.Cut(due.First, Math.Min(due.End, due.First + Math.Min(room - count, places)));
+            var run = due.Cut(due.First, Math.Min(due.End, due.First + Math.Min(limit - count, places)));
             Runs.Remove(run.First, run.End);
             if (run.State == RunState.Leased)
             {
@@ -162,11 +168,11 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
             if (run is { Key: not 0, IsSuspect: false } && change.Rules.HasFlag(LeaseRules.KeyBatches))
             {
                 count += LeaseRestOfKey(
-                    run.Key, Math.Min(room - count, change.Limits.RoomForWaiting(Runs)), now, grant);
+                    run.Key, Math.Min(limit - count, change.Limits.RoomForWaiting(Runs)), now, grant);
             }
         }
 
-        return count;
+        return count + (room - limit);
     }
 
     /// <summary>Leases the records that wait behind the first of a key, up to one that cannot be delivered.</summary>

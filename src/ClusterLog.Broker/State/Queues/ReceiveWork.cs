@@ -65,6 +65,9 @@ internal sealed class ReceiveWork(
     /// <summary>Whether it may take several records of one key, once the feature level allows it.</summary>
     public bool KeyBatches { get; init; }
 
+    /// <summary>Whether <see cref="RetryBatches"/> applies. False below feature level 25.</summary>
+    public bool ShrinksRetries { get; init; }
+
     /// <summary>The broker session that the leases end with; 0 for none, and below feature level 24.</summary>
     public long Session { get; init; }
 
@@ -100,6 +103,7 @@ internal sealed class ReceiveWork(
         Holder = Holder,
         Isolation = Isolation,
         KeyBatches = KeyBatches,
+        ShrinksRetries = ShrinksRetries,
         Session = Session,
         _queues = _queues,
     };
@@ -163,7 +167,7 @@ internal sealed class ReceiveWork(
             _picks?.Picks)
         {
             IsStrict = _picks?.Backlog.Order == QueueOrder.Strict,
-            Rules = rules,
+            Rules = ShrinksRetries ? rules | LeaseRules.ShrinksRetries : rules,
             Session = Session,
         });
     }

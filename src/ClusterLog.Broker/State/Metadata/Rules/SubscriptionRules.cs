@@ -8,6 +8,8 @@ namespace ClusterLog.Broker.State.Metadata;
 /// <summary>Applies the commands that create, alter and delete subscriptions.</summary>
 internal static class SubscriptionRules
 {
+    public const string ReliedOn = "a subscription relies on it";
+
     private const string LettersLoop = "its dead-letter topic must differ from the topic that it consumes";
 
     public static Applied Create(MetadataSnapshot before, CreateSubscriptionCommand command)
@@ -116,11 +118,13 @@ internal static class SubscriptionRules
 
     /// <summary>Why a topic cannot have settings that others can, in words: it has subscriptions, or takes their dead letters.</summary>
     public static string? RefuseForQueues(MetadataSnapshot before, string topic, TopicConfig config) =>
-        config.RefuseQueues() is { } problem
-        && (before.Topics.GetValueOrDefault(topic)?.Partitions.SelectMany(static partition => partition.ServedSubscriptions).FirstOrDefault()
-            ?? before.Subscriptions.Values.FirstOrDefault(one => one.Settings.DeadLetterTopic == topic)) is not null
-            ? $"a subscription relies on it, and {problem}"
-            : null;
+        config.RefuseQueues() is { } problem && RelyingOn(before, topic).Any() ? $"{ReliedOn}, and {problem}" : null;
+
+    /// <summary>The subscriptions that consume a topic or send dead letters to it. Some may be repeated.</summary>
+    public static IEnumerable<SubscriptionInfo> RelyingOn(MetadataSnapshot snapshot, string topic) =>
+        (snapshot.Topics.GetValueOrDefault(topic)?.Partitions ?? [])
+            .SelectMany(static partition => partition.ServedSubscriptions)
+            .Concat(snapshot.Subscriptions.Values.Where(one => one.Settings.DeadLetterTopic == topic));
 
     public static string DescribeSubscriptionsMax(MetadataSnapshot before) => before.FeatureLevel >= FeatureLevel.WideQueues
         ? $"{MetadataLimits.SubscriptionsPerTopicMax}"
