@@ -38,7 +38,15 @@ internal sealed class TopicPreviewService(ClientServices services)
     {
         Find(request, name, AclOperation.AlterConfigs);
         var change = new TopicSettingsInput(services).ForChange(name, settings);
-        services.MetadataService.Preview(new AlterTopicCommand(name, change) { IsWide = change.IsWide });
+        try
+        {
+            services.MetadataService.Preview(new AlterTopicCommand(name, change) { IsWide = change.IsWide });
+        }
+        catch (BrokerException error) when (SubscriptionConflict.Is(error))
+        {
+            throw SubscriptionConflict.Explain(request, name, error);
+        }
+
         return request.Caller.MayMoveKeys
             ? Task.CompletedTask
             : ResizeRules.CheckCompactionAsync(

@@ -57,8 +57,15 @@ internal sealed class TopicService(ClientServices services)
                 name, change, services.Metadata.Snapshot, services.NewProbe(), request.Caller.Closed);
         }
 
-        return await services.MetadataService.AlterTopicAsync(
-            name, change, services.AdminTimeout(timeoutMs), request.Caller.Closed, topicId);
+        try
+        {
+            return await services.MetadataService.AlterTopicAsync(
+                name, change, services.AdminTimeout(timeoutMs), request.Caller.Closed, topicId);
+        }
+        catch (BrokerException error) when (SubscriptionConflict.Is(error))
+        {
+            throw SubscriptionConflict.Explain(request, name, error);
+        }
     }
 
     public async Task DeleteAsync(ServiceRequest request, string name, Guid topicId, int timeoutMs)
