@@ -122,7 +122,7 @@ public sealed class ConfigTests(SingleBroker cluster) : IDisposable
     }
 
     [Fact]
-    public async Task Broker_TakesThrottles_AndNoOtherSetting()
+    public async Task Broker_TakesThrottles_ButNoSettingThatChangesWhatIsKept()
     {
         const string Rate = BrokerThrottles.LeaderRate;
         const ConfigResourceType Broker = ConfigResourceType.Broker;
@@ -144,6 +144,52 @@ public sealed class ConfigTests(SingleBroker cluster) : IDisposable
         Assert.Equal(KafkaError.InvalidRequest, await AlterAsync(Broker, "9", new(Rate, ConfigOperation.Set, "1")));
         Assert.Equal(
             KafkaError.InvalidRequest, await AlterAsync(Broker, "", new("log.retention.ms", ConfigOperation.Set, "1")));
+    }
+
+    [Theory]
+    [InlineData("num.io.threads", "16", "0")]
+    [InlineData("log.cleaner.threads", "+2", "0")]
+    [InlineData("log.cleaner.io.max.bytes.per.second", "1.0E7", "fast")]
+    [InlineData("compression.type", "lz4", "zip")]
+    [InlineData("min.insync.replicas", "2", "3")]
+    public async Task Broker_StoresAHint_AndReportsItBack(string name, string value, string invalid)
+    {
+        const ConfigResourceType Broker = ConfigResourceType.Broker;
+        Assert.Equal(KafkaError.None, await AlterAsync(Broker, "", new(name, ConfigOperation.Set, value)));
+        Assert.Equal(KafkaError.InvalidRequest, await AlterAsync(Broker, "1", new(name, ConfigOperation.Set, invalid)));
+        var described = (await DescribeAsync(Broker, "1"))[name];
+        await _client.AskAsync<AlterConfigsResponse>(new AlterConfigsRequest([new(Broker, "", [])], false));
+
+        Assert.Equal((value, ConfigSource.DynamicDefault), (described.Value, described.Source));
+        Assert.Empty(await DescribeAsync(Broker, ""));
+    }
+
+    [Theory]
+    [InlineData("cleanup.policy", "compact, delete", "compact,delete")]
+    [InlineData("cleanup.policy", "compact,compact", "compact")]
+    [InlineData("preallocate", "TRUE", "true")]
+    [InlineData("retention.ms", "+5", "5")]
+    [InlineData("retention.ms", " 1000 ", "1000")]
+    [InlineData("min.insync.replicas", " +1\n", "1")]
+    public async Task Describe_ReturnsTheTextAsItWasSet(string name, string text, string plain)
+    {
+        await CreateAsync(new ConfigValue(name, text));
+
+        var described = (await DescribeAsync(Topic, _topic))[name];
+
+        Assert.Equal((text, false), (described.Value, described.IsReadOnly));
+        var settings = TopicConfigText.Format(cluster.Hosts[0].Metadata.Snapshot.Topics[_topic].Config);
+        Assert.Equal(TopicConfigText.Format(TopicConfigText.Parse([new(name, plain)])), settings);
+    }
+
+    [Fact]
+    public async Task Describe_OfAnInvalidTopicName_IsInvalidTopic()
+    {
+        var request = new DescribeConfigsRequest([new(Topic, "a b", null), new(Topic, _topic, null)], false, false);
+
+        var described = (await _client.AskAsync<DescribeConfigsResponse>(request)).Resources;
+
+        Assert.Equal([KafkaError.InvalidTopic, KafkaError.UnknownTopicOrPartition], described.Select(one => one.Error));
     }
 
     [Fact]

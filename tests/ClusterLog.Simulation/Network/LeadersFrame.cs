@@ -22,6 +22,10 @@ internal sealed class LeadersFrame(World world, int from, int to, LeaderAnnounce
             receiver.Leaders.ForgetLeader(leader.Group, peer);
             receiver.Post(leader.Group, new ReplicaStoppedWork(leader.Group, peer, leader.Term));
         }
+        else if (leader.IsResignation)
+        {
+            receiver.Leaders.ForgetLeader(leader.Group, new ReplicaId(From));
+        }
         else
         {
             receiver.Leaders.Update(leader.Group, leader.Term, leader.Leader);
