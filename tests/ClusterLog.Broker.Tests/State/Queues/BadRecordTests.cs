@@ -53,16 +53,19 @@ public sealed class BadRecordTests(DefaultBroker broker) : IClassFixture<Default
     }
 
     [Theory]
-    [InlineData(2 << 20)]
-    [InlineData(9 << 20)]
-    public async Task Courier_RecordAcceptedAboveTheLimit_IsDeadLettered_AndBlocksNoOtherRedrive(int bytes)
+    [InlineData(2 << 20, true)]
+    [InlineData(9 << 20, true)]
+    [InlineData(9 << 20, false)]
+    public async Task Courier_RecordAcceptedAboveTheLimit_IsDeadLettered_AndBlocksNoOtherRedrive(int bytes, bool fits)
     {
         // The broker's limit holds for the average record of a batch.
         await using var raw = await SubscribeAsync();
         using var builder = new RecordBatchBuilder();
+        var large = new byte[bytes];
+        new Random(1).NextBytes(large.AsSpan(0, 4_000));
         for (var i = 0; i < 10; i++)
         {
-            builder.Append(0, null, new byte[i == 0 ? bytes : 1]);
+            builder.Append(0, null, i == 0 ? large : new byte[1]);
         }
 
         builder.Compress(CompressionType.Gzip);
@@ -75,6 +78,16 @@ public sealed class BadRecordTests(DefaultBroker broker) : IClassFixture<Default
         }
 
         Assert.Equal([bytes, 1], (await ReadAsync($"{_name}.dead", 2)).Select(static letter => letter.Value!.Value.Length));
+        if (fits)
+        {
+            Assert.Equal(2, (await _client.Admin.RedriveAsync(_name, new() { Copies = true }, Cancelled)).Redriven);
+            Assert.True((await ReadAsync(_name))[10].Value!.Value.Span.SequenceEqual(large));
+            return;
+        }
+
+        // Even compressed, the copy exceeds this limit.
+        Dictionary<string, string> limit = new() { ["max.record.bytes"] = "1000" };
+        await _client.Admin.AlterTopicAsync(_name, limit, Cancelled);
         var error = await Assert.ThrowsAsync<ClusterLogException>(() => _client.Admin.RedriveAsync(_name, new() { Copies = true }, Cancelled));
         Assert.StartsWith("1 dead letters were redriven, 1 were not", error.Message, StringComparison.Ordinal);
         Assert.Equal(new RedriveResult(1, 0), await _client.Admin.RedriveAsync(_name, cancellationToken: Cancelled));
