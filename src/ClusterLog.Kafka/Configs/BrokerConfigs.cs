@@ -10,7 +10,7 @@ namespace ClusterLog.Kafka.Configs;
 internal static class BrokerConfigs
 {
     /// <summary>Kafka 4 has no such setting, but user interfaces still take the broker's version from it.</summary>
-    private const string ProtocolVersion = "4.3-IV0";
+    private const string ProtocolVersion = "4.2-IV0";
 
     public static IEnumerable<ConfigDescription> Of(ClientServices services) =>
     [

@@ -28,7 +28,7 @@ internal sealed class ClassicConsumer(MigrationWorkload workload, string id, str
     }
 
     // The consumer protocol's [topic, [partition]], for one topic with a one-letter name.
-    private static byte[] Encode(IReadOnlyCollection<int> partitions) =>
+    private static byte[] Encode(SortedDictionary<int, long>.KeyCollection partitions) =>
     [
         0, 0, 0, 1, 0, 1, (byte)Topic[0], 0, 0, 0, (byte)partitions.Count,
         .. partitions.SelectMany(static partition => new byte[] { 0, 0, 0, (byte)partition }),

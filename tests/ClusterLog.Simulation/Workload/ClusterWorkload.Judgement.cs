@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Replication.Shards;
-using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Checking.Logs;
 using ClusterLog.Raft;
