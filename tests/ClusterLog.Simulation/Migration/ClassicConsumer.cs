@@ -28,9 +28,9 @@ internal sealed class ClassicConsumer(MigrationWorkload workload, string id, str
     }
 
     // The consumer protocol's [topic, [partition]], for one topic with a one-letter name.
-    private static byte[] Encode(SortedDictionary<int, long>.KeyCollection partitions) =>
+    private static byte[] Encode(int[] partitions) =>
     [
-        0, 0, 0, 1, 0, 1, (byte)Topic[0], 0, 0, 0, (byte)partitions.Count,
+        0, 0, 0, 1, 0, 1, (byte)Topic[0], 0, 0, 0, (byte)partitions.Length,
         .. partitions.SelectMany(static partition => new byte[] { 0, 0, 0, (byte)partition }),
     ];
 
@@ -52,7 +52,7 @@ internal sealed class ClassicConsumer(MigrationWorkload workload, string id, str
             Owned.Clear();
         }
 
-        byte[] subscription = [0, 1, 0, 0, 0, 1, 0, 1, (byte)Topic[0], 0, 0, 0, 0, .. Encode(Owned.Keys)];
+        byte[] subscription = [0, 1, 0, 0, 0, 1, 0, 1, (byte)Topic[0], 0, 0, 0, 0, .. Encode([.. Owned.Keys])];
         var info = Describe(new ClassicMember(RebalanceMs, ClassicGroup.ConsumerType, [new("range", subscription)]));
         var isNew = Epoch == 0;
         var (_, view) = await AskAsync<Task<ClassicView>>(
