@@ -10,7 +10,7 @@ using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Kafka.Configs;
 
-/// <summary>The settings of a broker, or under the empty name those that were set for all brokers at run time.</summary>
+/// <summary>A broker's settings, or under the empty name those that were set for all at run time.</summary>
 internal sealed class BrokerConfigResource(ClientServices services) : IConfigResource
 {
     private readonly BrokerService _brokers = new(services);

@@ -57,7 +57,9 @@ internal sealed class RawShareMember(KafkaCluster cluster, string group, string[
     public async Task<string> FetchReadyAsync() => Describe(await AskAsync(NextFetch() with { MaxWaitMs = 0 }));
 
     public Task<ShareAcknowledgeResponse> SendAsync(
-        AcknowledgedRange[] ranges, bool renews = false, int? epoch = null) => Client.AskAsync<ShareAcknowledgeResponse>(
+        AcknowledgedRange[] ranges,
+        bool renews = false,
+        int? epoch = null) => Client.AskAsync<ShareAcknowledgeResponse>(
             new ShareAcknowledgeRequest(group, Id, epoch ?? Epoch++, renews, Of(ranges)));
 
     public async Task<KafkaError> AcknowledgeAsync(long first, long last, params AcknowledgeType[] types)

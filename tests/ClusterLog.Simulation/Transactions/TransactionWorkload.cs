@@ -150,7 +150,9 @@ internal sealed class TransactionWorkload : IWorkload
             {
                 var config = TopicConfig.Default with { DeduplicationMs = 3_600_000, IsRestoring = topic == BackupClient.Restored };
                 config = topic == Cleaned && Compacts ? config with { Cleanup = CleanupPolicy.Compact } : config;
-                await (!InternalTopics.IsReservedName(topic) ? (Task)service.CreateTopicAsync(topic, 1, 3, config, timeout, default) : service.MakeInternalTopicAsync(topic, 1, timeout, default));
+                await (!InternalTopics.IsReservedName(topic)
+                    ? (Task)service.CreateTopicAsync(topic, 1, 3, config, timeout, default)
+                    : service.MakeInternalTopicAsync(topic, 1, timeout, default));
             }
 
             var settings = new SubscriptionSettings { FailuresMax = 0, BackoffMs = 100, BackoffMaxMs = 500, IsByKey = _world.Seed % 5 == 0 };

@@ -26,7 +26,8 @@ internal sealed class OffsetSearch(ClientServices services)
     {
         for (var from = 0L; ;)
         {
-            var found = await services.Shards.AskAsync(partition.Group, shard => Look(shard, partition, wanted.Timestamp, from, isUncommitted));
+            var found = await services.Shards.AskAsync(
+                partition.Group, shard => Look(shard, partition, wanted.Timestamp, from, isUncommitted));
             using var held = found.Held;
 
             LogEntry? entry;
@@ -65,13 +66,15 @@ internal sealed class OffsetSearch(ClientServices services)
     private async Task<LogEntry?> FindStoredAsync(PartitionInfo partition, Found found, long timestamp)
     {
         if (found.Remote is { } manifest
-            && await RemoteLog.Require(services.ColdFetches.Remote).FindAsync(partition, manifest, timestamp, found.FirstOffset, found.LocalStart) is { } entry)
+            && await RemoteLog.Require(services.ColdFetches.Remote)
+                .FindAsync(partition, manifest, timestamp, found.FirstOffset, found.LocalStart) is { } entry)
         {
             return entry.Index <= found.UpTo ? entry : null;
         }
 
         return found.Cold is { } cold
-            ? await services.ColdFetches.ReadAsync(partition, () => cold.FindByTimestamp(timestamp, found.FirstOffset, found.UpTo))
+            ? await services.ColdFetches.ReadAsync(
+                partition, () => cold.FindByTimestamp(timestamp, found.FirstOffset, found.UpTo))
             : null;
     }
 
@@ -89,7 +92,8 @@ internal sealed class OffsetSearch(ClientServices services)
             return new Found(ErrorCode.None, partition.FirstOffset);
         }
 
-        var (first, upTo) = (Math.Max(from, partition.FirstOffset), isUncommitted ? replica.Applied : partition.StableIndex);
+        var first = Math.Max(from, partition.FirstOffset);
+        var upTo = isUncommitted ? replica.Applied : partition.StableIndex;
         var inMemory = replica.Log.FindInMemoryByTimestamp(timestamp, first, upTo);
         var held = new PayloadHold();
         if (inMemory is not null)

@@ -33,7 +33,9 @@ internal static class Disaster
     /// <summary>Creates a topic with one partition on these brokers.</summary>
     public static async Task PlaceAsync(this TestCluster cluster, string topic, params int[] brokers)
     {
-        var command = MetadataCommandCodec.Encode(new CreateTopicCommand(topic, 1, brokers.Length, InternalTopics.IsReservedName(topic) ? InternalTopics.CreationId : 1, [[.. brokers]]));
+        var creationId = InternalTopics.IsReservedName(topic) ? InternalTopics.CreationId : 1;
+        var command = MetadataCommandCodec.Encode(
+            new CreateTopicCommand(topic, 1, brokers.Length, creationId, [[.. brokers]]));
         while (!cluster.Running.All(broker => broker.Metadata.Snapshot.Topics.ContainsKey(topic)))
         {
             // Only the leader accepts it, and a repeat changes nothing.

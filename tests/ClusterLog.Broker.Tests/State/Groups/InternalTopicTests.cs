@@ -27,7 +27,8 @@ public sealed class InternalTopicTests
         await using var client = await cluster.OpenRawAsync(1, Cancelled);
         await client.AskAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new("g", 0));
 
-        Assert.Equal(ErrorCode.InvalidTopicName, (await client.TryAskAsync(new CreateTopicRequest("__clusterlog.mine", 1, 1, 0))).Error);
+        var reserved = await client.TryAskAsync(new CreateTopicRequest("__clusterlog.mine", 1, 1, 0));
+        Assert.Equal(ErrorCode.InvalidTopicName, reserved.Error);
         Assert.Equal(ErrorCode.InvalidTopicName, (await client.TryAskAsync(new DeleteTopicRequest(Name, 0))).Error);
         Assert.Equal(ErrorCode.InvalidTopicName, (await client.TryAskAsync(
             new AlterTopicRequest(Name, 0, [KeyValuePair.Create("retention.bytes", "1")]))).Error);
