@@ -120,7 +120,7 @@ public sealed class PeerFaultTests : IAsyncLifetime
                 Assert.Contains(expected, node.Mesh.Status[0].LastFailure, StringComparison.Ordinal);
             }
 
-            Assert.Null(await peer.ReceiveAsync());
+            await peer.ExpectEndAsync();
         }
     }
 
@@ -260,7 +260,7 @@ public sealed class PeerFaultTests : IAsyncLifetime
         Assert.IsType<PeerHello>(await anew.ReceiveAsync());
         Assert.Equal("down 1", await node.Events.NextLinkAsync());
         Assert.Equal("up 1", await node.Events.NextLinkAsync());
-        Assert.Null(await old.ReceiveAsync());
+        await old.ExpectEndAsync();
     }
 
     [Fact]

@@ -58,6 +58,15 @@ internal sealed class RawPeer : IDisposable
                 ?? throw new InvalidOperationException(error);
     }
 
+    /// <summary>Fails unless the connection ends. Pings may come first, because they are sent on a timer.</summary>
+    public async Task ExpectEndAsync()
+    {
+        while (await ReceiveAsync() is { } frame)
+        {
+            Assert.IsType<PeerPing>(frame);
+        }
+    }
+
     /// <summary>Closes with a reset, as the kernel does for a killed process with unread data.</summary>
     public void Reset()
     {
