@@ -27,6 +27,9 @@ internal static class DynamicBrokerSettings
     [
         (Long(min: 0), [.. BrokerThrottles.Names, "log.cleaner.backoff.ms", "log.cleaner.dedupe.buffer.size"]),
 
+        // Kerberos is not offered, so the timing of its logins protects nothing.
+        (Long(min: 0), ["sasl.kerberos.min.time.before.relogin"]),
+
         // On Kafka, log.cleaner.threads=0 stops compaction.
         (Int(min: 1),
         [
