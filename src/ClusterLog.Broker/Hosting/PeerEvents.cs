@@ -70,7 +70,7 @@ internal sealed class PeerEvents : IPeerEvents
             }
             else if (leader.IsResignation)
             {
-                _leaders.ForgetLeader(leader.Group, peer);
+                _leaders.Resign(leader.Group, peer, leader.ResignedIn);
             }
             else
             {

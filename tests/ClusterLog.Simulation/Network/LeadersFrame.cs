@@ -24,7 +24,7 @@ internal sealed class LeadersFrame(World world, int from, int to, LeaderAnnounce
         }
         else if (leader.IsResignation)
         {
-            receiver.Leaders.ForgetLeader(leader.Group, new ReplicaId(From));
+            receiver.Leaders.Resign(leader.Group, new ReplicaId(From), leader.ResignedIn);
         }
         else
         {
@@ -32,5 +32,7 @@ internal sealed class LeadersFrame(World world, int from, int to, LeaderAnnounce
         }
     }
 
-    public override string ToString() => $"group {leader.Group} is led by {leader.Leader} in term {leader.Term}";
+    public override string ToString() => leader.IsResignation
+        ? $"group {leader.Group} is no longer led by {leader.Leader}, which led in term {leader.ResignedIn}"
+        : $"group {leader.Group} is led by {leader.Leader} in term {leader.Term}";
 }

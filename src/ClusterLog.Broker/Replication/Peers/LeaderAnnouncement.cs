@@ -12,9 +12,12 @@ namespace ClusterLog.Broker.Replication.Peers;
 /// <param name="Leader">The broker that leads it; none when the sender's replica has stopped.</param>
 internal readonly record struct LeaderAnnouncement(GroupId Group, Term Term, ReplicaId Leader)
 {
-    /// <summary>Whether the sender says that it no longer leads, although its replica still runs.</summary>
-    public bool IsResignation => Term == default && !Leader.IsNone;
+    /// <summary>The term in which the sender led, if it no longer does although its replica still runs.</summary>
+    public Term ResignedIn { get; init; }
+
+    public bool IsResignation => ResignedIn != default;
 
     /// <summary>No leader has term 0, so older brokers take this for an outdated announcement.</summary>
-    public static LeaderAnnouncement Resignation(GroupId group, ReplicaId sender) => new(group, default, sender);
+    public static LeaderAnnouncement Resignation(GroupId group, ReplicaId sender, Term term) =>
+        new(group, default, sender) { ResignedIn = term };
 }

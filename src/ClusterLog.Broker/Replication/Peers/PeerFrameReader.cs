@@ -182,8 +182,11 @@ internal static class PeerFrameReader
             }
 
             leaders.Add(new LeaderAnnouncement(
-                new GroupId(reader.ReadUInt64()), new Term(reader.ReadUInt64()), new ReplicaId(reader.ReadInt32())));
-            for (var field = 3; field < fields && reader.Ok; field++)
+                new GroupId(reader.ReadUInt64()), new Term(reader.ReadUInt64()), new ReplicaId(reader.ReadInt32()))
+            {
+                ResignedIn = fields > 3 ? new Term(reader.ReadUInt64()) : default,
+            });
+            for (var field = 4; field < fields && reader.Ok; field++)
             {
                 reader.Skip();
             }

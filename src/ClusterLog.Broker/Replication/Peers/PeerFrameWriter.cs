@@ -16,7 +16,7 @@ internal sealed class PeerFrameWriter : IDisposable
     /// <summary>What a frame takes at most beside payloads, texts and lists.</summary>
     public const int FixedBytesMax = 96;
 
-    private const int LeaderBytesMax = 24;
+    private const int LeaderBytesMax = 25;
 
     // To note a payload's place costs more than to copy so few bytes twice.
     private const int InlinePayloadBytesMax = 512;
@@ -202,10 +202,14 @@ internal sealed class PeerFrameWriter : IDisposable
         writer.WriteArrayHeader(leaders.Count);
         foreach (var leader in leaders)
         {
-            writer.WriteArrayHeader(3);
+            writer.WriteArrayHeader(leader.IsResignation ? 4 : 3);
             writer.Write(leader.Group.Value);
             writer.Write(leader.Term.Value);
             writer.Write(leader.Leader.Value);
+            if (leader.IsResignation)
+            {
+                writer.Write(leader.ResignedIn.Value);
+            }
         }
     }
 

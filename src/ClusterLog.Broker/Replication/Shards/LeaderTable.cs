@@ -56,6 +56,15 @@ internal sealed class LeaderTable : ILeaderLookup
         }
     }
 
+    /// <summary>A broker no longer leads in this term. The news may come after it has won a later one.</summary>
+    public void Resign(GroupId group, ReplicaId broker, Term term)
+    {
+        if (_leaders.TryGetValue(group, out var known) && known.Term <= term)
+        {
+            ForgetLeader(group, broker, known);
+        }
+    }
+
     public void Forget(GroupId group) => _leaders.TryRemove(group, out _);
 
     /// <inheritdoc/>

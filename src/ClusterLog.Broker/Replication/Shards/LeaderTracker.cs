@@ -70,8 +70,8 @@ internal sealed class LeaderTracker(Replica replica, Shard shard, RaftCore core,
         else if (_ledIn is { } term && (core.Term == term || core.Role != RaftRole.Follower))
         {
             _ledIn = null;
-            replica.Services.Leaders.ForgetLeader(replica.Group, replica.Identity);
-            shard.Announce(LeaderAnnouncement.Resignation(replica.Group, replica.Identity));
+            replica.Services.Leaders.Resign(replica.Group, replica.Identity, term);
+            shard.Announce(LeaderAnnouncement.Resignation(replica.Group, replica.Identity, term));
         }
     }
 

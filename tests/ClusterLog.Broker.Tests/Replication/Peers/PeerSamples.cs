@@ -29,6 +29,8 @@ internal static class PeerSamples
         (PeerPing.Instance, "02000000" + "91" + "02"),
         (new PeerLeaders([new(new(1), new(2), new(3)), new(new(256), new(1), default)]),
             "0d000000" + "92" + "03" + "92" + "93010203" + "93cd01000100"),
+        (new PeerLeaders([LeaderAnnouncement.Resignation(new(1), new(3), new(2))]),
+            "08000000" + "92" + "03" + "91" + "9401000302"),
         (new PeerRequest(7, Payload), "07000000" + "93" + "04" + "07" + "c402aabb"),
         (new PeerResponse(7, null, Payload), "08000000" + "94" + "05" + "07" + "c0" + "c402aabb"),
         (new PeerResponse(8, "e", default), "07000000" + "94" + "05" + "08" + "a165" + "c400"),

@@ -9,6 +9,18 @@ public sealed class LeaderTableTests
     private readonly LeaderTable _table = new();
 
     [Fact]
+    public void Resign_ArrivingAfterTheSameBrokerWonAgain_KeepsTheLeader()
+    {
+        Update(8, 2);
+
+        _table.Resign(Group, new(2), new(6));
+        Assert.Equal(new ReplicaId(2), _table.LeaderOf(Group).Leader);
+
+        _table.Resign(Group, new(2), new(8));
+        Assert.Equal(ReplicaId.None, _table.LeaderOf(Group).Leader);
+    }
+
+    [Fact]
     public void Update_OfALaterTerm_WinsEvenWithoutALeader()
     {
         Update(3, 1);
