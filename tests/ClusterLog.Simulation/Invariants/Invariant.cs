@@ -176,6 +176,9 @@ internal enum Invariant
     /// </summary>
     SessionsHold,
 
+    /// <summary>A share consumer gets no other record in the lease of a record's last attempt.</summary>
+    LastAttemptsAreAlone,
+
     /// <summary>Once faults have stopped, the logs of a group become equal.</summary>
     Convergence,
 

@@ -14,13 +14,15 @@ namespace ClusterLog.Simulation.Workload;
 internal sealed record PlannedSubscription(
     string Name, string Topic, SubscriptionSettings Settings, PlannedFilter Filter, long DeliveriesFrom)
 {
+    public const int FailuresMax = 3;
+
     /// <summary>A third of them is for plain queues, by offset.</summary>
     public static PlannedSubscription Draw(SimulatedRandom random, string topic)
     {
         var name = $"{topic.Replace(',', '-')}-work";
         var settings = new SubscriptionSettings
         {
-            FailuresMax = 3,
+            FailuresMax = FailuresMax,
             BackoffMs = 200,
             BackoffMaxMs = 4_000,
             DeadLetterTopic = name + ClusterWorkload.LettersSuffix,

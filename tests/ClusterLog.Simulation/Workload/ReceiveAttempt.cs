@@ -74,6 +74,7 @@ internal sealed class ReceiveAttempt(WorkerClient worker, int recordsMax, int by
                 Holder = $"worker {worker.Plan.Number}",
                 Isolation = worker.Plan.Number % 2 == 0 ? IsolationMode.ByBroker : IsolationMode.ByClient,
                 KeyBatches = worker.KeyBatches,
+                ShrinksRetries = worker.ShrinksRetries,
             };
             if (!life.Post(partition.Group, work))
             {

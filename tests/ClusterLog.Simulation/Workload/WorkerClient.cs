@@ -35,6 +35,9 @@ internal sealed class WorkerClient : IScheduled
     /// <summary>Whether it accepts several records of one key.</summary>
     public bool KeyBatches => Plan.Number % 3 != 0;
 
+    /// <summary>Whether it receives as a Kafka share consumer does.</summary>
+    public bool ShrinksRetries => Plan.Number % 4 == 1;
+
     /// <summary>Whether it has nothing any more, and no request is under way.</summary>
     public bool IsSettled => _receive is null && _held.Count == 0;
 
@@ -73,6 +76,14 @@ internal sealed class WorkerClient : IScheduled
     public void OnReceived(ReceiveAttempt attempt, GroupId group, LeaseRead read)
     {
         _receive = null;
+        if (ShrinksRetries
+            && read.Leases.Any(static lease => lease.Failures + 1 >= PlannedSubscription.FailuresMax)
+            && read.Leases.Sum(static lease => lease.Count) > 1)
+        {
+            throw new ViolationException(
+                nameof(Invariant.LastAttemptsAreAlone), $"worker {Plan.Number} got {string.Join(", ", read.Leases)}");
+        }
+
         var records = _workload.Checker.Leased(group, read);
         var history = _workload.QueueOf(Plan.Subscription, group);
         foreach (var lease in read.Leases)

@@ -133,7 +133,8 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
     {
         var (count, limit) = (0L, room);
         var isolates = change.Limits.Isolation == IsolationMode.ByBroker && !grant.IsIsolated;
-        while (count < limit && FirstDue(now, rankMin, change.Limits, skipsSuspects: isolates && grant.Leases.Count > 0) is { } due)
+        while (count < limit
+            && FirstDue(now, rankMin, change.Limits, skipsSuspects: isolates && grant.Leases.Count > 0) is { } due)
         {
             if (due.State == RunState.Leased && TryWithdrawExpired(due, change, now))
             {
