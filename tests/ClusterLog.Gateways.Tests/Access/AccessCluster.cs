@@ -16,6 +16,9 @@ namespace ClusterLog.Gateways.Tests.Access;
 /// <summary>One secure broker with every front end. <see cref="User"/> has whatever was granted last.</summary>
 public sealed class AccessCluster : IAsyncLifetime
 {
+    /// <summary>Members that tests leave behind must not expire during a check that nothing changes.</summary>
+    public const int SessionMs = 1_800_000;
+
     internal const string User = "ann";
 
     /// <summary>Never has a right.</summary>
@@ -132,6 +135,7 @@ public sealed class AccessCluster : IAsyncLifetime
         options.Authorization.ProtectMetrics = MetricsProtection.All;
         options.Push.AllowedDestinations = $"{GatewayCluster.Host}:{_pushPort.Number}";
         options.Groups.Coordinators = 1;
+        options.Groups.KafkaSession = TimeSpan.FromMilliseconds(SessionMs);
 
         // The audit topic would appear in the middle of a check that nothing changes.
         options.Audit.Enabled = false;

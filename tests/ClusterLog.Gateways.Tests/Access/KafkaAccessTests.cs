@@ -224,7 +224,8 @@ public sealed class KafkaAccessTests(AccessCluster cluster) : IClassFixture<Acce
     private static JoinGroupRequest Join(string group, string member, string topic)
     {
         byte[] metadata = [0, 0, 0, 0, 0, 1, 0, (byte)topic.Length, .. Encoding.ASCII.GetBytes(topic), 0, 0, 0, 0];
-        return new(group, 60_000, 60_000, member, null, "consumer", [new("range", metadata)], null);
+        const int Timeout = AccessCluster.SessionMs;
+        return new(group, Timeout, Timeout, member, null, "consumer", [new("range", metadata)], null);
     }
 
     /// <summary>Fetches and acknowledges. Answers for the fetch, unless that asks for no records.</summary>

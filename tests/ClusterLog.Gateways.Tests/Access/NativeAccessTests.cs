@@ -53,7 +53,7 @@ public sealed class NativeAccessTests(AccessCluster cluster) : IClassFixture<Acc
         Of(n => new ResizeTopicRequest(n, 0, 1, 0), "Alter Topic b-shop"),
         Of(n => new TrimPartitionRequest(n, 0, 0, 0), "Delete Topic b-shop"),
         Of(n => new FindCoordinatorRequest(n, 0), "Describe Group b-shop"),
-        Of(n => new GroupHeartbeatRequest($"{n}-new", "m", 0, 0, 0, "", "", [n], $"{n}.*", []),
+        Of(n => new GroupHeartbeatRequest($"{n}-new", "m", 0, 0, AccessCluster.SessionMs, "", "", [n], $"{n}.*", []),
             "Read Group b-shop-new, Read Topic b-shop, Read Topic b-shop.+"),
         Of(n => new LeaveGroupRequest(n, "other", 0), "Read Group b-shop"),
         Of(n => new CommitOffsetsRequest(n, "", 0, [new(n, 0, 0, 0, "")]), "Read Group b-shop, Read Topic b-shop"),
