@@ -41,6 +41,7 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// 24     large records, and peer frames in parts; broker sessions (in the catalog, leases and runs); AMQP streams,
 ///        policies and exchange types; a queue altered with its entries (metadata command 135); new SNS attributes
 /// 25     Kafka's topic settings; share groups; the range assignor, and groups that change their protocol
+/// 26     batches stored in Kafka's record format; the limit of replicas per broker
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -130,6 +131,9 @@ internal static class FeatureLevel
     /// <summary>Enables the replicated state for Kafka's topic settings, admin tools and share groups.</summary>
     public const int KafkaTools = 25;
 
+    /// <summary>Enables batches stored in Kafka's record format, and the replica limit per broker.</summary>
+    public const int KafkaBatches = 26;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, KafkaTools);
+    public static FeatureLevels Spoken { get; } = new(First, KafkaBatches);
 }
