@@ -97,9 +97,15 @@ internal sealed class PartitionBackup(
             _openPassed++;
         }
 
-        var stored = int.IsOddInteger(_openPassed) ? TransactionMarker.HoleFor(batch.Span) : batch;
+        var stored = int.IsOddInteger(_openPassed) ? TransactionMarker.HoleFor(batch.Span) : ToNative(batch);
         return new(default, new(header.Term), EntryKind.Data, header.BaseOffset, header.OffsetCount, header.MaxTimestamp, stored);
     }
+
+    // Every release can read and restore native batches.
+    private ReadOnlyMemory<byte> ToNative(ReadOnlyMemory<byte> batch) => !KafkaBatch.Is(batch.Span)
+        ? batch
+        : KafkaBatch.ToNative(batch, compress: true) ?? throw new ClusterLogException(
+            ErrorCode.CorruptBatch, $"The batch below offset {_next} of {source.Topic.Name}/{source.Number} is corrupt.");
 
     // Only fields that compaction keeps.
     private static uint FingerprintOf(in RecordBatchHeader header) => Crc32C.Compute(

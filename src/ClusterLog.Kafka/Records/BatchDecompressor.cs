@@ -1,12 +1,9 @@
-using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Runtime.InteropServices;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Compression;
 using DotNext.Buffers;
-using K4os.Compression.LZ4;
-using Snappier;
 
 namespace ClusterLog.Kafka.Records;
 
@@ -17,9 +14,6 @@ internal sealed class BatchDecompressor : IDisposable
     public const int RequestBytesMax = 128 << 20;
 
     private const int ChunkBytes = 64 << 10;
-    private const int Lz4Magic = 0x04224D18;
-    private const int Lz4RatioMax = 255;
-    private const int XerialHeaderBytes = 16;
 
     private readonly PoolingArrayBufferWriter<byte> _output = new();
     private int _budget = RequestBytesMax;
@@ -58,64 +52,46 @@ internal sealed class BatchDecompressor : IDisposable
         }
     }
 
-    // Java and Python send xerial's framing; librdkafka sends one raw block.
     private void ReadSnappy(ReadOnlyMemory<byte> data)
     {
-        var isFramed = data.Span is [0x82, .. var rest] && rest.StartsWith("SNAPPY\0"u8);
-        var reader = new KafkaReader(data);
-        reader.Take(isFramed ? XerialHeaderBytes : 0);
-        while (reader.Remaining > 0)
-        {
-            var block = reader.Take(isFramed ? reader.ReadInt32() : reader.Remaining).Span;
-            var length = Require((uint)Snappy.GetUncompressedLength(block));
-            var isValid = SnappyBlock.TryDecompress(block, _output.GetSpan(length)[..length]);
-            _output.Advance(length);
-            Check(isValid, "a Snappy block is corrupt");
-        }
+        var bound = SnappyChunks.DecompressedBytesMaxOf(data.Span);
+        Finish(SnappyChunks.Decompress(data.Span, Reserve(Require(bound))), bound, "a Snappy block is corrupt");
     }
 
-    // The frame's checksums are skipped: the batch's CRC covers the same bytes.
     private void ReadLz4(ReadOnlyMemory<byte> data)
     {
-        const int HasContentSize = 0x08, HasBlockChecksums = 0x10, FixedBits = 0xE1, Version1Independent = 0x60;
-        var reader = new KafkaReader(data);
-        var (magic, flags, sizeCode) = (reader.ReadInt32(), reader.ReadInt8(), (reader.ReadInt8() >> 4) & 7);
-        Check(magic == Lz4Magic && (flags & FixedBits) == Version1Independent, "expected an LZ4 frame with independent blocks");
-        reader.Take((flags & HasContentSize) != 0 ? 9 : 1);
-        while (BinaryPrimitives.ReverseEndianness(reader.ReadInt32()) is not 0 and var header)
-        {
-            var block = reader.Take(header & int.MaxValue).Span;
-            var room = header < 0 ? block.Length : (int)Math.Min(256 << (2 * sizeCode), (long)block.Length * Lz4RatioMax);
-            var target = _output.GetSpan(room)[..room];
-
-            // The decoder accepts a match with offset 0, which would expose what a pooled buffer held before.
-            target.Clear();
-            var length = header < 0 && block.TryCopyTo(target) ? block.Length : LZ4Codec.Decode(block, target);
-            Check(length >= 0, "an LZ4 block is corrupt");
-            _output.Advance(Require(length));
-            reader.Take((flags & HasBlockChecksums) != 0 ? 4 : 0);
-        }
+        var bound = Lz4Frame.DecompressedBytesMaxOf(data.Span);
+        Finish(Lz4Frame.Decompress(data.Span, Reserve(bound)), bound, "expected an LZ4 frame with independent blocks");
     }
 
     private void ReadZstd(ReadOnlyMemory<byte> data)
     {
         var bound = ZstdFrame.DecompressedBytesMaxOf(data.Span);
+        Finish(ZstdFrame.Decompress(data.Span, Reserve(bound)), bound, "a Zstandard frame is corrupt");
+    }
+
+    private Span<byte> Reserve(long bound)
+    {
         var room = (int)Math.Min(bound, Room);
-        var length = ZstdFrame.Decompress(data.Span, _output.GetSpan(room)[..room]);
-        _output.Advance(length < 0 ? room : length);
-        Require(length < 0 ? bound - room : 0);
-        Check(length >= 0, "a Zstandard frame is corrupt");
+        return _output.GetSpan(room)[..room];
+    }
+
+    // A failure counts against the budget with all the room that it had.
+    private void Finish(int length, long bound, string problem)
+    {
+        if (length >= 0)
+        {
+            _output.Advance(length);
+            return;
+        }
+
+        var room = (int)Math.Min(bound, Room);
+        _output.Advance(room);
+        Require(bound - room);
+        throw new InvalidDataException(problem);
     }
 
     private int Require(long bytes) => bytes <= Room ? (int)bytes : throw new KafkaErrorException(
         KafkaError.MessageTooLarge,
         $"Decompressed, a batch may have {ProtocolLimits.DecompressedBytesMax} bytes and a request {RequestBytesMax}.");
-
-    private static void Check(bool isValid, string problem)
-    {
-        if (!isValid)
-        {
-            throw new InvalidDataException(problem);
-        }
-    }
 }

@@ -7,7 +7,7 @@ namespace ClusterLog.Protocol.Batches;
 /// <summary>
 /// A batch out of which a broker has taken records, since later ones of the same keys are in the partition. It takes
 /// the same offsets as before; its header differs in length, checksum, attributes, number and size of records only. Where
-/// it was compressed it is so again, if that saves anything.
+/// it was compressed it is so again, if that saves anything. Its records are native, also if they were Kafka's.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -113,6 +113,7 @@ internal static class CompactedBatch
         var wanted = ranges.Sum(static range => range.End - range.First);
         var records = new ArrayBufferWriter<byte>((int)Math.Clamp(wanted * recordBytes, 1, header.RecordsBytes + 1L));
         var deliveries = new DeliveryBlockBuilder();
+        using var scratch = new RecordMemory();
         var kept = 0;
         for (var next = 0; next < ranges.Count;)
         {
@@ -134,7 +135,7 @@ internal static class CompactedBatch
 
             if (record.Offset >= ranges[next].First)
             {
-                Copy(reader.Encoded.Span, (int)(record.Offset - header.BaseOffset), records);
+                Copy(reader.AsNative(scratch), (int)(record.Offset - header.BaseOffset), records);
                 deliveries.Add(kept++, record.Delivery);
             }
         }
@@ -161,6 +162,7 @@ internal static class CompactedBatch
             return false;
         }
 
+        using var scratch = new RecordMemory();
         records = new ArrayBufferWriter<byte>(Math.Max(1, header.RecordsBytes));
         while (reader.TryRead(out var record))
         {
@@ -171,7 +173,7 @@ internal static class CompactedBatch
 
             if (keeps(record))
             {
-                Copy(reader.Encoded.Span, (int)(record.Offset - header.BaseOffset), records);
+                Copy(reader.AsNative(scratch), (int)(record.Offset - header.BaseOffset), records);
                 deliveries.Add(kept++, record.Delivery);
             }
         }
@@ -224,10 +226,11 @@ internal static class CompactedBatch
             ? deliveries.BuildAnew(kept, original, original.ProducedCount)
             : [];
         var compacted = new byte[RecordsAt + deliveryBlock.Length + records.Length];
+        var attributes = header.Attributes.AsNative().AsCompacted();
         var fields = header with
         {
             Length = compacted.Length,
-            Attributes = header.Attributes.AsCompacted().With(plainBytes > 0 ? compression : CompressionType.None),
+            Attributes = attributes.With(plainBytes > 0 ? compression : CompressionType.None),
             RecordCount = kept,
             PlainBytes = plainBytes,
         };

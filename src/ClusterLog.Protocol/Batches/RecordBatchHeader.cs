@@ -25,6 +25,7 @@ namespace ClusterLog.Protocol.Batches;
 /// 68  i32  plainBytes       bytes of the records once they are decompressed; 0 where they are not compressed
 /// 72       records          see RecordBatchReader, or one compressed block; in a compacted batch 8 bytes later, see
 ///                           CompactedBatch; behind the delivery block where there is one, see DeliveryBlock
+///                           In Kafka's format also 8 bytes later, see KafkaBatch
 /// </code>
 /// </remarks>
 internal readonly record struct RecordBatchHeader
@@ -137,7 +138,7 @@ internal readonly record struct RecordBatchHeader
     public int DeliveriesAt => Attributes.IsCompacted ? CompactedBatch.RecordsAt : Size;
 
     /// <summary>Where the records begin.</summary>
-    public int RecordsAt => DeliveriesAt + DeliveryBytes;
+    public int RecordsAt => Attributes.IsKafka ? KafkaBatch.RecordsAt : DeliveriesAt + DeliveryBytes;
 
     /// <summary>Whether the records are one compressed block.</summary>
     public bool IsCompressed => Attributes.Compression != CompressionType.None;

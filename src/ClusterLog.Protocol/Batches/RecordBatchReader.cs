@@ -19,6 +19,7 @@ namespace ClusterLog.Protocol.Batches;
 /// headers         map of str to bin or nil, or nil if there are none
 /// offsetDelta     int         in compacted batches only: relative to the batch's baseOffset, higher than the one before
 /// </code>
+/// The records of a <see cref="KafkaBatch"/> are read alike.
 /// </remarks>
 internal ref struct RecordBatchReader
 {
@@ -31,6 +32,7 @@ internal ref struct RecordBatchReader
     private int _position;
     private int _read;
     private int _lastDelta = -1;
+    private KafkaRecord _kafka;
 
     private RecordBatchReader(ReadOnlyMemory<byte> records, DeliveryBlock deliveries, scoped in RecordBatchHeader header)
     {
@@ -51,8 +53,11 @@ internal ref struct RecordBatchReader
     /// <summary>What is wrong with the records, or null as long as nothing is.</summary>
     public string? Error { get; private set; }
 
-    /// <summary>The record that was read last, as it is encoded.</summary>
+    /// <summary>The record that was read last, as it is encoded in this batch's format.</summary>
     public ReadOnlyMemory<byte> Encoded { get; private set; }
+
+    /// <summary>The size of that record in the native encoding, which is what size limits count.</summary>
+    public readonly int NativeBytes => Header.Attributes.IsKafka ? _kafka.NativeBytes : Encoded.Length;
 
     /// <summary>How many fields that this build does not know the record has that was read last.</summary>
     public int UnknownFields { get; private set; }
@@ -117,6 +122,11 @@ internal ref struct RecordBatchReader
             return false;
         }
 
+        if (Header.Attributes.IsKafka)
+        {
+            return TryReadKafka(out record);
+        }
+
         record = TryPassPlain(out var plain) ? ToRecord(plain) : ReadRecord();
         if (!_reader.Ok)
         {
@@ -134,22 +144,38 @@ internal ref struct RecordBatchReader
         return true;
     }
 
-    /// <summary>Passes over records below an offset, as long as each is a <see cref="PlainRecord"/>: the next may still be below it.</summary>
+    /// <summary>Passes over records below an offset, as long as that is cheap: the next may still be below it.</summary>
     public void SkipTowards(long offset)
     {
         var count = Math.Min(offset - Header.BaseOffset, Header.RecordCount);
-        while (_read < count && Error is null && TryPassPlain(out _))
+        while (_read < count && Error is null && (Header.Attributes.IsKafka ? TryPassKafka() : TryPassPlain(out _)))
         {
             _read++;
         }
+    }
+
+    /// <summary>The record that was read last in the native encoding, which may be written to scratch memory.</summary>
+    public readonly ReadOnlySpan<byte> AsNative(RecordMemory scratch)
+    {
+        if (!Header.Attributes.IsKafka)
+        {
+            return Encoded.Span;
+        }
+
+        var native = scratch.Take(_kafka.NativeBytes + 1).Span;
+        return native[.._kafka.WriteNative(Encoded.Span, Header.Attributes.HasAppendTime, native)];
     }
 
     private static BatchValidation? Decompress(
         ref ReadOnlyMemory<byte> records, in RecordBatchHeader header, RecordMemory? memory)
     {
         var compression = header.Attributes.Compression;
-        var plain = memory?.Take(header.PlainBytes) ?? GC.AllocateUninitializedArray<byte>(header.PlainBytes);
-        if (!RecordCompression.TryDecompress(compression, records.Span, plain.Span))
+        var room = header.PlainBytes + (header.Attributes.IsKafka ? KafkaCompression.SlackBytes : 0);
+        var plain = memory?.Take(room) ?? GC.AllocateUninitializedArray<byte>(room);
+        var isValid = header.Attributes.IsKafka
+            ? KafkaCompression.TryDecompress(compression, records.Span, plain.Span)
+            : RecordCompression.TryDecompress(compression, records.Span, plain.Span);
+        if (!isValid)
         {
             return new(
                 ErrorCode.InvalidBatch,
@@ -157,8 +183,35 @@ internal ref struct RecordBatchReader
                 + "declares");
         }
 
-        records = plain;
+        records = plain[..header.PlainBytes];
         return null;
+    }
+
+    private bool TryReadKafka(out BatchRecord record)
+    {
+        if (!TryPassKafka())
+        {
+            Error = $"Batch at offset {Header.BaseOffset}, record {_read} of {Header.RecordCount}: malformed.";
+            record = default;
+            return false;
+        }
+
+        var bytes = Encoded = Records.Slice(_position - _kafka.Size, _kafka.Size);
+        var timestamp = unchecked(Header.BaseTimestamp + (Header.Attributes.HasAppendTime ? 0 : _kafka.TimestampDelta));
+        var offset = Header.BaseOffset + _read++;
+        record = new(offset, timestamp, _kafka.Key.Of(bytes), _kafka.Value.Of(bytes), _kafka.ReadHeaders(bytes));
+        return true;
+    }
+
+    private bool TryPassKafka()
+    {
+        if (!KafkaRecord.TryRead(Records.Span[_position..], out _kafka) || _kafka.OffsetDelta != _read)
+        {
+            return false;
+        }
+
+        _position += _kafka.Size;
+        return true;
     }
 
     private bool TryPassPlain(out PlainRecord plain)

@@ -28,6 +28,12 @@ internal static class RecordBatchValidator
             return Invalid("a client may not set the compacted bit");
         }
 
+        // Readers rely on the checks that the Kafka listener makes before it stores such a batch.
+        if (header.Attributes.IsKafka)
+        {
+            return Invalid("a client may not send record format 1");
+        }
+
         return CheckAttributes(header) ?? CheckDeliveries(batch, header) ?? CheckCounts(header, recordBytesMax)
             ?? CheckProducer(header) ?? BatchValidation.Valid;
     }
@@ -44,6 +50,7 @@ internal static class RecordBatchValidator
         }
 
         return CheckAttributes(header)
+            ?? (header.Attributes.IsKafka ? CheckKafka(header) : null)
             ?? (header.Attributes.IsCompacted ? CheckCompacted(batch, header) : CheckCounts(header, int.MaxValue))
             ?? CheckProducer(header)
             ?? BatchValidation.Valid;
@@ -89,7 +96,7 @@ internal static class RecordBatchValidator
             return wrong;
         }
 
-        if (attributes.RecordFormat != 0)
+        if (attributes.RecordFormat != 0 && !attributes.IsKafka)
         {
             return Invalid($"record format {attributes.RecordFormat} is unknown");
         }
@@ -152,6 +159,19 @@ internal static class RecordBatchValidator
                 ErrorCode.RecordTooLarge,
                 // Producers, released ones too, parse "has at most N bytes" to find the records that are too large.
                 $"a record has at most {recordBytesMax} bytes; found {recordsBytes} bytes in {count} records")
+            : null;
+    }
+
+    private static BatchValidation? CheckKafka(in RecordBatchHeader header)
+    {
+        var attributes = header.Attributes;
+        if (attributes.IsCompacted || attributes.HasDeliveries || !KafkaCompression.IsKnown(attributes.Compression))
+        {
+            return Invalid($"record format 1 does not allow the attributes 0x{attributes.Bits:x4}");
+        }
+
+        return header.Length <= KafkaBatch.RecordsAt
+            ? Invalid($"a batch of record format 1 must exceed {KafkaBatch.RecordsAt} bytes; found {header.Length}")
             : null;
     }
 

@@ -1,4 +1,5 @@
 using ZstdSharp;
+using ZstdSharp.Unsafe;
 
 namespace ClusterLog.Protocol.Compression;
 
@@ -28,6 +29,15 @@ internal static class ZstdFrame
         catch (ZstdException)
         {
             return -1;
+        }
+    }
+
+    /// <summary>Whether the bytes are exactly one frame.</summary>
+    public static unsafe bool IsSingleFrame(ReadOnlySpan<byte> source)
+    {
+        fixed (byte* start = source)
+        {
+            return Methods.ZSTD_findFrameCompressedSize(start, (nuint)source.Length) == (nuint)source.Length;
         }
     }
 

@@ -33,11 +33,11 @@ internal static class KeyCheck
                     + "has none");
             }
 
-            if (!DeadLetter.Fits(record, reader.Encoded.Length, recordBytesMax))
+            if (!DeadLetter.Fits(record, reader.NativeBytes, recordBytesMax))
             {
                 return new(
                     ErrorCode.RecordTooLarge,
-                    $"a record has at most {recordBytesMax} bytes; record {i} of {reader.Header.RecordCount} has {reader.Encoded.Length}");
+                    $"a record has at most {recordBytesMax} bytes; record {i} of {reader.Header.RecordCount} has {reader.NativeBytes}");
             }
         }
 

@@ -27,7 +27,7 @@ internal static class LetterForms
             if (record.Offset == offset)
             {
                 // Uncompressed, a large record's letter could take many times the space of its original.
-                var isLarge = reader.Encoded.Length > ProtocolLimits.RecordBytesMax;
+                var isLarge = reader.NativeBytes > ProtocolLimits.RecordBytesMax;
                 var compression = isLarge ? header.Attributes.Compression : CompressionType.None;
                 return record.Headers.Length + AddedHeadersMax > WireLimits.Default.CollectionCountMax
                     ? [whole, reference]

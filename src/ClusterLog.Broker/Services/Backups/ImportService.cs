@@ -165,6 +165,7 @@ internal sealed class ImportService(ClientServices services)
         _ = RecordBatchHeader.TryRead(batch, out var header);
         var problem = RecordBatchValidator.ValidateStored(batch) is { IsValid: false } invalid ? invalid.Message
             : header.Attributes.IsControl ? "it is a transaction marker"
+            : header.Attributes.IsKafka ? "it has record format 1, and backups hold only native batches"
             : DeliveryBlock.TryRead(batch, header, out _, out var unreadable) ? null
             : unreadable;
         if (problem is not null)

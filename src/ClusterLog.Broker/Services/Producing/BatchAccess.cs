@@ -25,6 +25,12 @@ internal static class BatchAccess
             return access.Deny($"topic:{partition.Topic}", $"does not own producer id {header.ProducerId}");
         }
 
+        // A Kafka batch with a reply header is transcoded.
+        if (header.Attributes.IsKafka)
+        {
+            return null;
+        }
+
         return header.IsCompressed || batch.Span.IndexOf(ReplyHeader) >= 0 ? RefuseReplyTopics(access, batch) : null;
     }
 

@@ -37,7 +37,7 @@ internal static class RecordSizeCheck
     {
         var max = partition.Config.MaxRecordBytes;
         if (max == TopicConfig.Unlimited
-            || (RecordBatchHeader.TryRead(batch.Span, out var header) && header.RecordsBytes <= max))
+            || (RecordBatchHeader.TryRead(batch.Span, out var header) && NativeBytes(batch.Span, header) <= max))
         {
             return null;
         }
@@ -50,15 +50,18 @@ internal static class RecordSizeCheck
 
         for (var i = 0; reader.TryRead(out var record); i++)
         {
-            if (reader.Encoded.Length > max && !DeadLetter.Is(record))
+            if (reader.NativeBytes > max && !DeadLetter.Is(record))
             {
                 // Producers, released ones too, parse "has at most N bytes" to find the records that are too large.
                 return $"{partition}: a record has at most {max} bytes (the topic's max.record.bytes), but record {i} "
-                    + $"of {reader.Header.RecordCount} has {reader.Encoded.Length}.";
+                    + $"of {reader.Header.RecordCount} has {reader.NativeBytes}.";
             }
         }
 
         // What cannot be read as records is not judged here.
         return null;
     }
+
+    private static int NativeBytes(ReadOnlySpan<byte> batch, in RecordBatchHeader header) =>
+        header.Attributes.IsKafka ? KafkaBatch.NativeRecordsBytes(batch) : header.RecordsBytes;
 }

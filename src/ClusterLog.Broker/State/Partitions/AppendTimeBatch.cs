@@ -13,19 +13,21 @@ namespace ClusterLog.Broker.State.Partitions;
 /// </summary>
 /// <remarks>
 /// Released clients reject unknown attribute bits, but read that encoding like any other 0. It is also kept wherever
-/// records are copied: in compaction, leases, backups and the object store.
+/// records are copied: in compaction, leases, backups and the object store. A <see cref="KafkaBatch"/> keeps its
+/// records and sets an attribute bit instead.
 /// </remarks>
 internal static class AppendTimeBatch
 {
     private static ReadOnlySpan<byte> Delta => [MessagePackCode.UInt8, 0];
 
     /// <summary>Whether an opened batch has append times.</summary>
-    public static bool Is(in RecordBatchHeader header, ReadOnlySpan<byte> records) =>
-        header.BaseTimestamp == header.MaxTimestamp
-        && !records.IsEmpty
-        && records[Math.Min(DeltaAt(records[0]), records.Length)..].StartsWith(Delta);
+    public static bool Is(in RecordBatchHeader header, ReadOnlySpan<byte> records) => header.Attributes.IsKafka
+        ? header.Attributes.HasAppendTime
+        : header.BaseTimestamp == header.MaxTimestamp
+            && !records.IsEmpty
+            && records[Math.Min(DeltaAt(records[0]), records.Length)..].StartsWith(Delta);
 
-    /// <summary>Copies a validated batch with new deltas. <see cref="Stamp"/> then only changes the header.</summary>
+    /// <summary>Copies a validated native batch with new deltas, for <see cref="Stamp"/>.</summary>
     /// <param name="payloads">Provides the memory of the copy; null for an array.</param>
     public static BatchValidation TryPrepare(
         ReadOnlyMemory<byte> batch, PayloadMemory? payloads, out Memory<byte> prepared)
@@ -70,6 +72,12 @@ internal static class AppendTimeBatch
     /// <summary>Gives every record of a prepared batch this time, in Unix milliseconds.</summary>
     public static void Stamp(Span<byte> batch, long now)
     {
+        if (KafkaBatch.Is(batch))
+        {
+            KafkaBatch.SetAppendTime(batch, now);
+            return;
+        }
+
         _ = RecordBatchHeader.TryRead(batch, out var header);
         (header with { BaseTimestamp = now, MaxTimestamp = now }).Write(batch);
         RecordBatchHeader.Seal(batch);
