@@ -114,7 +114,9 @@ public sealed class WireBehaviourTests(SingleBroker cluster) : IDisposable
         Assert.Equal((KafkaError.UnknownTopicOrPartition, -1), await SendAsync(2));
         Assert.Equal((KafkaError.None, 0), await SendAsync(0));
         Assert.Equal((KafkaError.None, 0), await SendAsync(0));
+        Assert.Equal((KafkaError.NotEnoughReplicas, -1), await SendAsync(1));
         Assert.Equal((KafkaError.OutOfOrderSequenceNumber, -1), await SendAsync(1));
+        Assert.Equal((KafkaError.NotEnoughReplicas, -1), await SendAsync(3));
         Assert.Equal((KafkaError.OutOfOrderSequenceNumber, -1), await SendAsync(3));
         Assert.Equal((KafkaError.None, 2), await SendAsync(2));
 

@@ -23,6 +23,9 @@ internal static class KafkaProducerWork
     {
         var name = NameOf(number);
         var config = new ProducerConfig(clients.Configure(name)) { EnableIdempotence = true, CompressionType = Codecs[number - FirstNumber] };
+
+        // A new epoch can store retries twice, and only this log says why one began.
+        config.Debug ??= "eos";
         using var producer = new ProducerBuilder<string, byte[]>(config)
             .SetLogHandler((_, line) => clients.Log(run, name, line.Message))
             .SetErrorHandler((_, error) => clients.OnError(run, name, error))
