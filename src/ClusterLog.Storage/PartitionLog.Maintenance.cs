@@ -110,6 +110,6 @@ internal sealed partial class PartitionLog
         _engine.Counters.AddSegmentQueueBytes(-_waitingBytes);
         _tailBytes = 0;
         _waitingBytes = 0;
-        _unsaved = null;
+        (_unsaved, _unsavedCuts) = (null, null);
     }
 }

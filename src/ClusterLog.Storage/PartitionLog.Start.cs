@@ -8,8 +8,13 @@ namespace ClusterLog.Storage;
 /// <content>Where the log begins: checkpoints, the start that follows them, and snapshots in place of the whole log.</content>
 internal sealed partial class PartitionLog
 {
+    private const int UnsavedCutsMax = 64;
+
     // Waits until everything up to its index has been handed over to the segment writer, which then comes to it next.
     private RaftSnapshot? _unsaved;
+
+    // The cut points that wait to be written, oldest first. The last may be the one above.
+    private List<RaftSnapshot>? _unsavedCuts;
 
     /// <summary>
     /// The newest checkpoint on disk: where a restart goes on from; null when there is none. Read its state with
@@ -34,10 +39,15 @@ internal sealed partial class PartitionLog
     /// <summary>
     /// Keeps a snapshot of the state machine, as of an entry that is committed and still in the log. It is written in the
     /// background, once segments hold everything up to it; then it is <see cref="LatestCheckpoint"/>. A later one that
-    /// comes before that takes its place.
+    /// comes before that takes its place, unless this one is a cut point.
     /// </summary>
+    /// <param name="snapshot">The state.</param>
+    /// <param name="isCutPoint">
+    /// Whether retention needs it. The log can be cut only at a checkpoint, so without these, all that arrived while
+    /// the segment writer was behind would stay on disk until its last entry can go.
+    /// </param>
     /// <exception cref="InvalidOperationException">The snapshot is not one of this log's committed entries.</exception>
-    public void SaveCheckpoint(RaftSnapshot snapshot)
+    public void SaveCheckpoint(RaftSnapshot snapshot, bool isCutPoint = false)
     {
         if (snapshot.Index > _commit || TermAt(snapshot.Index) is { } term && term != snapshot.Term)
         {
@@ -49,6 +59,11 @@ internal sealed partial class PartitionLog
         if (snapshot.Index > (LatestCheckpoint?.Index ?? _start.Index))
         {
             _unsaved = snapshot;
+            if (isCutPoint && (_unsavedCuts ??= []).Count < UnsavedCutsMax)
+            {
+                _unsavedCuts.Add(snapshot);
+            }
+
             QueueCheckpoint();
         }
     }
@@ -78,7 +93,7 @@ internal sealed partial class PartitionLog
 
         CountGone(_tailBytes);
         _engine.Counters.AddSegmentQueueBytes(-_waitingBytes);
-        (_waitingBytes, _waitingSince, _unsaved) = (0, null, null);
+        (_waitingBytes, _waitingSince, _unsaved, _unsavedCuts) = (0, null, null, null);
         _start = new LogStart(snapshot.Index, snapshot.Term, snapshot.NextOffset);
         (LastIndex, LastTerm, NextOffset) = (snapshot.Index, snapshot.Term, snapshot.NextOffset);
         _commit = _handedOver = _resetTo = snapshot.Index;
@@ -134,8 +149,16 @@ internal sealed partial class PartitionLog
         if (_handedOver >= _unsaved.Index)
         {
             _progress.CheckpointQueued = true;
+            foreach (var cut in _unsavedCuts ?? [])
+            {
+                if (cut.Index < _unsaved.Index)
+                {
+                    _engine.SegmentWriter.Enqueue(new SegmentWrite(_progress, Snapshot: cut));
+                }
+            }
+
             _engine.SegmentWriter.Enqueue(new SegmentWrite(_progress, Snapshot: _unsaved));
-            _unsaved = null;
+            (_unsaved, _unsavedCuts) = (null, null);
         }
     }
 }

@@ -48,6 +48,26 @@ public sealed class CheckpointTests
         Assert.Equal(new LogIndex(3), log.BaseCheckpoint!.Index);
     }
 
+    [Theory]
+    [InlineData(false, 2ul)]
+    [InlineData(true, 4ul)]
+    public void SaveCheckpoint_WhileTheWriterIsBehind_SkipsAllButCutPoints(bool isCutPoint, ulong cutAt)
+    {
+        var log = Written();
+        log.Pace = log.Pace with { KeepsCheckpoints = true };
+        log.SaveCheckpoint(SnapshotAt(2, null));
+        log.SaveCheckpoint(SnapshotAt(4, null), isCutPoint);
+        log.SaveCheckpoint(SnapshotAt(5, null));
+        log.SaveCheckpoint(SnapshotAt(6, null));
+        _machine.RunAll();
+        log.Maintain(0);
+        _machine.RunAll();
+
+        Assert.Equal(new LogIndex(6), log.LatestCheckpoint!.Index);
+        Assert.True(log.TrimTo(new LogIndex(5)));
+        Assert.Equal(new LogIndex(cutAt), log.BaseCheckpoint!.Index);
+    }
+
     [Fact]
     public void TrimTo_ADurableCheckpoint_DeletesWhatIsOlderAndSurvivesARestart()
     {

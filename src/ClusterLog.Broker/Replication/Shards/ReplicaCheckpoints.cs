@@ -10,7 +10,14 @@ internal sealed class ReplicaCheckpoints(Replica replica, LogApplier applier)
     /// </summary>
     private const int LargeStateBytes = 16 << 20;
 
+    /// <summary>After so many steps of its pace, a checkpoint is written even if the disk is behind.</summary>
+    private const int StepsPerCutPoint = 8;
+
+    /// <summary>Bounds the memory of the cut points that wait for the disk.</summary>
+    private const int CutPointStateBytesMax = 256 << 10;
+
     private int _stateBytes;
+    private long _bytesSinceCutPoint;
     private long _bytesSinceCheckpoint;
     private long _entriesSinceCheckpoint;
     private long _lastCheckpointAt;
@@ -54,12 +61,16 @@ internal sealed class ReplicaCheckpoints(Replica replica, LogApplier applier)
             return;
         }
 
+        _bytesSinceCutPoint += _bytesSinceCheckpoint;
         (_bytesSinceCheckpoint, _entriesSinceCheckpoint) = (0, 0);
         _lastCheckpointAt = replica.NowMilliseconds;
         _savingCheckpoint = replica.Applied;
         var checkpoint = applier.Capture();
         _stateBytes = checkpoint.State.Length;
-        replica.Log.SaveCheckpoint(checkpoint);
+        var isCutPoint = _stateBytes <= CutPointStateBytesMax
+            && _bytesSinceCutPoint / StepsPerCutPoint >= replica.Machine.CheckpointPace.BytesMax;
+        _bytesSinceCutPoint = isCutPoint ? 0 : _bytesSinceCutPoint;
+        replica.Log.SaveCheckpoint(checkpoint, isCutPoint);
     }
 
     /// <summary>Cuts the log where the state machine wants it, or as soon as that can be.</summary>
