@@ -18,11 +18,11 @@ public sealed class ClusterStatusTests
         await using var producer = client.CreateProducer();
         await producer.ProduceAsync(new ProducerRecord { Topic = "t", Partition = 0, Value = new byte[10] }, Cancelled);
 
-        var status = await UntilAsync(client, status =>
-            status is { Totals: { UnderReplicated: 0, EntriesBehind: 0 } } && status.Brokers.All(broker => broker.IsReady == true));
+        // A broker stays ready through a grace period, while its new replicas still have reasons not to be.
+        var status = await UntilAsync(client, status => status is { Totals: { UnderReplicated: 0, EntriesBehind: 0 } }
+            && status.Brokers.All(broker => broker is { IsReady: true, Reasons.Count: 0 }));
         Assert.Equal((5, 0, 0, 0, 0), Counts(status.Totals));
         Assert.Equal(["r1", "", ""], status.Brokers.Select(broker => broker.Rack));
-        Assert.All(status.Brokers, broker => Assert.Empty(broker.Reasons));
         Assert.All(status.Brokers, broker => Assert.False(broker.IsDraining));
         Assert.All(status.Groups, group => Assert.True(group.LedFor > TimeSpan.Zero && group.LeaderlessFor is null));
         Assert.All(status.Groups.Where(group => group.Topic == "t"), group => Assert.Equal(2, group.Followers.Count));
