@@ -51,7 +51,12 @@ public class SimulationTests
     [Trait("Category", "Sweep")]
     public void Run_SameSeedTwice_GivesTheSameHash()
     {
-        Parallel.For(1, 51, seed => Assert.Equal(Run((ulong)seed).Hash, Run((ulong)seed).Hash));
+        Parallel.For(1, 51, seed =>
+        {
+            var first = Run((ulong)seed);
+            AssertKept(first);
+            Assert.Equal(first.Hash, Run((ulong)seed).Hash);
+        });
     }
 
     [Theory]
