@@ -9,33 +9,23 @@ import json
 import os
 import pathlib
 import re
-import shlex
 import ssl
 import subprocess
 import sys
-import tempfile
 import urllib.request
 
 import boto3
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "chaos-tests/harness"))
 import cluster as harness
+import dev_server
 
 
 @contextlib.contextmanager
 def dev(*options):
     """Starts `dev`, and yields the environment that logs the CLI in."""
-    with tempfile.TemporaryDirectory(prefix="clusterlog-") as folder:
-        log, data = pathlib.Path(folder, "log"), pathlib.Path(folder, "data")
-        command = [*harness.launcher(harness.SERVER), "dev", "--data-dir", data, "--port-base", str(harness.PORT_BASE),
-                   "--push-allow", "127.0.0.1", *options]
-        with log.open("w") as output, subprocess.Popen(command, stdout=output) as server:
-            try:
-                harness.wait_for("the start of dev", lambda: "SQS and SNS" in log.read_text(), 60)
-                exports = shlex.split((data / "admin.env").read_text()) if options else []
-                yield dict(word.split("=", 1) for word in exports if word != "export")
-            finally:
-                server.kill()
+    with dev_server.running("--push-allow", "127.0.0.1", *options) as server:
+        yield server.login
 
 
 def cli(login, *arguments):

@@ -56,7 +56,7 @@ def check_mirror(java):
 
     java.tool("TopicCommand", "--create --topic mirrored --partitions 1 --config segment.ms=3600000")
     java.tool("ConsoleProducer", "--topic mirrored", LINES)
-    with dev_server.running(port_base), java.service(MIRROR_MAKER, settings):
+    with dev_server.running(port_base=port_base), java.service(MIRROR_MAKER, settings):
         wait_for_target("segment.ms=3600000")
         found = java.tool(
             "consumer.ConsoleConsumer", "--topic a.mirrored --from-beginning --max-messages 100", bootstrap=target)

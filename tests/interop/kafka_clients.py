@@ -10,15 +10,14 @@ import json
 import os
 import pathlib
 import re
-import shlex
 import subprocess
 import sys
-import tempfile
 
 import kafka
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "chaos-tests/harness"))
 import cluster as harness
+import dev_server
 
 HERE = pathlib.Path(__file__).resolve().parent
 CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]
@@ -94,22 +93,13 @@ class KafkaJS(Client):
 @contextlib.contextmanager
 def dev(*options):
     """Starts `dev`, and yields clients for the addresses that it prints."""
-    ports = ["--port-base", os.environ["PORT_BASE"]] if "PORT_BASE" in os.environ else []
-    with tempfile.TemporaryDirectory(prefix="clusterlog-") as folder:
-        log, data = pathlib.Path(folder, "log"), pathlib.Path(folder, "data")
-        with log.open("w") as output:
-            server = subprocess.Popen([*harness.launcher(harness.SERVER), "dev", "--data-dir", data, *ports, *options], stdout=output)
-        try:
-            harness.wait_for("the start of dev", lambda: "Kafka: " in log.read_text() or server.poll() is not None, TIMEOUT_SECONDS)
-            printed = re.search(r"brokers at ([\d.:]+).*bootstrap\.servers=127\.0\.0\.1:(\d+)", log.read_text(), re.DOTALL)
-            if not printed or not (ports or printed[2] == "9092"):
-                sys.exit(f"FAILED: dev does not offer the expected Kafka port. If it is in use, set PORT_BASE.\n{log.read_text()}")
-            exports = shlex.split((data / "admin.env").read_text()) if "--secure" in options else []
-            login = dict(word.split("=", 1) for word in exports if word != "export")
-            yield [Native(printed[1], login), *(kind(f"localhost:{printed[2]}", login) for kind in (Kcat, KafkaPython, KafkaJS))]
-        finally:
-            server.kill()
-            server.wait()
+    port_base = harness.PORT_BASE if "PORT_BASE" in os.environ else None
+    with dev_server.running(*options, port_base=port_base) as server:
+        printed = re.search(r"brokers at ([\d.:]+).*bootstrap\.servers=127\.0\.0\.1:(\d+)", server.printed, re.DOTALL)
+        if not printed or not (port_base or printed[2] == "9092"):
+            sys.exit("FAILED: dev does not offer the expected Kafka port. If it is in use, set PORT_BASE.")
+        kafka_clients = [kind(f"localhost:{printed[2]}", server.login) for kind in (Kcat, KafkaPython, KafkaJS)]
+        yield [Native(printed[1], server.login), *kafka_clients]
 
 
 def expect(what, found, wanted):
