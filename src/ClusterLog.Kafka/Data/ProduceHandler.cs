@@ -1,3 +1,5 @@
+using System.Buffers;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Kafka.Connections;
@@ -51,7 +53,9 @@ internal sealed class ProduceHandler(ClientServices services)
         var batches = new Queue<StartedBatch>();
         var startedAt = services.Time.GetTimestamp();
         var deadlineRefusal = services.Clock.DeadlineRefusal;
-        using var importer = new BatchImporter(services.Options.Limits, services.Clock.LatestMs, deadlineRefusal);
+        var keepsFormat = services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.KafkaBatches;
+        using var importer = new BatchImporter(
+            services.Options.Limits, services.Clock.LatestMs, deadlineRefusal, keepsFormat);
         foreach (var topic in body.Topics)
         {
             foreach (var partition in topic.Partitions)
@@ -93,7 +97,7 @@ internal sealed class ProduceHandler(ClientServices services)
         }
     }
 
-    private ReadOnlyMemory<byte> Import(
+    private ImportedRecords Import(
         BatchImporter importer, string topic, ReadOnlyMemory<byte> batch, out KafkaBatchHeader header)
     {
         var (metadata, limits) = (services.Metadata.Snapshot, services.Options.Limits);
@@ -115,11 +119,11 @@ internal sealed class ProduceHandler(ClientServices services)
         {
             var call = new KafkaCall(request);
             var key = new PartitionKey(target.Topic, target.Partition);
-            var (bytes, sentBytes, isTransactional) = batch;
-            _produce.Produce(call, key, new(bytes), Acks.All, timeoutMs, backlog: false, isTransactional, sentBytes);
+            var ((bytes, summary), sentBytes, isTransactional) = batch;
+            _produce.Produce(call, key, bytes, Acks.All, timeoutMs, backlog: false, isTransactional, sentBytes, summary);
             if (call.Done.IsCompleted && call.Code == ErrorCode.KeyRequired)
             {
-                call.InvalidRecords = FindKeyless(batch.Bytes);
+                call.InvalidRecords = FindKeyless(bytes.ToArray());
             }
 
             if (!call.Done.IsCompleted || call.Code != ErrorCode.TooManyRequests
@@ -174,7 +178,7 @@ internal sealed class ProduceHandler(ClientServices services)
         return new(batch.Target.Partition, error, -1, -1, logStart, records, call.Message);
     }
 
-    private readonly record struct ImportedBatch(ReadOnlyMemory<byte> Bytes, int SentBytes, bool IsTransactional);
+    private readonly record struct ImportedBatch(ImportedRecords Records, int SentBytes, bool IsTransactional);
 
     private readonly record struct StartedBatch(TopicPartition Target, int Sequence, KafkaCall Call, KafkaError? Refusal);
 }

@@ -7,15 +7,21 @@ using ClusterLog.Protocol.Batches;
 
 namespace ClusterLog.Kafka.Records;
 
-/// <summary>Transcodes the Kafka batches of one request into stored batches with the same codec, producer and sequences.</summary>
+/// <summary>
+/// Validates the Kafka batches of one request and makes stored batches of them, with the same codec, producer and
+/// sequences. Their records stay as they came where that is possible, and are transcoded otherwise.
+/// </summary>
 /// <param name="now">Unix ms. Delays count from it, and records without a timestamp get it.</param>
 /// <param name="deadlineRefusal">If set, why batches with a relative delay or expiry get a retriable error.</param>
-internal sealed class BatchImporter(LimitOptions limits, long now, string? deadlineRefusal = null) : IDisposable
+/// <param name="keepsFormat">Whether the cluster's feature level allows a <see cref="KafkaBatch"/>.</param>
+internal sealed class BatchImporter(
+    LimitOptions limits, long now, string? deadlineRefusal = null, bool keepsFormat = false) : IDisposable
 {
     private const long NoTimestamp = -1;
 
-    private readonly RecordBatchBuilder _builder = new(0);
+    private readonly BatchWrapper? _wrapper = keepsFormat ? new(limits) : null;
     private readonly List<RecordHeader> _headers = [];
+    private RecordBatchBuilder? _builder;
     private BatchDecompressor? _decompressor;
     private (int Bytes, string Setting) _recordLimit;
 
@@ -23,7 +29,7 @@ internal sealed class BatchImporter(LimitOptions limits, long now, string? deadl
     /// <param name="topicBytesMax">The topic's record limit, which counts if it is above the broker's.</param>
     /// <param name="mayExpand">Whether the batch is within that limit as it was sent.</param>
     /// <exception cref="KafkaErrorException">The batch is invalid or too large.</exception>
-    public ReadOnlyMemory<byte> Import(
+    public ImportedRecords Import(
         ReadOnlyMemory<byte> batch, out KafkaBatchHeader header, int topicBytesMax = 0, bool mayExpand = false)
     {
         _recordLimit = mayExpand ? (RecordLimit.Expanded(limits), "after decompression")
@@ -34,13 +40,27 @@ internal sealed class BatchImporter(LimitOptions limits, long now, string? deadl
         {
             header = KafkaBatchHeader.Read(batch);
             var records = batch[KafkaBatchHeader.Size..];
-            AppendAll(header.Compression == CompressionType.None ? records : (_decompressor ??= new()).Decompress(header.Compression, records), header);
+            var plain = header.Compression == CompressionType.None
+                ? records
+                : (_decompressor ??= new()).Decompress(header.Compression, records);
+            return _wrapper?.TryWrap(batch, header, plain.Span) ?? new(new(Transcode(plain, header)), Summary: null);
         }
         catch (InvalidDataException error)
         {
             throw new KafkaErrorException(KafkaError.InvalidRecord, $"Invalid batch: {error.Message}.");
         }
+    }
 
+    public void Dispose()
+    {
+        _builder?.Dispose();
+        _decompressor?.Dispose();
+    }
+
+    private ReadOnlyMemory<byte> Transcode(ReadOnlyMemory<byte> records, in KafkaBatchHeader header)
+    {
+        _builder ??= new(0);
+        AppendAll(_builder, records, header);
         _builder.Compress(header.Compression);
         var stored = _builder.Build(header.ProducerId, header.ProducerEpoch, header.BaseSequence);
 
@@ -54,28 +74,22 @@ internal sealed class BatchImporter(LimitOptions limits, long now, string? deadl
         return stored;
     }
 
-    public void Dispose()
+    private void AppendAll(RecordBatchBuilder builder, ReadOnlyMemory<byte> records, in KafkaBatchHeader header)
     {
-        _builder.Dispose();
-        _decompressor?.Dispose();
-    }
-
-    private void AppendAll(ReadOnlyMemory<byte> records, in KafkaBatchHeader header)
-    {
-        _builder.Renew(RecordBatchHeader.Size + records.Length);
+        builder.Renew(RecordBatchHeader.Size + records.Length);
         var reader = new KafkaReader(records);
         for (var i = 0; i < header.Count; i++)
         {
             var record = reader.Take(reader.ReadVarint());
             RequireWithin(record.Length, _recordLimit, "record");
-            RequireWithin(Append(new(record), header.BaseTimestamp), _recordLimit, "record");
+            RequireWithin(Append(builder, new(record), header.BaseTimestamp), _recordLimit, "record");
         }
 
         RequireEnd(reader.Remaining);
     }
 
     // attributes, timestamp delta, offset delta, key, value, headers
-    private int Append(KafkaReader record, long baseTimestamp)
+    private int Append(RecordBatchBuilder builder, KafkaReader record, long baseTimestamp)
     {
         var (_, timestamp, _) = (record.ReadInt8(), baseTimestamp + record.ReadVarint(), record.ReadVarint());
         var (key, value) = (record.TakeOrNull(record.ReadVarint()), record.TakeOrNull(record.ReadVarint()));
@@ -93,7 +107,7 @@ internal sealed class BatchImporter(LimitOptions limits, long now, string? deadl
         }
 
         RequireEnd(record.Remaining);
-        return _builder.Append(timestamp == NoTimestamp ? now : timestamp, key, value, CollectionsMarshal.AsSpan(_headers), delivery);
+        return builder.Append(timestamp == NoTimestamp ? now : timestamp, key, value, CollectionsMarshal.AsSpan(_headers), delivery);
     }
 
     private static void RequireEnd(int remaining)

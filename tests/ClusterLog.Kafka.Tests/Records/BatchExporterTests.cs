@@ -14,7 +14,7 @@ public sealed class BatchExporterTests
     {
         using var importer = new BatchImporter(new(), now: 0);
         using var output = new PoolingArrayBufferWriter<byte>();
-        var stored = importer.Import(RawClient.Batch(10), out _).ToArray();
+        var stored = importer.Import(RawClient.Batch(10), out _).Bytes.First.ToArray();
         RecordBatchHeader.PatchBaseOffset(stored, 100);
 
         Assert.True(BatchExporter.TryExport(CompactedBatch.TryCompact(stored, record => record.Offset < 108), from, output));

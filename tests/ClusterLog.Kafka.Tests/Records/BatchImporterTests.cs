@@ -1,10 +1,9 @@
 using ClusterLog.Kafka.Records;
 using ClusterLog.Kafka.Tests.Wire;
 using ClusterLog.Kafka.Wire;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
-using ClusterLog.Protocol.Compression;
 using DotNext.Buffers;
+using static ClusterLog.Kafka.Tests.Records.SentBatches;
 
 namespace ClusterLog.Kafka.Tests.Records;
 
@@ -73,7 +72,7 @@ public sealed class BatchImporterTests
     private static int ImportAndCount(byte[] batch)
     {
         using var importer = new BatchImporter(new(), now: 0);
-        var opened = RecordBatchReader.TryOpen(importer.Import(batch, out _), out var reader);
+        var opened = RecordBatchReader.TryOpen(importer.Import(batch, out _).Bytes.First, out var reader);
         var count = opened.IsValid ? 0 : throw new KafkaErrorException(KafkaError.InvalidRecord, "The service rejects it.");
         while (reader.TryRead(out _))
         {
@@ -81,29 +80,5 @@ public sealed class BatchImporterTests
         }
 
         return reader.Error is null ? count : -1;
-    }
-
-    private static byte[] Compress(byte[] plain, string codec)
-    {
-        var type = codec == "xerial" ? CompressionType.Snappy : Enum.Parse<CompressionType>(codec, ignoreCase: true);
-        var records = plain[KafkaBatchHeader.Size..];
-        var blocks = records.Chunk(64 << 10).Select(Block);
-        byte[] batch = [.. plain[..KafkaBatchHeader.Size], .. codec switch
-        {
-            "none" => records,
-            "xerial" => [0x82, .. "SNAPPY\0"u8, 0, 0, 0, 1, 0, 0, 0, 1, .. blocks.SelectMany(RawClient.Frame)],
-            "lz4" => [0x04, 0x22, 0x4d, 0x18, 0x60, 0x40, 0x82, .. blocks.SelectMany(block => BitConverter.GetBytes(block.Length).Concat(block)), 0, 0, 0, 0],
-            _ => Block(records),
-        }];
-        batch[22] = (byte)type;
-        KafkaBatchHeader.Seal(batch, KafkaBatchHeader.Read(plain).Count);
-        return batch;
-
-        byte[] Block(byte[] bytes)
-        {
-            var output = new byte[bytes.Length + 100];
-            Assert.True(RecordCompression.TryCompress(type, bytes, output, out var written));
-            return output[..written];
-        }
     }
 }

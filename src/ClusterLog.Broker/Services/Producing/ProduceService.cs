@@ -39,6 +39,7 @@ internal sealed class ProduceService(ClientServices services)
 
     /// <summary>Copies the batch before it returns. Ends the request with Complete or Fail, on any thread.</summary>
     /// <param name="sentBytes">The batch's size as sent, if its protocol's size limit counts that.</param>
+    /// <param name="summary">Set by the Kafka listener for a <see cref="KafkaBatch"/> that it has validated.</param>
     public void Produce(
         ServiceRequest request,
         PartitionKey target,
@@ -47,7 +48,8 @@ internal sealed class ProduceService(ClientServices services)
         int timeoutMs,
         bool backlog,
         bool isTransactional = false,
-        int? sentBytes = null)
+        int? sentBytes = null,
+        KafkaBatchSummary? summary = null)
     {
         if (FindPartition(request, target) is not { } partition
             || IsStopping(request, partition)
@@ -77,7 +79,7 @@ internal sealed class ProduceService(ClientServices services)
         var (hasCaughtUp, metadata) = (services.Metadata.HasCaughtUp, services.Metadata.Snapshot);
         var mayExpand = RecordLimit.MayExpand(
             batch.Span, sentBytes, partition.Config, services.Options.Limits, metadata);
-        if (Check(request, partition, batch, mayExpand, out var header) is { IsValid: false } refused)
+        if (Check(request, partition, batch, mayExpand, summary, out var header) is { IsValid: false } refused)
         {
             PayloadSlice.Discard(batch);
             var isStale = refused.Error is ErrorCode.FeatureLevelTooLow or ErrorCode.UnsupportedCompression
@@ -91,7 +93,7 @@ internal sealed class ProduceService(ClientServices services)
         var work = ProduceWork.Of(_works, partition, batch, header, isTransactional ? Acks.All : acks, reply);
         work.IsTransactional = isTransactional;
         work.DeadlineMilliseconds = Deadline(timeoutMs);
-        work.Refusal = CheckTopicLimits(partition, batch, mayExpand, reply);
+        work.Refusal = CheckTopicLimits(partition, batch, mayExpand, summary, reply);
         work.MessageIds = BatchMessageIds.TryRead(batch.Span, header);
         work.TellsBacklog = backlog;
         work.Tenant = tenant;
@@ -112,9 +114,9 @@ internal sealed class ProduceService(ClientServices services)
 
     /// <summary>The checks that a retry of a stored batch may fail although its first copy passed.</summary>
     private BatchValidation? CheckTopicLimits(
-        PartitionInfo partition, ReadOnlyMemory<byte> batch, bool mayExpand, ProduceReply reply)
+        PartitionInfo partition, ReadOnlyMemory<byte> batch, bool mayExpand, KafkaBatchSummary? summary, ProduceReply reply)
     {
-        if (!mayExpand && RecordSizeCheck.Check(partition, batch) is { } tooLarge)
+        if (!mayExpand && RecordSizeCheck.Check(partition, batch, summary) is { } tooLarge)
         {
             return new(ErrorCode.RecordTooLarge, tooLarge);
         }
@@ -125,7 +127,7 @@ internal sealed class ProduceService(ClientServices services)
         }
 
         var clock = (services.Clock.EarliestMs, services.Clock.LatestMs);
-        var refusal = TimestampCheck.Check(partition, batch, clock, out var invalid);
+        var refusal = TimestampCheck.Check(partition, batch, clock, out var invalid, summary);
         reply.InvalidTimestamps = invalid;
         return refusal;
     }
@@ -136,13 +138,14 @@ internal sealed class ProduceService(ClientServices services)
         PartitionInfo partition,
         ReadOnlyMemory<byte> batch,
         bool mayExpand,
+        KafkaBatchSummary? summary,
         out RecordBatchHeader header)
     {
         var (metadata, limits) = (services.Metadata.Snapshot, services.Options.Limits);
         var recordBytesMax = mayExpand
             ? RecordLimit.Expanded(limits)
             : RecordLimit.Of(partition.Config, limits, metadata);
-        var validation = RecordSizeCheck.Validate(batch, recordBytesMax);
+        var validation = summary is null ? RecordSizeCheck.Validate(batch, recordBytesMax) : BatchValidation.Valid;
         if (!RecordBatchHeader.TryRead(batch.Span, out header) || !validation.IsValid)
         {
             return validation;
@@ -172,7 +175,7 @@ internal sealed class ProduceService(ClientServices services)
         }
 
         validation = DeliveryCheck.Check(partition.Config, batch.Span, header, metadata);
-        return validation.IsValid && partition.Config.Cleanup.Has(CleanupPolicy.Compact)
+        return validation.IsValid && partition.Config.Cleanup.Has(CleanupPolicy.Compact) && summary?.HasAllKeys != true
             ? KeyCheck.Check(batch, recordBytesMax)
             : validation;
     }

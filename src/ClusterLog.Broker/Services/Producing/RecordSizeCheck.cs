@@ -33,10 +33,11 @@ internal static class RecordSizeCheck
     }
 
     /// <summary>What is too large, in words; null where nothing is. Dead letters are exempt. The batch was validated.</summary>
-    public static string? Check(PartitionInfo partition, ReadOnlyMemory<byte> batch)
+    public static string? Check(PartitionInfo partition, ReadOnlyMemory<byte> batch, KafkaBatchSummary? summary = null)
     {
         var max = partition.Config.MaxRecordBytes;
         if (max == TopicConfig.Unlimited
+            || summary?.RecordBytesMax <= max
             || (RecordBatchHeader.TryRead(batch.Span, out var header) && NativeBytes(batch.Span, header) <= max))
         {
             return null;

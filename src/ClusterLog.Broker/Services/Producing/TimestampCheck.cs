@@ -23,12 +23,23 @@ internal static class TimestampCheck
     /// <summary>Returns why a validated batch is refused, or null.</summary>
     /// <param name="clock">The bounds of the cluster's time, in Unix milliseconds. A record may match either.</param>
     /// <param name="invalid">The indexes of the first records that are out of range.</param>
+    /// <param name="summary">If known, spares the walk over a batch that is within the range.</param>
     public static BatchValidation? Check(
-        PartitionInfo partition, ReadOnlyMemory<byte> batch, (long Earliest, long Latest) clock, out List<int>? invalid)
+        PartitionInfo partition,
+        ReadOnlyMemory<byte> batch,
+        (long Earliest, long Latest) clock,
+        out List<int>? invalid,
+        KafkaBatchSummary? summary = null)
     {
         var (before, after) = (partition.Config.TimestampBeforeMaxMs, partition.Config.TimestampAfterMaxMs);
         var min = before == TopicConfig.Unlimited ? long.MinValue : clock.Earliest - before;
         var max = after == TopicConfig.Unlimited ? long.MaxValue : long.CreateSaturating((Int128)clock.Latest + after);
+        if (summary is { } known && known.MinTimestamp >= min && known.MaxTimestamp <= max)
+        {
+            invalid = null;
+            return null;
+        }
+
         using var memory = new RecordMemory();
         if (RecordBatchReader.TryOpenValidated(batch, memory, out var reader) is { IsValid: false } damaged)
         {

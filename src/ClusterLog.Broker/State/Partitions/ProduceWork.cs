@@ -108,7 +108,7 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
     /// <param name="bytesMax">A batch of several records must not grow beyond this.</param>
     public void PrepareAppendTime(PayloadMemory? payloads, int bytesMax)
     {
-        if (!UsesAppendTime || Refusal is not null)
+        if (!UsesAppendTime || Refusal is not null || Header.Attributes.IsKafka)
         {
             return;
         }
