@@ -88,7 +88,9 @@ internal sealed class ProduceAttempt(ProducerClient producer, ProducerBatch batc
     {
         var copy = life.Payloads.Rent(batch.Bytes.Length);
         batch.Bytes.CopyTo(copy);
-        var validation = RecordBatchValidator.Validate(copy.Span, ClusterWorkload.RecordBytesMax);
+        var validation = KafkaBatch.Is(copy.Span)
+            ? RecordBatchValidator.ValidateStored(copy.Span)
+            : RecordBatchValidator.Validate(copy.Span, ClusterWorkload.RecordBytesMax);
         if (RecordBatchHeader.TryRead(copy.Span, out var header) && validation.IsValid)
         {
             validation = DeliveryCheck.Check(partition.Config, copy.Span, header, life.Metadata.Snapshot);

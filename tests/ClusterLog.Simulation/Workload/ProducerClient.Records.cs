@@ -32,13 +32,21 @@ internal sealed partial class ProducerClient
         }
 
         var built = Plan.IsIdempotent ? builder.Build(_producerId, _epoch, _nextSequence) : builder.Build();
-        var copy = built.ToArray();
+        var copy = ChooseFormat(built.ToArray(), first);
         RecordBatchHeader.TryRead(copy, out var header);
         return new ProducerBatch(Plan.Number, copy, header, first, _workload.History.NextTime())
         {
             GiveUpAt = _world.Now + _random.Between(10, 40) * WorldSettings.Second,
         };
     }
+
+    /// <summary>Half of the batches that the Kafka listener would store as they came get that format.</summary>
+    private byte[] ChooseFormat(byte[] native, long firstValue) =>
+        firstValue % 2 == 0
+        && RecordBatchHeader.TryRead(native, out var header) && !header.Attributes.HasDeliveries
+        && RecordBatchValidator.Validate(native, ClusterWorkload.RecordBytesMax).IsValid
+            ? KafkaRecords.Store(native, compress: Plan.IsKeyed && firstValue % 4 == 0)
+            : native;
 
     private void Append(RecordBatchBuilder builder, ReadOnlyMemory<byte> value)
     {
