@@ -31,6 +31,7 @@ internal sealed class HandshakeHandler(ClientServices services)
         request.Caller.KnowsLargeRecords |= !request.Connection.HasShakenHands && body.ResponseBytesMax > 0;
         request.Connection.HasShakenHands = true;
         request.Caller.WantsIds = body.WantsIds;
+        request.Caller.ReadsKafkaBatches = body.ReadsKafkaBatches;
         services.Logger.ClientShookHands(request.Connection.Name, body.ClientName, body.ClientVersion);
         var options = services.Options;
 

@@ -43,6 +43,9 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
     /// <summary>Whether a native client's handshake has enabled large records.</summary>
     public bool KnowsLargeRecords { get; set; }
 
+    /// <summary>Whether it takes stored batches of Kafka's record format as they are.</summary>
+    public bool ReadsKafkaBatches { get; set; }
+
     /// <summary>The largest batch that fits into a frame which the client accepts.</summary>
     public int BatchBytesMax { get; set; } = int.MaxValue;
 

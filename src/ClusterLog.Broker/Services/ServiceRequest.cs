@@ -52,6 +52,9 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     /// <summary>Whether a fetch includes open transactions, and the deleted records that a backup holds.</summary>
     public virtual bool ReadsForBackup => false;
 
+    /// <summary>Whether Kafka batches must be converted. Backups hold only the native format.</summary>
+    public bool NeedsNativeBatches => !caller.ReadsKafkaBatches || ReadsForBackup;
+
     /// <summary>The time stamp at which its frame was complete.</summary>
     public long StartedAt { get; protected set; }
 
@@ -149,7 +152,8 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     }
 
     /// <summary>The largest batch that the client can be sent, if it has asked for so many bytes.</summary>
-    public int BatchBytesMax(int askedBytes) => Math.Max(caller.BatchBytesMax, askedBytes);
+    public int BatchBytesMax(int askedBytes) =>
+        ReadsForBackup ? int.MaxValue : Math.Max(caller.BatchBytesMax, askedBytes);
 
     /// <summary>Refuses a response that would make the client close its connection.</summary>
     /// <exception cref="BrokerException">FrameTooLarge.</exception>

@@ -176,6 +176,7 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
         {
             WantsIds = true,
             ResponseBytesMax = _options.ResponseBytesMax,
+            ReadsKafkaBatches = true,
         };
         _handshake = await SendAsync<HandshakeRequest, HandshakeResponse>(
             hello, _options.ConnectTimeout, cancellationToken).ConfigureAwait(false);

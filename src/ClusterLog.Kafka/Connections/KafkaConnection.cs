@@ -32,7 +32,7 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
     /// <summary>Whether the client has named itself as librdkafka, or as a library that is built on it.</summary>
     public bool IsLibrdkafka { get; set; }
 
-    /// <summary>How many times larger the last fetched batches were once decompressed.</summary>
+    /// <summary>How many times larger the last fetched batches were once transcoded.</summary>
     public int FetchExpansion { get; set; } = 1;
 
     /// <summary>Runs after the connection's last request has ended.</summary>
@@ -45,7 +45,7 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
 
     public override async Task RunAsync()
     {
-        HasShakenHands = Caller.WantsIds = Caller.MayMoveKeys = true;
+        HasShakenHands = Caller.WantsIds = Caller.MayMoveKeys = Caller.ReadsKafkaBatches = true;
         try
         {
             if (TlsRefusal is { } refusal)

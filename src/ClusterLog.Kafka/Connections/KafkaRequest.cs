@@ -14,6 +14,7 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
 {
     private readonly TaskCompletionSource _started = new();
     private readonly List<IDisposable> _buffers = [];
+    private KafkaCall? _borrowed;
     private byte[]? _frame;
     private long _windowBytes;
     private long _heldBytes;
@@ -107,6 +108,9 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
         return true;
     }
 
+    /// <summary>Keeps the call whose batches the response refers to. At most once.</summary>
+    public void ReleaseWhenSent(KafkaCall call) => _borrowed = call;
+
     /// <summary>Counts bytes towards the connection's backpressure limit.</summary>
     public void Weigh(long bytes)
     {
@@ -159,6 +163,7 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
     void IReply.Leave(RequestWindow window)
     {
         _buffers.ForEach(static buffer => buffer.Dispose());
+        _borrowed?.Release();
         Services.BytesBuffered.Give(_heldBytes);
         window.Leave(_windowBytes);
     }

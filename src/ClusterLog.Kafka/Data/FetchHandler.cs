@@ -1,11 +1,8 @@
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Kafka.Connections;
-using ClusterLog.Kafka.Records;
 using ClusterLog.Kafka.Wire;
-using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
-using DotNext.Buffers;
 
 namespace ClusterLog.Kafka.Data;
 
@@ -13,9 +10,6 @@ namespace ClusterLog.Kafka.Data;
 /// <remarks>The broker removes aborted records for read_committed, so the list of aborted transactions is always empty.</remarks>
 internal sealed class FetchHandler(ClientServices services)
 {
-    /// <summary>About how much larger a record is in Kafka's format. Only for sizing buffers.</summary>
-    private const int RecordGrowthBytes = 4;
-
     private readonly FetchService _fetch = new(services);
 
     public async Task<FetchResponse> FetchAsync(KafkaRequest request, FetchRequest body)
@@ -25,102 +19,113 @@ internal sealed class FetchHandler(ClientServices services)
             return new(request.ThrottleMs, KafkaError.FetchSessionIdNotFound, 0, []);
         }
 
-        var topics = Array.ConvertAll(body.Topics, topic => Resolve(request, topic));
-        Slot[] valid = [.. topics.SelectMany(static slots => slots).Where(static slot => slot.Error == KafkaError.None)];
-        await ReadAsync(request, valid.Length == topics.Sum(static slots => slots.Length) ? body : body with { MaxWaitMs = 0 }, valid);
-        return new(request.ThrottleMs, KafkaError.None, 0, [.. body.Topics.Zip(topics, (topic, slots) => new FetchResponse.Topic(
-            topic.Name,
-            topic.Id,
-            Array.ConvertAll(slots, slot => new FetchResponse.Partition(
-                slot.Wanted.Partition, slot.Error, slot.End, slot.Stable, slot.Start, body.IsolationLevel == 0 ? null : [], slot.Follower, slot.Records))))]);
+        var total = body.Topics.Sum(static topic => topic.Partitions.Length);
+        var slots = new List<Slot>(total);
+        var topics = Array.ConvertAll(body.Topics, topic => Resolve(request, body, topic, slots));
+
+        // An error is reported at once.
+        await ReadAsync(request, slots.Count == total ? body : body with { MaxWaitMs = 0 }, slots);
+        return new(request.ThrottleMs, KafkaError.None, 0, topics);
     }
 
-    private Slot[] Resolve(KafkaRequest request, FetchRequest.Topic topic)
+    private static FetchResponse.Partition Failed(FetchRequest body, int index, KafkaError error) =>
+        new(index, error, -1, -1, -1, body.IsolationLevel == 0 ? null : [], -1, RecordSet.Empty);
+
+    /// <summary>Answers the partitions that have an error, and adds a slot for each other one.</summary>
+    private FetchResponse.Topic Resolve(
+        KafkaRequest request, FetchRequest body, FetchRequest.Topic topic, List<Slot> slots)
     {
-        var name = request.Version < FetchRequest.TopicIdsSince ? topic.Name : ClusterLookup.TopicNameOf(services, topic.Id);
-        return Array.ConvertAll(topic.Partitions, partition => new Slot(new(name ?? "", partition.Index, partition.Offset, partition.MaxBytes) { TopicId = topic.Id })
+        var name = request.Version < FetchRequest.TopicIdsSince
+            ? topic.Name
+            : ClusterLookup.TopicNameOf(services, topic.Id);
+        var results = new FetchResponse.Partition[topic.Partitions.Length];
+        for (var i = 0; i < results.Length; i++)
         {
-            Error = name is null ? KafkaError.UnknownTopicId : ClusterLookup.CheckEpoch(request, name, partition.Index, partition.CurrentLeaderEpoch),
-        });
+            var asked = topic.Partitions[i];
+            var error = name is null
+                ? KafkaError.UnknownTopicId
+                : ClusterLookup.CheckEpoch(request, name, asked.Index, asked.CurrentLeaderEpoch);
+            if (error == KafkaError.None)
+            {
+                var wanted = new FetchPartition(name!, asked.Index, asked.Offset, asked.MaxBytes);
+                slots.Add(new(wanted with { TopicId = topic.Id }, results, i));
+            }
+            else
+            {
+                results[i] = Failed(body, asked.Index, error);
+            }
+        }
+
+        return new(topic.Name, topic.Id, results);
     }
 
-    private async Task ReadAsync(KafkaRequest request, FetchRequest body, Slot[] slots)
+    private async Task ReadAsync(KafkaRequest request, FetchRequest body, List<Slot> slots)
     {
-        var call = new KafkaCall(request) { ReadsUncommitted = body.IsolationLevel == 0, CanReach = broker => ClusterLookup.AddressOf(request, broker) is not null };
+        var call = new KafkaCall(request)
+        {
+            ReadsUncommitted = body.IsolationLevel == 0,
+            CanReach = broker => ClusterLookup.AddressOf(request, broker) is not null,
+        };
+        var bytesMax = Math.Clamp(body.MaxBytes, 1, services.Options.Limits.FetchBytesMax);
+        var exporter = new FetchExporter(request, bytesMax);
         try
         {
-            var bytesMax = Math.Clamp(body.MaxBytes, 1, services.Options.Limits.FetchBytesMax);
+            Start(call, body, slots, bytesMax, request.Connection.FetchExpansion);
 
-            // The service counts stored bytes. What it reads beyond the response's room would be read and charged again.
-            var expansion = request.Connection.FetchExpansion;
-            var wanted = Array.ConvertAll(slots, slot => slot.Wanted with { MaxBytes = Math.Max(1, slot.Wanted.MaxBytes / expansion) });
-            _fetch.Fetch(call, wanted, body.MaxWaitMs, Math.Min(body.MinBytes, Math.Max(1, body.MinBytes / expansion)), bytesMax / expansion, body.Rack);
+            // Transcoding must not run on the thread of a shard or a socket.
             await call.Done.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            Array.ForEach(slots, slot => slot.Error = KafkaErrors.OfPartition(call.Code));
-            var bytesLeft = bytesMax;
-            foreach (var (slot, fetched) in slots.Zip(call.Fetched))
+            for (var i = 0; i < slots.Count; i++)
             {
-                (slot.Error, slot.Start, slot.End) = (KafkaErrors.OfPartition(fetched.Error), fetched.LogStart, fetched.HighWatermark);
-                slot.Stable = slot.Error == KafkaError.None ? fetched.StableOffset : -1;
-                slot.Follower = fetched.Follower > 0 ? fetched.Follower : -1;
-                Export(request, slot, fetched, bytesLeft, isFirst: bytesLeft == bytesMax);
-                bytesLeft -= slot.Records.Length;
+                var (wanted, results, index) = slots[i];
+                results[index] = i < call.Fetched.Count
+                    ? Answer(body, wanted, call.Fetched[i], exporter)
+                    : Failed(body, wanted.Partition, KafkaErrors.OfPartition(call.Code));
             }
 
-            if (slots.Sum(static slot => slot.StoredBytes) is > 0 and var stored)
-            {
-                request.Connection.FetchExpansion = (int)Math.Max(1, (bytesMax - bytesLeft) / stored);
-            }
+            request.Connection.FetchExpansion = exporter.Expansion ?? request.Connection.FetchExpansion;
         }
         finally
         {
-            call.Release();
-        }
-    }
-
-    // The limits apply again, because batches grow when they are decompressed. A first batch may exceed them.
-    private static void Export(KafkaRequest request, Slot slot, in FetchedPartition fetched, int bytesLeft, bool isFirst)
-    {
-        var (count, capacity) = (0, 0);
-        while (count < fetched.Batches.Count && RecordBatchHeader.TryRead(fetched.Batches[count].FirstSpan, out var header))
-        {
-            var bytes = RecordBatchHeader.Size + header.RecordsBytes + (RecordGrowthBytes * header.RecordCount);
-            if (count == 0 ? bytes > bytesLeft && !isFirst : capacity + bytes > Math.Min(bytesLeft, slot.Wanted.MaxBytes))
+            if (exporter.BorrowsBatches)
             {
-                break;
+                request.ReleaseWhenSent(call);
             }
-
-            (count, capacity) = (count + 1, capacity + bytes);
-        }
-
-        if (count > 0 && new PoolingArrayBufferWriter<byte>() is var output && request.TryHold(output, capacity))
-        {
-            var length = 0;
-            output.GetSpan(capacity);
-            for (var i = 0; i < count && BatchExporter.TryExport(fetched.Batches[i].First, slot.Wanted.Offset, output); i++)
+            else
             {
-                length = output.WrittenCount;
-                slot.StoredBytes += fetched.Batches[i].Length;
+                call.Release();
             }
-
-            (slot.Records, slot.Error) = (output.WrittenMemory[..length], length == 0 ? KafkaError.CorruptMessage : KafkaError.None);
         }
     }
 
-    private sealed record Slot(FetchPartition Wanted)
+    // The service counts stored bytes. What it reads beyond the response's room would be read and charged again.
+    private void Start(KafkaCall call, FetchRequest body, List<Slot> slots, int bytesMax, int expansion)
     {
-        public KafkaError Error { get; set; }
+        var wanted = new FetchPartition[slots.Count];
+        for (var i = 0; i < wanted.Length; i++)
+        {
+            wanted[i] = slots[i].Wanted with { MaxBytes = Math.Max(1, slots[i].Wanted.MaxBytes / expansion) };
+        }
 
-        public long Start { get; set; } = -1;
-
-        public long End { get; set; } = -1;
-
-        public long Stable { get; set; } = -1;
-
-        public int Follower { get; set; } = -1;
-
-        public long StoredBytes { get; set; }
-
-        public ReadOnlyMemory<byte> Records { get; set; }
+        var minBytes = Math.Min(body.MinBytes, Math.Max(1, body.MinBytes / expansion));
+        _fetch.Fetch(call, wanted, body.MaxWaitMs, minBytes, bytesMax / expansion, body.Rack);
     }
+
+    private static FetchResponse.Partition Answer(
+        FetchRequest body, in FetchPartition wanted, in FetchedPartition fetched, FetchExporter exporter)
+    {
+        var error = KafkaErrors.OfPartition(fetched.Error);
+        var records = exporter.Export(wanted, fetched.Batches);
+        return new(
+            wanted.Partition,
+            records is null ? KafkaError.CorruptMessage : error,
+            fetched.HighWatermark,
+            error == KafkaError.None ? fetched.StableOffset : -1,
+            fetched.LogStart,
+            body.IsolationLevel == 0 ? null : [],
+            fetched.Follower > 0 ? fetched.Follower : -1,
+            records ?? RecordSet.Empty);
+    }
+
+    /// <summary>A partition to read, and the place of its result.</summary>
+    private readonly record struct Slot(FetchPartition Wanted, FetchResponse.Partition[] Results, int Index);
 }

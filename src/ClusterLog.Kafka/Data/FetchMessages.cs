@@ -17,6 +17,9 @@ internal sealed record FetchRequest(
 {
     public const short TopicIdsSince = 13;
 
+    /// <summary>Clients of earlier versions cannot decompress zstd.</summary>
+    public const short ZstdSince = 10;
+
     public sealed record Topic([Until(12)] string Name, [Since(TopicIdsSince)] Guid Id, Partition[] Partitions);
 
     public sealed record Partition(
@@ -42,7 +45,7 @@ internal sealed record FetchResponse(int ThrottleMs, [Since(7)] KafkaError Error
         [Since(5)] long LogStartOffset,
         AbortedTransaction[]? Aborted,
         [Since(11)] int PreferredReadReplica,
-        ReadOnlyMemory<byte> Records);
+        RecordSet Records);
 
     public sealed record AbortedTransaction(long ProducerId, long FirstOffset);
 }

@@ -46,10 +46,16 @@ internal readonly struct KafkaWriter(IBufferWriter<byte> output, short version =
         Encoding.UTF8.GetBytes(text, output);
     }
 
-    /// <summary>A frame refers to the bytes instead of copying them, so they must live until it is sent.</summary>
+    /// <inheritdoc cref="WriteBorrowed"/>
     public void WriteBytes(ReadOnlyMemory<byte> bytes)
     {
         WriteCount(bytes.Length);
+        WriteBorrowed(bytes);
+    }
+
+    /// <summary>A frame refers to the bytes instead of copying them, so they must live until it is sent.</summary>
+    public void WriteBorrowed(ReadOnlyMemory<byte> bytes)
+    {
         if (output is FrameBuffer frame)
         {
             frame.AppendBulk(new(bytes));

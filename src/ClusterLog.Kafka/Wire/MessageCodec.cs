@@ -7,8 +7,8 @@ namespace ClusterLog.Kafka.Wire;
 
 /// <summary>
 /// Encodes positional records: their parameters are the fields, in wire order. Types are integers, enums, bool, Guid, string, arrays,
-/// records, byte[] (copied) and ReadOnlyMemory of byte (not copied). A field may be null if its type is nullable.
-/// Unknown tagged fields are skipped.
+/// records, byte[] (copied), and ReadOnlyMemory of byte and <see cref="RecordSet"/> (not copied).
+/// A field may be null if its type is nullable. Unknown tagged fields are skipped.
 /// </summary>
 internal sealed class MessageCodec
 {
@@ -35,6 +35,10 @@ internal sealed class MessageCodec
             (ref reader) => reader.ReadBytes().GetValueOrDefault(),
             (writer, value) => writer.WriteBytes((ReadOnlyMemory<byte>)value!),
             ReadOnlyMemory<byte>.Empty),
+        [typeof(RecordSet)] = new(
+            (ref reader) => new RecordSet(reader.ReadBytes().GetValueOrDefault()),
+            (writer, value) => ((RecordSet)value!).Write(writer),
+            RecordSet.Empty),
     };
 
     private readonly ConstructorInvoker _constructor;

@@ -120,6 +120,10 @@ internal static partial class GoldenMessages
         Response(ApiKey.Handshake, 1, new HandshakeResponse(2, "c", "v", 3, 4, []) { TimeMs = 5, LargeBatches = 32 }, "HandshakeResponse.Ids.Window"),
         new GoldenRequest<HandshakeRequest>(
             "HandshakeRequest.Ids.Large", 1, new("golden", "0.1.0") { WantsIds = true, ResponseBytesMax = 20 << 20 }),
+        new GoldenRequest<HandshakeRequest>(
+            "HandshakeRequest.Ids.Large.Kafka",
+            1,
+            new("golden", "0.1.0") { WantsIds = true, ResponseBytesMax = 20 << 20, ReadsKafkaBatches = true }),
         Response(
             ApiKey.Handshake,
             1,

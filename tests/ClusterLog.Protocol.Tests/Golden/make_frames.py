@@ -293,6 +293,7 @@ FRAMES["ClusterStatusResponse.Health.Lacking"] = FRAMES["ClusterStatusResponse.H
 FRAMES["ClusterStatusRequest.Selection"] = FRAMES["ClusterStatusRequest"] + [["orders"], 200]
 FRAMES["ClusterStatusResponse.Health.Lacking.Summary"] = FRAMES["ClusterStatusResponse.Health"] + [[], [*range(1, 14), [100], [14, 15]]]
 FRAMES["ResizeTopicRequest.Ids.Force"] = FRAMES["ResizeTopicRequest.Ids"] + [True]
+FRAMES["HandshakeRequest.Ids.Large.Kafka"] = [*FRAMES["HandshakeRequest.Ids.Large"], True]
 
 if __name__ == "__main__":
     for name, fields in FRAMES.items():

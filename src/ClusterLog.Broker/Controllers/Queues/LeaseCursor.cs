@@ -20,6 +20,9 @@ internal sealed class LeaseCursor(IReadOnlyList<QueueLease> leases, int bytesMax
     private int _next;
     private int _passed;
 
+    /// <summary>Whether Kafka batches will be converted, and so count with their size in the native format.</summary>
+    public bool NeedsNativeBatches { get; init; }
+
     /// <summary>The first record that is still to be found; null at the end, and where there is no more room.</summary>
     public long? Offset => _isFull || _next == leases.Count ? null : leases[_next].First + _passed;
 
@@ -127,7 +130,8 @@ internal sealed class LeaseCursor(IReadOnlyList<QueueLease> leases, int bytesMax
         }
 
         ReadOnlyMemory<byte> batch = cut ?? entry.Payload;
-        var weight = WeightOf(batch.Span);
+        var isConverted = NeedsNativeBatches && KafkaBatch.Is(batch.Span);
+        var weight = isConverted ? KafkaBatch.NativeBytesMax(batch.Span) : WeightOf(batch.Span);
         if (_batches.Count > 0 && weight > BytesLeft)
         {
             _isFull = true;

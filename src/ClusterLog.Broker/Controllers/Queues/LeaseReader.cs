@@ -36,11 +36,17 @@ internal sealed class LeaseReader(
     /// <param name="bytesMax">Of batches, about.</param>
     /// <param name="memory">Gets the memory that the batches lie in.</param>
     /// <param name="ahead">What was read ahead for the queue, if anything.</param>
+    /// <param name="needsNativeBatches">See <see cref="LeaseCursor.NeedsNativeBatches"/>.</param>
     /// <exception cref="BrokerException">The records cannot be read here: NotLeader, StorageFailed and the like.</exception>
     public async Task<LeaseRead> ReadAsync(
-        PartitionInfo partition, IReadOnlyList<QueueLease> leases, int bytesMax, ReadBuffers memory, BatchExcerpts? ahead = null)
+        PartitionInfo partition,
+        IReadOnlyList<QueueLease> leases,
+        int bytesMax,
+        ReadBuffers memory,
+        BatchExcerpts? ahead = null,
+        bool needsNativeBatches = false)
     {
-        var cursor = new LeaseCursor(leases, bytesMax);
+        var cursor = new LeaseCursor(leases, bytesMax) { NeedsNativeBatches = needsNativeBatches };
         while (cursor.Offset is { } offset)
         {
             if (ahead?.Find(offset) is { } excerpt && cursor.TryTake(excerpt))

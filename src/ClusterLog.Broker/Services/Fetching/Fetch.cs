@@ -57,6 +57,7 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
     {
         Begin,
         Gather,
+        Answer,
         AskAgain,
     }
 
@@ -127,6 +128,9 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
                 break;
             case Step.Gather:
                 Gather(request);
+                break;
+            case Step.Answer:
+                Answer(request);
                 break;
             default:
                 _waiter.End();
@@ -230,10 +234,10 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
     private void Answer(ServiceRequest request)
     {
         _waiter.End();
-        if (!request.TryReserveLarge(_answer.Bytes))
+        if (_answer.ConvertedBytesMax > 0 || !request.TryReserveLarge(_answer.Bytes))
         {
             // The request's place in its connection's window stands for the task.
-            _ = AskInTurnAsync(request, _answer.Bytes);
+            _ = _answer.ConvertedBytesMax > 0 ? ConvertAsync(request) : AskInTurnAsync(request, _answer.Bytes);
             return;
         }
 
@@ -241,6 +245,23 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
         request.HoldRecords(_answer.Bytes);
         _answer.Report(_services, request.ApiName);
         request.Complete(_answer.Partitions);
+    }
+
+    private async Task ConvertAsync(ServiceRequest request)
+    {
+        try
+        {
+            _step = Step.Answer;
+            await _answer.ConvertAsync(request.BatchBytesMax(_bytesMax), _coldMemory, request.Caller.Closed);
+        }
+        catch (Exception exception)
+        {
+            ClearAnswer();
+            request.FailWith(exception);
+            return;
+        }
+
+        Execute();
     }
 
     private async Task AskInTurnAsync(ServiceRequest request, long bytes)

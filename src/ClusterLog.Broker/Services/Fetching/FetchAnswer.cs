@@ -2,6 +2,7 @@ using System.Buffers;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Storage.Segments;
 
 namespace ClusterLog.Broker.Services.Fetching;
 
@@ -25,14 +26,18 @@ internal sealed class FetchAnswer
     /// <summary>For further batches; none, or less, once it is full.</summary>
     public int BytesLeft => _bytesLeft;
 
-    /// <summary>Whether any of its partitions has an error or a redirect.</summary>
+    /// <summary>Whether any of its partitions has an error or a redirect, or has reached its limit.</summary>
     public bool IsUrgent { get; private set; }
+
+    /// <summary>The size of the conversion that it still needs; 0 for none.</summary>
+    public long ConvertedBytesMax { get; private set; }
 
     /// <summary>Empties it, and makes room for so many bytes of batches.</summary>
     public void Reset(int bytesMax)
     {
         _partitions.Clear();
         (_bytesMax, _bytesLeft, Bytes, IsUrgent) = (bytesMax, bytesMax, 0, false);
+        ConvertedBytesMax = 0;
     }
 
     /// <summary>Adds the next partition, with as many of its batches as fit.</summary>
@@ -41,7 +46,28 @@ internal sealed class FetchAnswer
         var partition = place.Fill(ref _bytesLeft, isFirst: _bytesLeft == _bytesMax);
         _partitions.Add(partition);
         Bytes += SizeBytes(partition.Batches);
-        IsUrgent |= partition.Error != ErrorCode.None || partition.Follower != 0;
+        IsUrgent |= partition.Error != ErrorCode.None || partition.Follower != 0 || place.IsTruncated;
+        ConvertedBytesMax += place.ConvertedBytesMax;
+    }
+
+    /// <summary>Converts its Kafka batches to the native format.</summary>
+    /// <param name="batchBytesMax">The largest batch that the client accepts.</param>
+    /// <param name="memory">Gets the memory of the results.</param>
+    public async Task ConvertAsync(int batchBytesMax, ReadBuffers memory, CancellationToken cancellationToken)
+    {
+        var converted = await BatchConverter.RunAsync(
+            () => _partitions.ConvertAll(partition => BatchConverter.ToNative(partition.Batches, memory)),
+            ConvertedBytesMax,
+            cancellationToken);
+        (Bytes, ConvertedBytesMax) = (0, 0);
+        for (var i = 0; i < _partitions.Count; i++)
+        {
+            // Only a first batch can exceed the limits.
+            _partitions[i] = converted[i] is [var first, ..] && first.Length > batchBytesMax
+                ? _partitions[i] with { Error = ErrorCode.FrameTooLarge, Batches = [], OpenFrom = null }
+                : _partitions[i] with { Batches = converted[i] };
+            Bytes += SizeBytes(_partitions[i].Batches);
+        }
     }
 
     /// <summary>It is full: further partitions get no batches.</summary>

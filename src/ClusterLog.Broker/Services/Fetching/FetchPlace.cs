@@ -39,6 +39,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     private PartitionRead _read;
     private Exception? _failure;
     private bool _keepsMarkers;
+    private bool _needsNative;
     private int _batchBytesMax;
 
     /// <summary>Whether its records are only on disk or in the object store, and not read yet.</summary>
@@ -46,6 +47,12 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
 
     /// <summary>Whether it has read from the object store. Such a read ends with its block, although more records exist.</summary>
     public bool WasRemote { get; private set; }
+
+    /// <summary>The most bytes that the batches which it has taken, and which must be converted, will have.</summary>
+    public long ConvertedBytesMax { get; private set; }
+
+    /// <summary>Whether it has left batches out because, once converted, they might exceed its limit.</summary>
+    public bool IsTruncated { get; private set; }
 
     /// <summary>About how much memory it keeps when it is clear.</summary>
     public long RoomBytes => EmptyBytes + ((long)EntryBytes * Math.Max(_entries.Capacity, _batches.Capacity));
@@ -55,7 +62,8 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     public void Ask(FetchPartition wanted, PartitionInfo? partition, int bytesMax, int minBytes, FetchWait wait, ConsumerRack rack, ServiceRequest request)
     {
         (_wanted, _partition, _keepsMarkers) = (wanted, partition, request.ReadsMarkers);
-        _batchBytesMax = request.ReadsForBackup ? int.MaxValue : request.BatchBytesMax(bytesMax);
+        _needsNative = request.NeedsNativeBatches;
+        _batchBytesMax = request.BatchBytesMax(bytesMax);
         if (partition is null)
         {
             var (code, message) = services.Metadata.UnknownPartition(wanted.Topic, wanted.Partition, wanted.TopicId);
@@ -133,6 +141,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
         }
 
         var count = bytesLeft > 0 ? _read.Entries.Count : 0;
+        var takenBytes = 0L;
         for (var i = 0; i < count; i++)
         {
             var entry = _read.Entries[i];
@@ -151,13 +160,24 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
                 break;
             }
 
-            bytesLeft -= entry.Payload.Length;
+            // The read has kept the partition's limit only for the stored bytes.
+            var converted = _needsNative && KafkaBatch.Is(batch.Span) ? KafkaBatch.NativeBytesMax(batch.Span) : 0;
+            var bytes = converted > 0 ? converted : entry.Payload.Length;
+            takenBytes += bytes;
+            if (ConvertedBytesMax + converted > 0 && _batches.Count > 0 && takenBytes > _wanted.MaxBytes)
+            {
+                IsTruncated = true;
+                break;
+            }
+
+            bytesLeft -= bytes;
             if (bytesLeft < 0 && !(isFirst && _batches.Count == 0))
             {
                 break;
             }
 
             _batches.Add(new ReadOnlySequence<byte>(batch));
+            ConvertedBytesMax += converted;
         }
 
         return new FetchedPartition(_wanted.Topic, _wanted.Partition, _read.Code, _read.HighWatermark, _read.FirstOffset, _batches)
@@ -176,7 +196,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
         _held.Clear();
         _entries.Clear();
         _batches.Clear();
-        WasRemote = false;
+        (WasRemote, IsTruncated, ConvertedBytesMax) = (false, false, 0);
         (_wanted, _partition, _question, _read, _failure) = (default, null, default, default, null);
     }
 

@@ -151,6 +151,7 @@ internal sealed class KeyService(ClientServices services)
                     var cut = plain?.Length > bytesMax
                         ? CompactedBatch.TryCompact(batch, one => one.Offset == offset)
                         : plain;
+                    cut ??= KafkaBatch.Is(batch.Span) ? KafkaBatch.ToNative(batch, compress: true) : null;
                     return cut ?? batch.ToArray();
                 }
 

@@ -21,7 +21,8 @@ internal sealed class LargeLeases(ClientServices services)
     {
         var reader = services.ColdFetches.Leases;
         var ahead = services.ReadAhead.Of(asked.Partition.Group, asked.Subscription.Id);
-        var read = await reader.ReadAsync(asked.Partition, leases, bytesMax, memory, ahead);
+        var read = await reader.ReadAsync(asked.Partition, leases, bytesMax, memory, ahead, request.NeedsNativeBatches);
+        read = await BatchConverter.ConvertAsync(request, read, memory);
         var bytes = read.SizeBytes;
         if (bytes > request.BatchBytesMax(bytesMax) || request.TryReserveLarge(bytes))
         {
@@ -31,7 +32,8 @@ internal sealed class LargeLeases(ClientServices services)
         // The leases are running, so most of their time is left to the worker.
         memory.Dispose();
         await request.ReserveLargeAsync(bytes, TimeSpan.FromMilliseconds(leaseMs / 4));
-        return await reader.ReadAsync(asked.Partition, leases, bytesMax, memory, ahead);
+        read = await reader.ReadAsync(asked.Partition, leases, bytesMax, memory, ahead, request.NeedsNativeBatches);
+        return await BatchConverter.ConvertAsync(request, read, memory);
     }
 
     /// <summary>

@@ -51,7 +51,9 @@ internal sealed class PeekService(ClientServices services)
         var isHeld = false;
         try
         {
-            var read = await _reader.ReadAsync(found.Partition, [.. leases], bytesMax, memory);
+            var read = await _reader.ReadAsync(
+                found.Partition, [.. leases], bytesMax, memory, needsNativeBatches: request.NeedsNativeBatches);
+            read = await BatchConverter.ConvertAsync(request, read, memory);
             request.RequireDeliverable(found.Partition, read.SizeBytes, bytesMax);
             request.HoldRecords(read.SizeBytes);
             request.Hold(memory);

@@ -24,6 +24,13 @@ internal sealed partial record HandshakeRequest(string ClientName, string Client
     /// </summary>
     [WireOptional]
     public int ResponseBytesMax { get; init; }
+
+    /// <summary>
+    /// Send <see href="docs/reference/protocol/record-batches.md#kafka-batches">Kafka batches</see> as they are stored,
+    /// instead of converting them.
+    /// </summary>
+    [WireOptional]
+    public bool ReadsKafkaBatches { get; init; }
 }
 
 /// <summary>Identifies the broker, its limits and its APIs.</summary>

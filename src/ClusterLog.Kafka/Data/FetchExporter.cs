@@ -1,0 +1,98 @@
+using System.Buffers;
+using ClusterLog.Kafka.Connections;
+using ClusterLog.Kafka.Records;
+using ClusterLog.Kafka.Wire;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Messages;
+using DotNext.Buffers;
+
+namespace ClusterLog.Kafka.Data;
+
+/// <summary>
+/// Fills one fetch response, partition by partition. A Kafka producer's batch is sent whole from where it was read, and
+/// clients skip its records before their offset. Other batches are transcoded.
+/// </summary>
+/// <remarks>
+/// The limits apply again here, because batches grow when they are decompressed. A first batch may exceed them.
+/// </remarks>
+internal sealed class FetchExporter(KafkaRequest request, int bytesMax)
+{
+    /// <summary>About how much larger a record is in Kafka's format. Only for sizing buffers.</summary>
+    private const int RecordGrowthBytes = 4;
+
+    private long _bytes;
+    private long _storedBytes;
+
+    /// <summary>Whether the response refers to the fetched batches, which must then live until it is sent.</summary>
+    public bool BorrowsBatches { get; private set; }
+
+    /// <summary>How many times larger the exported batches are than the stored ones; null if there are none.</summary>
+    public int? Expansion => _storedBytes == 0 ? null : (int)Math.Max(1, _bytes / _storedBytes);
+
+    /// <summary>Exports as many batches as fit, up to a corrupt one. Null if the first is corrupt.</summary>
+    public RecordSet? Export(in FetchPartition wanted, IReadOnlyList<ReadOnlySequence<byte>> batches)
+    {
+        var (count, transcodedBytes) = Select(batches, wanted.MaxBytes);
+        var output = transcodedBytes > 0 ? new PoolingArrayBufferWriter<byte>() : null;
+        if (count == 0 || (output is not null && !request.TryHold(output, transcodedBytes)))
+        {
+            return RecordSet.Empty;
+        }
+
+        output?.GetSpan(transcodedBytes);
+        var stored = new List<(int, ReadOnlyMemory<byte>)>(output is null ? count : 0);
+        var length = 0;
+        for (var i = 0; i < count; i++)
+        {
+            var batch = batches[i].First;
+            if (IsSentAsStored(batch.Span))
+            {
+                stored.Add((length, batch));
+                BorrowsBatches = true;
+            }
+            else if (BatchExporter.TryExport(batch, wanted.Offset, output!))
+            {
+                length = output!.WrittenCount;
+            }
+            else
+            {
+                break;
+            }
+
+            _storedBytes += batch.Length;
+        }
+
+        var records = new RecordSet(output?.WrittenMemory[..length] ?? default) { Stored = stored };
+        _bytes += records.Length;
+        return length == 0 && stored.Count == 0 ? null : records;
+    }
+
+    private (int Count, int TranscodedBytes) Select(
+        IReadOnlyList<ReadOnlySequence<byte>> batches, int partitionBytesMax)
+    {
+        var (count, taken, transcoded, bytesLeft) = (0, 0L, 0, bytesMax - _bytes);
+        for (; count < batches.Count && RecordBatchHeader.TryRead(batches[count].FirstSpan, out var header); count++)
+        {
+            var isAsStored = IsSentAsStored(batches[count].FirstSpan);
+            var bytes = isAsStored
+                ? RecordSet.SizeOf(header.Length)
+                : RecordBatchHeader.Size + header.RecordsBytes + (RecordGrowthBytes * header.RecordCount);
+            taken += bytes;
+            if (count == 0 ? taken > bytesLeft && _bytes > 0 : taken > Math.Min(bytesLeft, partitionBytesMax))
+            {
+                break;
+            }
+
+            transcoded += isAsStored ? 0 : bytes;
+        }
+
+        return (count, transcoded);
+    }
+
+    private bool IsSentAsStored(ReadOnlySpan<byte> batch) =>
+        KafkaBatch.Is(batch) && (request.Version >= FetchRequest.ZstdSince || !IsZstd(batch));
+
+    private static bool IsZstd(ReadOnlySpan<byte> batch) =>
+        RecordBatchHeader.TryRead(batch, out var header) && header.Attributes.Compression == CompressionType.Zstd;
+}
