@@ -53,8 +53,8 @@ public sealed class FollowerFetchTests(RackedCluster cluster) : IClassFixture<Ra
             var partition = Assert.Single((await client.AskAsync<FetchResponse>(request, 12)).Topics[0].Partitions);
             return partition switch
             {
-                { Records.IsEmpty: false, PreferredReadReplica: -1 } => $"{partition.HighWatermark} record",
-                { Records.IsEmpty: true } when partition.PreferredReadReplica == next => "to next",
+                { Records.Encoded.IsEmpty: false, PreferredReadReplica: -1 } => $"{partition.HighWatermark} record",
+                { Records.Encoded.IsEmpty: true } when partition.PreferredReadReplica == next => "to next",
                 { Error: KafkaError.NotLeaderOrFollower } => "NotLeader",
                 _ => $"{partition.Error}",
             };
