@@ -92,13 +92,13 @@ public sealed class WireBehaviourTests(SingleBroker cluster) : IDisposable
     }
 
     [Fact]
-    public async Task Fetch_OfCompressedBatches_KeepsThePartitionsLimit()
+    public async Task Fetch_ThatDecompressesBatches_KeepsThePartitionsLimit()
     {
         var topic = await cluster.CreateTopicAsync();
-        using var producer = cluster.Producer("compression.type=lz4", "batch.num.messages=1");
+        using var producer = cluster.Producer("compression.type=zstd", "batch.num.messages=1");
         await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => producer.ProduceAsync(topic, new() { Value = new('x', 400_000) }, Cancelled)));
 
-        var response = await _client.AskAsync<FetchResponse>(RawClient.Fetch(topic) with { MaxBytes = int.MaxValue }, 12);
+        var response = await _client.AskAsync<FetchResponse>(RawClient.Fetch(topic) with { MaxBytes = int.MaxValue }, 9);
 
         Assert.InRange(response.Topics[0].Partitions[0].Records.Length, 800_000, 1 << 20);
     }
