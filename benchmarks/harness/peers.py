@@ -61,9 +61,12 @@ def no_services():
         policy.unlink()
 
 
+def named_options(**options):
+    return [f"--{name.replace('_', '-')}={value}" for name, value in options.items()]
+
+
 def load_command(workload, kind, ports, *arguments, **options):
-    named = [f"--{name.replace('_', '-')}={value}" for name, value in options.items()]
-    return ["dotnet", str(LOAD), workload, kind, ",".join(map(str, ports)), *arguments, *named]
+    return ["dotnet", str(LOAD), workload, kind, ",".join(map(str, ports)), *arguments, *named_options(**options)]
 
 
 class Peer:

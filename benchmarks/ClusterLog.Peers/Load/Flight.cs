@@ -38,9 +38,15 @@ internal sealed class Flight
         return _begun++;
     }
 
-    /// <summary>The record is acknowledged.</summary>
-    public void Complete(long number)
+    /// <summary>The record is acknowledged. An error ends the process, since it invalidates the measurement.</summary>
+    public void Complete(long number, Exception? error = null)
     {
+        if (error is not null)
+        {
+            Console.Error.WriteLine($"A record was not delivered: {error}");
+            Environment.Exit(1);
+        }
+
         ref var start = ref _starts[number % _starts.Length];
         Latencies.Record(_time.GetElapsedTime(Volatile.Read(ref start)));
         Volatile.Write(ref start, 0);

@@ -11,33 +11,28 @@ internal sealed class PacedLoad
     private readonly TimeProvider _time;
     private readonly Flight _flight;
     private readonly Producing _producing;
+    private readonly Task _consuming;
     private readonly long _run;
     private LatencyHistogram _consumed = new();
 
     private PacedLoad(IPeer peer, PeerLoad load, TimeProvider time)
     {
         (_load, _time, _run, _flight) = (load, time, time.GetTimestamp(), new Flight(load.Window, time));
-        peer.Create(load.Partitions);
-        peer.Subscribe(load.Partitions, value =>
-        {
-            if (StampedValues.TryRead(value, _run, out var intendedStart))
-            {
-                _consumed.Record(time.GetElapsedTime(intendedStart));
-            }
-        });
-        _producing = new Producing(load, peer.OpenPublisher(load.Partitions, _flight, load.BatchBytes), _flight, time);
+        _consuming = peer.ConsumeAsync(load.Partitions, OnRecord, CancellationToken.None);
+        _producing = new Producing(load, peer.OpenPublisher(load.Partitions, _flight), _flight, time);
     }
 
     /// <summary>Connects, and sends what does not count.</summary>
     public static async Task<PacedLoad> WarmUpAsync(IPeer peer, PeerLoad load, TimeProvider time)
     {
+        await peer.CreateAsync(load.Partitions);
         var paced = new PacedLoad(peer, load, time);
-        await paced._producing.RunAsync(~paced._run, load.WarmUp);
+        await paced._producing.RunAsync(~paced._run, load.WarmUp, load.Rate);
         return paced;
     }
 
     /// <summary>Sends for the load's duration, and waits for the acknowledgements.</summary>
-    public Task SendAsync() => _producing.RunAsync(_run, _load.Duration);
+    public Task SendAsync() => _producing.RunAsync(_run, _load.Duration, _load.Rate);
 
     /// <summary>The figures of what the work sends, once all of that has been read.</summary>
     public async Task<PeerJson> MeasureAsync(Func<Task> work)
@@ -52,9 +47,17 @@ internal sealed class PacedLoad
                 throw new TimeoutException($"Acknowledged records did not reach the consumer within {ArrivalMax.TotalSeconds} s.");
             }
 
-            await Task.Delay(TimeSpan.FromMilliseconds(10), _time);
+            await await Task.WhenAny(_consuming, Task.Delay(TimeSpan.FromMilliseconds(10), _time));
         }
 
         return PeerJson.From(_flight.Latencies.Count, _load.RecordBytes, span, _flight.Latencies, _consumed);
+    }
+
+    private void OnRecord(ReadOnlySpan<byte> value)
+    {
+        if (StampedValues.TryRead(value, _run, out var intendedStart))
+        {
+            _consumed.Record(_time.GetElapsedTime(intendedStart));
+        }
     }
 }

@@ -1,12 +1,12 @@
 namespace ClusterLog.Peers.Load;
 
-/// <summary>What is put on a peer.</summary>
+/// <summary>The shape of a load.</summary>
 /// <param name="Partitions">How many streams or queues.</param>
 /// <param name="RecordBytes">Bytes of each value.</param>
 /// <param name="Duration">For how long records are sent.</param>
 /// <param name="WarmUp">For how long before that, uncounted.</param>
-/// <param name="Rate">Records a second; null for as many as it takes.</param>
-/// <param name="Window">The most records that wait for their acknowledgement.</param>
-/// <param name="BatchBytes">The size of a batch, for those that have batches.</param>
+/// <param name="Rate">Records per second; null for no limit.</param>
+/// <param name="Window">The maximum number of unacknowledged records.</param>
+/// <param name="Values">A file of values to send, back to back; null for random bytes.</param>
 internal sealed record PeerLoad(
-    int Partitions, int RecordBytes, TimeSpan Duration, TimeSpan WarmUp, double? Rate, int Window, int BatchBytes);
+    int Partitions, int RecordBytes, TimeSpan Duration, TimeSpan WarmUp, double? Rate, int Window, string? Values);

@@ -5,22 +5,24 @@ namespace ClusterLog.Peers.Load;
 /// <summary>Sends records for a while and waits for their acknowledgements.</summary>
 internal sealed class Producing(PeerLoad load, IPublisher publisher, Flight flight, TimeProvider time)
 {
+    private readonly Values _values = new(load);
     private int _next;
 
     /// <summary>Runs to the end, on a thread of its own.</summary>
-    /// <param name="run">Stamped on the values.</param>
+    /// <param name="run">Stamped on the values; 0 for no stamp.</param>
     /// <param name="duration">For how long records are sent.</param>
-    public Task RunAsync(long run, TimeSpan duration) => Task.Factory.StartNew(
+    /// <param name="rate">Records per second; null for no limit.</param>
+    public Task RunAsync(long run, TimeSpan duration, double? rate) => Task.Factory.StartNew(
         () =>
         {
-            var values = new StampedValues(run, load.RecordBytes, seed: 1);
-            if (load.Rate is { } rate)
+            _values.Start(run);
+            if (rate is { } limit)
             {
-                SendPaced(values, rate, (long)Math.Round(duration.TotalSeconds * rate));
+                SendPaced(limit, (long)Math.Round(duration.TotalSeconds * limit));
             }
             else
             {
-                Send(values, duration);
+                Send(duration);
             }
 
             publisher.Flush();
@@ -30,18 +32,18 @@ internal sealed class Producing(PeerLoad load, IPublisher publisher, Flight flig
         TaskCreationOptions.LongRunning,
         TaskScheduler.Default);
 
-    private void Send(StampedValues values, TimeSpan duration)
+    private void Send(TimeSpan duration)
     {
         var started = time.GetTimestamp();
         long now;
         while (time.GetElapsedTime(started, now = time.GetTimestamp()) < duration)
         {
-            Publish(values, now);
+            Publish(now);
         }
     }
 
     /// <summary>Each record at its time; those that are late go together.</summary>
-    private void SendPaced(StampedValues values, double rate, long records)
+    private void SendPaced(double rate, long records)
     {
         var pacer = new Pacer(rate, time);
         for (long i = 0; i < records; i++)
@@ -52,11 +54,11 @@ internal sealed class Producing(PeerLoad load, IPublisher publisher, Flight flig
                 pacer.SleepUntil(i, CancellationToken.None);
             }
 
-            Publish(values, pacer.IntendedTimestamp(i));
+            Publish(pacer.IntendedTimestamp(i));
         }
     }
 
-    private void Publish(StampedValues values, long intendedStart)
+    private void Publish(long intendedStart)
     {
         if (flight.IsFull)
         {
@@ -65,7 +67,7 @@ internal sealed class Producing(PeerLoad load, IPublisher publisher, Flight flig
         }
 
         var number = flight.Begin(intendedStart);
-        publisher.Publish(_next, number, values.Next(intendedStart).Span);
+        publisher.Publish(_next, number, _values.Next(number, intendedStart));
         _next = (_next + 1) % load.Partitions;
     }
 }

@@ -8,12 +8,13 @@ internal static class Workloads
     /// <summary>Sends into new partitions, and leaves them as they are then, for <see cref="ConsumeAsync"/>.</summary>
     public static async Task<PeerJson> ProduceAsync(IPeer peer, PeerLoad load, TimeProvider time)
     {
-        peer.Create(load.Partitions);
+        await peer.CreateAsync(load.Partitions);
         var flight = new Flight(load.Window, time);
-        var producing = new Producing(load, peer.OpenPublisher(load.Partitions, flight, load.BatchBytes), flight, time);
-        await producing.RunAsync(0, load.WarmUp);
+        var producing = new Producing(load, peer.OpenPublisher(load.Partitions, flight), flight, time);
+        await producing.RunAsync(0, load.WarmUp, load.Rate);
         flight.Restart();
-        var span = await MeasuredSpan.OfAsync(time, () => flight.Latencies.Count, () => producing.RunAsync(0, load.Duration));
+        var span = await MeasuredSpan.OfAsync(
+            time, () => flight.Latencies.Count, () => producing.RunAsync(0, load.Duration, load.Rate));
         return PeerJson.From(flight.Latencies.Count, load.RecordBytes, span, flight.Latencies);
     }
 
@@ -49,36 +50,60 @@ internal static class Workloads
         }
     }
 
-    /// <summary>Reads so many records from the start of the partitions. To connect is not measured, unless records come meanwhile.</summary>
+    /// <summary>Reads so many records from the start of the partitions, once, after the warm-up.</summary>
     public static async Task<PeerJson> ConsumeAsync(IPeer peer, PeerLoad load, long records, TimeProvider time)
     {
-        for (var started = time.GetTimestamp(); time.GetElapsedTime(started) < load.WarmUp;)
+        if (load.WarmUp > TimeSpan.Zero)
         {
-            await ConsumeOnceAsync(peer, load, records, time);
+            await ConsumeForAsync(peer, load, records, load.WarmUp, time);
         }
 
-        return await ConsumeOnceAsync(peer, load, records, time);
+        return await ConsumeForAsync(peer, load, records, TimeSpan.Zero, time);
     }
 
-    private static async Task<PeerJson> ConsumeOnceAsync(IPeer peer, PeerLoad load, long records, TimeProvider time)
+    /// <summary>Reads the records repeatedly, and at least once. Each pass is timed from its first record.</summary>
+    public static async Task<PeerJson> ConsumeForAsync(
+        IPeer peer, PeerLoad load, long records, TimeSpan duration, TimeProvider time)
     {
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        long count = 0;
-        var subscribing = Task.Run(() => peer.Subscribe(load.Partitions, _ =>
+        var started = time.GetTimestamp();
+        List<MeasuredSpan> passes = [];
+        do
         {
-            begun.TrySetResult();
-            if (Interlocked.Increment(ref count) == records)
+            passes.Add(await ConsumeOnceAsync(peer, load, records, time));
+        }
+        while (time.GetElapsedTime(started) < duration);
+
+        var elapsed = TimeSpan.FromTicks(passes.Sum(pass => pass.Elapsed.Ticks));
+        var total = new MeasuredSpan(elapsed, passes.Average(pass => pass.ClientCores), []);
+        return PeerJson.From(records * passes.Count, load.RecordBytes, total);
+    }
+
+    private static async Task<MeasuredSpan> ConsumeOnceAsync(IPeer peer, PeerLoad load, long records, TimeProvider time)
+    {
+        var done = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var stop = new CancellationTokenSource();
+        long count = 0, first = 0;
+        var cpu = TimeSpan.Zero;
+        var consuming = peer.ConsumeAsync(load.Partitions, OnRecord, stop.Token);
+        await await Task.WhenAny(done.Task, consuming);
+        var elapsed = time.GetElapsedTime(first, await done.Task);
+        var cores = (Environment.CpuUsage.TotalTime - cpu) / elapsed;
+        await stop.CancelAsync();
+        await consuming.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return new MeasuredSpan(elapsed, cores, []);
+
+        void OnRecord(ReadOnlySpan<byte> value)
+        {
+            var number = Interlocked.Increment(ref count);
+            if (number == 1)
             {
-                done.SetResult();
+                (first, cpu) = (time.GetTimestamp(), Environment.CpuUsage.TotalTime);
             }
-        }));
-        await await Task.WhenAny(begun.Task, subscribing);
-        var span = await MeasuredSpan.OfAsync(time, () => Interlocked.Read(ref count), async () =>
-        {
-            await subscribing;
-            await done.Task;
-        });
-        return PeerJson.From(records, load.RecordBytes, span);
+
+            if (number == records)
+            {
+                done.SetResult(time.GetTimestamp());
+            }
+        }
     }
 }

@@ -12,7 +12,9 @@ namespace ClusterLog.Peers.Nats;
 internal sealed class NatsPeer(int[] ports, int replicas) : IPeer
 {
     /// <inheritdoc/>
-    public void Create(int partitions)
+    public Task CreateAsync(int partitions) => Task.Run(() => Create(partitions));
+
+    private void Create(int partitions)
     {
         var connection = new NatsConnection(ports[0]);
         var names = connection.Request("$JS.API.STREAM.NAMES", "{}");
@@ -38,11 +40,17 @@ internal sealed class NatsPeer(int[] ports, int replicas) : IPeer
     }
 
     /// <inheritdoc/>
-    public IPublisher OpenPublisher(int partitions, Flight flight, int batchBytes) =>
+    public IPublisher OpenPublisher(int partitions, Flight flight) =>
         new NatsPublisher(ConnectToLeaders(partitions), flight);
 
     /// <inheritdoc/>
-    public void Subscribe(int partitions, RecordHandler onRecord) =>
+    public Task ConsumeAsync(int partitions, RecordHandler onRecord, CancellationToken cancellationToken)
+    {
+        Subscribe(partitions, onRecord);
+        return Task.Delay(Timeout.Infinite, cancellationToken);
+    }
+
+    private void Subscribe(int partitions, RecordHandler onRecord) =>
         NatsSubscriber.Start(ConnectToLeaders(partitions), onRecord);
 
     /// <summary>The name of a partition's stream, and of its subject.</summary>
@@ -88,11 +96,11 @@ internal sealed class NatsPeer(int[] ports, int replicas) : IPeer
             }
         }
 
-        public void Publish(int partition, long number, ReadOnlySpan<byte> value)
+        public void Publish(int partition, long number, ReadOnlyMemory<byte> value)
         {
             const int SendBytes = 64 * 1024;
             var (connection, subject, inbox) = _targets[partition];
-            connection.Publish(subject, inbox, number, value);
+            connection.Publish(subject, inbox, number, value.Span);
             if (connection.Wire.Unsent >= SendBytes)
             {
                 connection.Wire.Send();

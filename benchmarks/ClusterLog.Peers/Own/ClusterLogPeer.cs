@@ -1,55 +1,67 @@
 using ClusterLog.Client;
 using ClusterLog.Peers.Load;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Peers.Own;
 
-/// <summary>
-/// ClusterLog by its client library, as `clusterlog bench latency` uses it: no linger, no keys. For turns beside the others, on brokers that are new.
-/// </summary>
-/// <param name="ports">Of the brokers.</param>
-/// <param name="durability">The topic's, and its name.</param>
-internal sealed class ClusterLogPeer(int[] ports, string durability) : IPeer
+/// <summary>ClusterLog through its native client.</summary>
+/// <param name="settings">The topic and the producers' settings.</param>
+/// <param name="durability">The topic's durability, if it is created.</param>
+internal sealed class ClusterLogPeer(TopicClient settings, string durability) : IPeer
 {
-    private readonly ClusterLogClient _client = new(new ClusterLogClientOptions { Bootstrap = [.. ports.Select(static port => $"127.0.0.1:{port}")] });
+    private readonly ClusterLogClient _client = Connect(settings);
 
     /// <inheritdoc/>
-    public void Create(int partitions)
+    public Task CreateAsync(int partitions) => _client.Admin.CreateTopicAsync(settings.Topic, new CreateTopicOptions
     {
-        var config = new Dictionary<string, string> { ["durability"] = durability };
-        _client.Admin.CreateTopicAsync(durability, new CreateTopicOptions { Partitions = partitions, Replicas = ports.Length, Config = config })
-            .GetAwaiter().GetResult();
-    }
+        Partitions = partitions,
+        Replicas = TopicClient.Replicas,
+        Config = new Dictionary<string, string> { ["durability"] = durability },
+    });
 
     /// <inheritdoc/>
-    public IPublisher OpenPublisher(int partitions, Flight flight, int batchBytes) =>
-        new Publisher(_client.CreateProducer(new ProducerOptions { Linger = TimeSpan.Zero, BatchBytesMax = batchBytes }), durability, flight);
+    public IPublisher OpenPublisher(int partitions, Flight flight) => new Publisher(settings, flight);
 
     /// <inheritdoc/>
-    public void Subscribe(int partitions, RecordHandler onRecord) => _ = Task.Run(async () =>
+    public async Task ConsumeAsync(int partitions, RecordHandler onRecord, CancellationToken cancellationToken)
     {
-        await foreach (var record in _client.ConsumeAsync(new ConsumeOptions { Topic = durability, From = StartPosition.Earliest }))
+        var options = new ConsumeOptions { Topic = settings.Topic, From = StartPosition.Earliest };
+        await foreach (var record in _client.ConsumeAsync(options, cancellationToken))
         {
             onRecord(record.Value.GetValueOrDefault().Span);
         }
-    });
+    }
 
-    private sealed class Publisher(Producer producer, string topic, Flight flight) : IPublisher
+    private static ClusterLogClient Connect(TopicClient settings) =>
+        new(new ClusterLogClientOptions { Bootstrap = [.. settings.Bootstrap.Split(',')] });
+
+    private sealed class Publisher(TopicClient settings, Flight flight) : IPublisher
     {
-        public void Publish(int partition, long number, ReadOnlySpan<byte> value) =>
-            producer.EnqueueAsync(new ProducerRecord(topic, value.ToArray()), report => Complete(number, report)).AsTask().GetAwaiter().GetResult();
+        private readonly Producer[] _producers =
+        [
+            .. Enumerable.Range(0, settings.Producers).Select(_ => Connect(settings).CreateProducer(new ProducerOptions
+            {
+                Linger = TimeSpan.FromMilliseconds(settings.LingerMs),
+                BatchBytesMax = settings.BatchBytes,
+                Compression = settings.Zstd ? CompressionType.Zstd : CompressionType.None,
+            })),
+        ];
+
+        public void Publish(int partition, long number, ReadOnlyMemory<byte> value)
+        {
+            var record = new ProducerRecord(settings.Topic, value);
+            if (settings.NextKey() is { } key)
+            {
+                record = record with { Key = key };
+            }
+
+            _producers[number % _producers.Length]
+                .EnqueueAsync(record, report => flight.Complete(number, report.Error))
+                .Wait();
+        }
 
         public void Flush()
         {
-        }
-
-        private void Complete(long number, DeliveryReport report)
-        {
-            if (report.Error is { } error)
-            {
-                Environment.FailFast("A record was not delivered.", error);
-            }
-
-            flight.Complete(number);
         }
     }
 }

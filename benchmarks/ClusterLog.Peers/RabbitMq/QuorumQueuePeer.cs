@@ -18,7 +18,9 @@ internal sealed class QuorumQueuePeer(int[] ports, int ackEvery, int prefetch) :
     private const int SendBytes = 64 * 1024;
 
     /// <inheritdoc/>
-    public void Create(int partitions) => Parallel.For(0, ports.Length, node =>
+    public Task CreateAsync(int partitions) => Task.Run(() => Create(partitions));
+
+    private void Create(int partitions) => Parallel.For(0, ports.Length, node =>
     {
         var connection = new AmqpConnection(ports[node]);
         OpenChannel(connection, 1);
@@ -38,7 +40,7 @@ internal sealed class QuorumQueuePeer(int[] ports, int ackEvery, int prefetch) :
     });
 
     /// <inheritdoc/>
-    public IPublisher OpenPublisher(int partitions, Flight flight, int batchBytes)
+    public IPublisher OpenPublisher(int partitions, Flight flight)
     {
         var connections = ports.Select(static port => new AmqpConnection(port)).ToArray();
         for (var i = 0; i < partitions; i++)
@@ -52,7 +54,13 @@ internal sealed class QuorumQueuePeer(int[] ports, int ackEvery, int prefetch) :
     }
 
     /// <inheritdoc/>
-    public void Subscribe(int partitions, RecordHandler onRecord)
+    public Task ConsumeAsync(int partitions, RecordHandler onRecord, CancellationToken cancellationToken)
+    {
+        Subscribe(partitions, onRecord);
+        return Task.Delay(Timeout.Infinite, cancellationToken);
+    }
+
+    private void Subscribe(int partitions, RecordHandler onRecord)
     {
         var connections = ports.Select(static port => new AmqpConnection(port)).ToArray();
         for (var i = 0; i < partitions; i++)
@@ -142,11 +150,11 @@ internal sealed class QuorumQueuePeer(int[] ports, int ackEvery, int prefetch) :
             Array.ForEach(connections, connection => connection.Start(Confirm));
         }
 
-        public void Publish(int partition, long number, ReadOnlySpan<byte> value)
+        public void Publish(int partition, long number, ReadOnlyMemory<byte> value)
         {
             var connection = _connections[partition % _connections.Length];
             _tags[partition].Add(number);
-            connection.Publish(partition + 1, _names[partition], value);
+            connection.Publish(partition + 1, _names[partition], value.Span);
             if (connection.Wire.Unsent >= SendBytes)
             {
                 connection.Wire.Send();

@@ -9,10 +9,12 @@ namespace ClusterLog.Peers.RabbitMq;
 /// RabbitMQ's streams by their own protocol, which is several times as fast as AMQP. A partition is a stream, led by the node whose
 /// connection creates it, and published and read there. Records go in batches (sub-entries), as in the Java client.
 /// </summary>
-internal sealed class StreamPeer(int[] ports) : IPeer
+internal sealed class StreamPeer(int[] ports, int batchBytes) : IPeer
 {
     /// <inheritdoc/>
-    public void Create(int partitions)
+    public Task CreateAsync(int partitions) => Task.Run(() => Create(partitions));
+
+    private void Create(int partitions)
     {
         const int DoesNotExist = 2;
         var connections = Connect();
@@ -34,11 +36,17 @@ internal sealed class StreamPeer(int[] ports) : IPeer
     }
 
     /// <inheritdoc/>
-    public IPublisher OpenPublisher(int partitions, Flight flight, int batchBytes) =>
+    public IPublisher OpenPublisher(int partitions, Flight flight) =>
         new StreamPublisher(Connect(), partitions, flight, batchBytes);
 
     /// <inheritdoc/>
-    public void Subscribe(int partitions, RecordHandler onRecord)
+    public Task ConsumeAsync(int partitions, RecordHandler onRecord, CancellationToken cancellationToken)
+    {
+        Subscribe(partitions, onRecord);
+        return Task.Delay(Timeout.Infinite, cancellationToken);
+    }
+
+    private void Subscribe(int partitions, RecordHandler onRecord)
     {
         const int First = 1, Credit = 20;
         var connections = Connect();

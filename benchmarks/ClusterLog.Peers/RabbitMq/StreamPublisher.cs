@@ -37,7 +37,7 @@ internal sealed class StreamPublisher : IPublisher
     }
 
     /// <inheritdoc/>
-    public void Publish(int partition, long number, ReadOnlySpan<byte> value)
+    public void Publish(int partition, long number, ReadOnlyMemory<byte> value)
     {
         var batch = _batches[partition];
         if (batch.Length + 4 + value.Length > _batchBytes || batch.Numbers.Count == RecordsMax)
@@ -46,7 +46,7 @@ internal sealed class StreamPublisher : IPublisher
         }
 
         BinaryPrimitives.WriteInt32BigEndian(batch.Bytes.AsSpan(batch.Length), value.Length);
-        value.CopyTo(batch.Bytes.AsSpan(batch.Length + 4));
+        value.Span.CopyTo(batch.Bytes.AsSpan(batch.Length + 4));
         batch.Length += 4 + value.Length;
         batch.Numbers.Add(number);
     }
@@ -99,7 +99,7 @@ internal sealed class StreamPublisher : IPublisher
         {
             if (_sent.TryRemove(BinaryPrimitives.ReadInt64BigEndian(ids), out var numbers))
             {
-                Array.ForEach(numbers, _flight.Complete);
+                Array.ForEach(numbers, number => _flight.Complete(number));
             }
         }
     }

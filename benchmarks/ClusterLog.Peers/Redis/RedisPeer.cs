@@ -15,7 +15,9 @@ namespace ClusterLog.Peers.Redis;
 internal sealed class RedisPeer(int port, int waitsFor) : IPeer
 {
     /// <inheritdoc/>
-    public void Create(int partitions)
+    public Task CreateAsync(int partitions) => Task.Run(() => Create(partitions));
+
+    private void Create(int partitions)
     {
         using var wire = new Wire(port);
         wire.Write("FLUSHALL SYNC\r\n"u8);
@@ -27,11 +29,17 @@ internal sealed class RedisPeer(int port, int waitsFor) : IPeer
     }
 
     /// <inheritdoc/>
-    public IPublisher OpenPublisher(int partitions, Flight flight, int batchBytes) =>
+    public IPublisher OpenPublisher(int partitions, Flight flight) =>
         new RedisPublisher(port, waitsFor, partitions, flight);
 
     /// <inheritdoc/>
-    public void Subscribe(int partitions, RecordHandler onRecord) => RedisSubscriber.Start(port, partitions, onRecord);
+    public Task ConsumeAsync(int partitions, RecordHandler onRecord, CancellationToken cancellationToken)
+    {
+        Subscribe(partitions, onRecord);
+        return Task.Delay(Timeout.Infinite, cancellationToken);
+    }
+
+    private void Subscribe(int partitions, RecordHandler onRecord) => RedisSubscriber.Start(port, partitions, onRecord);
 
     /// <summary>The key of a partition.</summary>
     public static string Key(int partition) => string.Create(CultureInfo.InvariantCulture, $"p{partition}");

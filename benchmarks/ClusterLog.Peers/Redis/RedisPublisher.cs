@@ -27,8 +27,8 @@ internal sealed class RedisPublisher : IPublisher
     }
 
     /// <inheritdoc/>
-    public void Publish(int partition, long number, ReadOnlySpan<byte> value) =>
-        _lanes[partition % _lanes.Length].Publish(_prefixes[partition], number, value);
+    public void Publish(int partition, long number, ReadOnlyMemory<byte> value) =>
+        _lanes[partition % _lanes.Length].Publish(_prefixes[partition], number, value.Span);
 
     /// <inheritdoc/>
     public void Flush() => Array.ForEach(_lanes, static lane => lane.Send());
