@@ -248,7 +248,8 @@ internal sealed class BatchAccumulator
         var missing = needed - (_open?.ReservedBytes ?? 0);
         if (missing > 0)
         {
-            missing = Math.Max(missing, _reserveBytes);
+            var reserveBytes = Math.Min(_reserveBytes, _budget.ReserveBytesMax);
+            missing = Math.Max(missing, reserveBytes);
             if (!_budget.TryReserve(missing, _heldBytes))
             {
                 return AppendResult.BufferFull;
@@ -257,7 +258,7 @@ internal sealed class BatchAccumulator
             mustWake = _open is null;
             if (_open is null)
             {
-                var expectedBytes = Math.Max(needed, Math.Max(_reserveBytes, _lastBatchBytes));
+                var expectedBytes = Math.Max(needed, Math.Max(reserveBytes, _lastBatchBytes));
                 _open = _spares.TryPop(out var spare) ? spare : new ProducerBatch(_time);
                 _open.Open((int)Math.Min(_batchBytesMax, expectedBytes), now);
                 _unsettled.Add(_open);

@@ -23,6 +23,9 @@ internal sealed class BufferBudget
     /// <summary>The bytes in use.</summary>
     public long Used => Interlocked.Read(ref _used);
 
+    /// <summary>The most bytes to reserve ahead of need, so that every partition can have a batch at once.</summary>
+    public long ReserveBytesMax => _bytesMax / 2 / Math.Max(1, Volatile.Read(ref _partitions));
+
     /// <summary>Set whenever bytes are given back.</summary>
     public AsyncSignal Released { get; } = new();
 

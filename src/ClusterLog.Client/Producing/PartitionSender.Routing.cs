@@ -23,6 +23,7 @@ internal sealed partial class PartitionSender
     private PartitionLeader? _lastLeader;
     private PartitionLeader? _staleLeader;
     private ClusterLogException? _lastError;
+    private bool _hadNoLeader;
     private Lane _lastLane;
     private long _pausedUntil;
     private int _failures;
@@ -65,7 +66,14 @@ internal sealed partial class PartitionSender
     public bool AwaitsResponse => _outstanding > 0;
 
     /// <summary>Checks for a frozen leader. Only while <see cref="AwaitsResponse"/>.</summary>
-    public void CheckStall(long now) => (_stall ??= new StallMonitor(_access)).Check(_lastConnection!, Leader, now);
+    public void CheckStall(long now)
+    {
+        _stall ??= new StallMonitor(_access);
+        if (_stall.IsSilent(_lastConnection!, now))
+        {
+            _stall.OnSilent(_lastConnection!, Leader, now);
+        }
+    }
 
     /// <summary>How suitable the partition is for records without a key. Any thread.</summary>
     public PartitionHealth GetHealth()
@@ -224,6 +232,7 @@ internal sealed partial class PartitionSender
     private void Pause(ClusterLogException error, int failures, long now)
     {
         _lastError = error;
+        _hadNoLeader = false;
         _staleLeader = _lastLeader;
         var pause = _access.Backoff.After(failures, error.RetryAfter);
         _pausedUntil = now + _access.Time.ToTimestamps(pause);
@@ -242,7 +251,11 @@ internal sealed partial class PartitionSender
             return long.MaxValue;
         }
 
-        return PauseAfter(_access.Metadata.Current.NoLeader(_partition), now);
+        // Thousands of partitions may retry at once, and the message is costly to build.
+        var isRepeated = _failures > 0 && topicError == ErrorCode.None && _hadNoLeader;
+        var wakeAt = PauseAfter(isRepeated ? _lastError! : _access.Metadata.Current.NoLeader(_partition), now);
+        _hadNoLeader = topicError == ErrorCode.None;
+        return wakeAt;
     }
 
     // Terms only rise, so an answer from a broker that is behind cannot send the batches back and forth.

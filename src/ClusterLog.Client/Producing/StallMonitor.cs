@@ -19,16 +19,22 @@ internal sealed class StallMonitor(ClusterAccess access)
     private long _progressAt;
     private TimeSpan _refreshAfter;
 
-    /// <summary>Checks the connection on which the partition has unanswered batches.</summary>
-    public void Check(BrokerConnection connection, PartitionLeader? leader, long now)
+    /// <summary>Whether the connection on which the partition has unanswered batches has stopped answering.</summary>
+    public bool IsSilent(BrokerConnection connection, long now)
     {
         if (_progress != (connection, connection.ResponseCount))
         {
             (_progress, _progressAt, _refreshAfter) = ((connection, connection.ResponseCount), now, SilenceMin);
         }
 
+        return access.Time.GetElapsedTime(_progressAt, now) >= SilenceMin;
+    }
+
+    /// <summary>Abandons a silent connection if the partition has another leader, or else looks for one.</summary>
+    public void OnSilent(BrokerConnection connection, PartitionLeader? leader, long now)
+    {
         var silence = access.Time.GetElapsedTime(_progressAt, now);
-        if (silence >= SilenceMin && leader is not null && leader.Address != connection.Address)
+        if (leader is not null && leader.Address != connection.Address)
         {
             access.Connections.Abandon(connection, new ClusterLogException(
                 ErrorCode.RequestTimedOut,

@@ -60,6 +60,19 @@ public sealed class BatchAccumulatorTests
         Assert.True(batch.IsCompressed);
     }
 
+    [Fact]
+    public void Append_OneSmallRecordToEachOfManyPartitions_FitsTheBuffer()
+    {
+        var (options, budget) = (new ProducerOptions(), new BufferBudget(1 << 20));
+        var accumulators = Enumerable.Range(0, 1000)
+            .Select(_ => new BatchAccumulator(options, budget, TimeProvider.System, static _ => { }, static _ => { }))
+            .ToArray();
+
+        Assert.All(accumulators, static accumulator => Assert.Equal(
+            AppendResult.Appended,
+            accumulator.TryAppend(new ProducerRecord("t", new byte[100]), [], bytesMax: 150, handler: null)));
+    }
+
     private static ProducerBatch AppendAndTake(BatchAccumulator accumulator)
     {
         Assert.Equal(AppendResult.Appended, accumulator.TryAppend(new ProducerRecord("t", new byte[1000]), [], bytesMax: 1100, handler: null));
