@@ -1,5 +1,4 @@
 using ClusterLog.Raft;
-using ClusterLog.Storage.Checkpoints;
 using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Foundation;
@@ -88,41 +87,19 @@ internal sealed partial class DirectoryRecovery
     {
         var wal = new WalRecovery(_disk, _options, _logger);
         ForgetRegained(wal);
-        var segments = new SegmentRecovery(_disk);
-        var checkpoints = new CheckpointRecovery(_disk, _logger) { NameOf = _options.NameOf };
-        var damaged = new Dictionary<GroupId, CorruptLogException>();
-        var leftOver = new Dictionary<GroupId, List<string>>();
-        var groups = new List<RecoveredGroup>();
-        foreach (var group in segments.Groups().Union(wal.Starts.Keys).Union(_lost.Groups.Keys))
-        {
-            var start = wal.Starts.GetValueOrDefault(group);
-            var lost = _lost.Groups.GetValueOrDefault(group);
-            var paths = leftOver[group] = [];
-            try
-            {
-                RefuseUnrepaired(lost, start);
-                var names = _disk.ListFiles(SegmentSnapshot.FolderOf(group));
-                var list = segments.Recover(group, start, names, paths);
-                groups.Add(new RecoveredGroup(list, checkpoints.Recover(list, names, paths)) { HasLostIdentity = lost is not null });
-            }
-            catch (CorruptLogException error)
-            {
-                // A group whose removal was cut short has lost some of its files: only the WAL knows whether that is
-                // corruption.
-                damaged.Add(group, error);
-                groups.Add(new RecoveredGroup(new SegmentList(group, default), []));
-            }
-        }
-
-        segments.MakeFoundDurable();
+        var found = RecoverGroups(wal);
+        var damaged = found.Where(static one => one.Damage is not null)
+            .ToDictionary(static one => one.Group, static one => one.Damage!);
+        List<RecoveredGroup> groups = [.. found.Select(static one => one.Recovered)];
         wal.Replay(groups);
         wal.CompleteGroups(damaged);
         Salvage(wal, damaged);
         ForgetRemoved(wal);
         SaveLost();
+        var leftOver = found.Where(one => !damaged.ContainsKey(one.Group)).SelectMany(static one => one.LeftOver);
         return new RecoveredDirectory(
             identity,
-            WithSequence(wal.Finish([.. leftOver.Where(item => !damaged.ContainsKey(item.Key)).SelectMany(item => item.Value)])),
+            WithSequence(wal.Finish([.. leftOver])),
             _lost,
             damaged.Count);
     }

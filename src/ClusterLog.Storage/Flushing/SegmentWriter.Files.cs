@@ -72,6 +72,23 @@ internal sealed partial class SegmentWriter
         return true;
     }
 
+    /// <summary>
+    /// Saves the indexes of open segments, so that the next start need not scan them. Thousands would delay the stop,
+    /// so the largest come first and the time is limited.
+    /// </summary>
+    public void SaveIndexes(IEnumerable<GroupProgress> groups)
+    {
+        var started = _time.GetTimestamp();
+        var open = groups
+            .Where(progress => !progress.Removed && _active.ContainsKey(progress.Group))
+            .SelectMany(static progress => progress.Segments.Items.TakeLast(1))
+            .OrderByDescending(static segment => segment.FileLength);
+        foreach (var segment in open.TakeWhile(_ => _time.GetElapsedTime(started) < SaveIndexesTimeMax))
+        {
+            SaveIndex(segment);
+        }
+    }
+
     private void SaveIndex(SegmentSnapshot segment)
     {
         try

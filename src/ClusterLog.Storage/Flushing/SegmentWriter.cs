@@ -22,6 +22,8 @@ internal sealed partial class SegmentWriter : IDisposable
     private const int BufferBytes = 4 << 20;
     private const int SpareEntryListsMax = 32;
 
+    private static readonly TimeSpan SaveIndexesTimeMax = TimeSpan.FromSeconds(5);
+
     private readonly IStorageDisk _disk;
     private readonly StorageOptions _options;
     private readonly StorageCounters _counters;
@@ -160,18 +162,6 @@ internal sealed partial class SegmentWriter : IDisposable
         }
 
         Advanced();
-    }
-
-    /// <summary>Saves the index of each segment that is still open, so that the next start need not scan it.</summary>
-    public void SaveIndexes(IEnumerable<GroupProgress> groups)
-    {
-        foreach (var progress in groups)
-        {
-            if (!progress.Removed && _active.ContainsKey(progress.Group) && progress.Segments.Items.Count > 0)
-            {
-                SaveIndex(progress.Segments.Items[^1]);
-            }
-        }
     }
 
     private void Do(SegmentWrite write)

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Runtime.ExceptionServices;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Foundation;
@@ -10,13 +9,14 @@ namespace ClusterLog.Storage.Segments;
 /// <summary>
 /// Finds out at start what a group's segments hold. What the index file covers is believed (each read checks again);
 /// the rest is scanned. A bad end of the last segment is dropped: the WAL still has what was there, or its mark says
-/// that it must not be missing. Anything bad before that is corruption.
+/// that it must not be missing. Anything bad before that is corruption. Different groups may be recovered at once.
 /// </summary>
 internal sealed class SegmentRecovery
 {
     private readonly IStorageDisk _disk;
     private readonly SegmentInspector _inspector;
     private readonly List<SegmentSnapshot> _uncertain = [];
+    private readonly Lock _gate = new();
 
     public SegmentRecovery(IStorageDisk disk)
     {
@@ -88,18 +88,9 @@ internal sealed class SegmentRecovery
     /// What was scanned may have been written and not synced when the process died; it counts as durable from here on.
     /// With thousands of groups nearly all of a start would be this, one after the other.
     /// </summary>
-    public void MakeFoundDurable()
+    public void MakeFoundDurable(SyncThreads threads)
     {
-        try
-        {
-            Parallel.ForEach(
-                _uncertain, new ParallelOptions { MaxDegreeOfParallelism = _disk.SyncsAtOnceMax }, _inspector.MakeDurable);
-        }
-        catch (AggregateException errors)
-        {
-            ExceptionDispatchInfo.Throw(errors.InnerExceptions[0]);
-        }
-
+        threads.Run(_uncertain, _inspector.MakeDurable);
         if (_uncertain.Count > 0)
         {
             _disk.SyncDirectory(StorageLayout.SegmentsFolder);
@@ -137,7 +128,10 @@ internal sealed class SegmentRecovery
 
         if (found.Good is { } segment && found.IsScanned)
         {
-            _uncertain.Add(segment);
+            lock (_gate)
+            {
+                _uncertain.Add(segment);
+            }
         }
 
         return found.Good;
