@@ -145,7 +145,7 @@ public enum ErrorCode : short
     MetadataNotAvailable = 28,
 
     /// <summary>The cluster has reached its topic or partition limit.</summary>
-    /// <remarks>Delete topics, or raise <c>Topics.TopicsMax</c>.</remarks>
+    /// <remarks>Delete topics, or raise <c>Topics.TopicsMax</c> or <c>Topics.ReplicasPerBrokerMax</c>.</remarks>
     TooManyTopics = 29,
 
     /// <summary>A field or setting is invalid.</summary>

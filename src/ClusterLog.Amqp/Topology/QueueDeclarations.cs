@@ -146,14 +146,14 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
         {
             await CreateQueueAsync(name, definition with { DeadLetterBuffer = buffer }, cancellationToken);
         }
-        catch (ClusterLogException error) when (error.Code == ErrorCode.TenantLimitExceeded)
+        catch (ClusterLogException error) when (error.Code is ErrorCode.TenantLimitExceeded or ErrorCode.TooManyTopics)
         {
             await DeleteUnusedBufferAsync(buffer, cancellationToken);
             throw;
         }
     }
 
-    /// <summary>Frees the tenant's room at once, so that a smaller declaration fits.</summary>
+    /// <summary>Frees the room at once, so that a smaller declaration fits.</summary>
     private async Task DeleteUnusedBufferAsync(string buffer, CancellationToken cancellationToken)
     {
         try

@@ -71,6 +71,7 @@ internal static class BrokerOptionsMapping
     {
         BrokerCount = options.Cluster.Count,
         TopicsMax = options.Topics.TopicsMax,
+        ReplicasPerBrokerMax = options.Topics.ReplicasPerBrokerMax,
         PartitionsPerTopicMax = options.Topics.PartitionsPerTopicMax,
         PartitionsDefault = options.Topics.PartitionsDefault,
         ReplicasDefault = options.Topics.ReplicasDefault,

@@ -79,6 +79,7 @@ internal static partial class BrokerOptionsValidator
             .DependingOn("Topics.PartitionsPerTopicMax"),
         OptionRule.Number("Topics.ReplicasDefault", o => o.Topics.ReplicasDefault, 1, 7),
         OptionRule.Number("Topics.TopicsMax", o => o.Topics.TopicsMax, 1, 1_000_000),
+        OptionRule.Number("Topics.ReplicasPerBrokerMax", o => o.Topics.ReplicasPerBrokerMax, 1, 10_000_000),
         OptionRule.Number("Topics.PartitionsPerTopicMax", o => o.Topics.PartitionsPerTopicMax, 1, 100_000),
         Timeout("Topics.CreateTimeout", o => o.Topics.CreateTimeout),
     ];

@@ -125,6 +125,9 @@ internal static partial class SettingTable
         Setting.Number("Topics.PartitionsPerTopicMax", null,
             "Maximum partitions per topic. More fail with InvalidPartitionCount.",
             o => o.Topics.PartitionsPerTopicMax, (o, v) => o.Topics.PartitionsPerTopicMax = v),
+        Setting.Number("Topics.ReplicasPerBrokerMax", null,
+            "Maximum partition replicas on one broker. Creates and manual moves beyond it fail with TooManyTopics.",
+            o => o.Topics.ReplicasPerBrokerMax, (o, v) => o.Topics.ReplicasPerBrokerMax = v),
         Setting.Time("Topics.CreateTimeout", null, "Default timeout for creating a topic.",
             o => o.Topics.CreateTimeout, (o, v) => o.Topics.CreateTimeout = v),
     ];

@@ -51,6 +51,7 @@ public sealed class LimitsPageTests
         ["Tiered objects per partition"] = RemoteManifest.SegmentsMax,
         ["Backups holding a partition"] = BackupHolds.CountMax,
         ["`Topics.TopicsMax`"] = new TopicOptions().TopicsMax,
+        ["`Topics.ReplicasPerBrokerMax`"] = new TopicOptions().ReplicasPerBrokerMax,
         ["`Topics.PartitionsPerTopicMax`"] = new TopicOptions().PartitionsPerTopicMax,
         ["Partitions per topic, whatever the setting"] = MetadataLimits.PartitionsPerTopicMax,
         ["Replicas per partition"] = MetadataLimits.ReplicasMax,

@@ -22,6 +22,12 @@ internal sealed class TopicOptions
     public int PartitionsPerTopicMax { get; set; } = 1_000;
 
     /// <summary>
+    /// Most partition replicas on one broker; 1 to 10,000,000. More is refused with TooManyTopics. The default of
+    /// 51,000 is tested with 1 GiB per broker, and leaves room for internal topics beside 50,000 partitions.
+    /// </summary>
+    public int ReplicasPerBrokerMax { get; set; } = 51_000;
+
+    /// <summary>
     /// How long creating a topic may take where the client names no time; default 30 s; 100 ms to 10 min.
     /// </summary>
     public TimeSpan CreateTimeout { get; set; } = TimeSpan.FromSeconds(30);

@@ -18,6 +18,9 @@ internal sealed record MetadataOptions
     /// <summary>The most partitions of one topic. 1,000.</summary>
     public int PartitionsPerTopicMax { get; init; } = 1_000;
 
+    /// <summary>The most partition replicas on one broker. 51,000.</summary>
+    public int ReplicasPerBrokerMax { get; init; } = 51_000;
+
     /// <summary>Partitions of a topic whose creator asks for 0. 1.</summary>
     public int PartitionsDefault { get; init; } = 1;
 

@@ -63,8 +63,11 @@ internal sealed class MetadataState
         Volatile.Write(ref _snapshot, snapshot);
     }
 
-    public static Applied Apply(MetadataSnapshot before, MetadataCommand command) =>
-        TenantLimitRules.Enforce(before, command, ApplyRules(before, command));
+    public static Applied Apply(MetadataSnapshot before, MetadataCommand command)
+    {
+        var applied = TenantLimitRules.Enforce(before, command, ApplyRules(before, command));
+        return ReplicaLimitRules.Enforce(before, command, applied);
+    }
 
     // Each family of commands has a class of pure rules. They validate again, since the proposer may have seen an older state.
     private static Applied ApplyRules(MetadataSnapshot before, MetadataCommand command) => command switch

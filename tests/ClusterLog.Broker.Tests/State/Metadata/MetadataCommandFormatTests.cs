@@ -11,6 +11,7 @@ public sealed class MetadataCommandFormatTests
 
     private const string Guard = "943CA161C410000102030405060708090A0B0C0D0E0F";
     private const string DeleteTopic = "9203A161";
+    private const string FiveReplicas = "93CC9C05";
 
     private static readonly IReadOnlyList<Type> Commands = WireSamples.Cases(typeof(MetadataCommand));
 
@@ -74,12 +75,24 @@ public sealed class MetadataCommandFormatTests
     [InlineData(Guard + "927D" + DeleteTopic)]
     [InlineData(Guard + "945DA16101C2")]
     [InlineData("927D" + "927D" + DeleteTopic)]
+    [InlineData(FiveReplicas + FiveReplicas + DeleteTopic)]
+    [InlineData(FiveReplicas + "927D" + DeleteTopic)]
+    [InlineData(Guard + FiveReplicas + DeleteTopic)]
     [InlineData("945B" + "C400" + "C400" + "90")]
     [InlineData("945B" + "C400" + "C404" + DeleteTopic + "90")]
     public void Decode_CommandThatItsEnvelopeCannotContain_IsRejected(string hex)
     {
         Assert.Null(MetadataCommandCodec.Decode(Convert.FromHexString(hex), out var error));
         Assert.NotNull(error);
+    }
+
+    [Fact]
+    public void Decode_AllEnvelopes_NestInOneOrder()
+    {
+        var bytes = Convert.FromHexString("927D" + FiveReplicas + Guard + DeleteTopic);
+        var command = MetadataCommandCodec.Decode(bytes, out _);
+        Assert.True(command is { IgnoresTenantLimits: true, ReplicasPerBrokerMax: 5, Guard: not null });
+        Assert.Equal(bytes, MetadataCommandCodec.Encode(command).ToArray());
     }
 
     [Fact]

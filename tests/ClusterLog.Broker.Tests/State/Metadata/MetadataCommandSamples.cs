@@ -50,7 +50,7 @@ internal static class MetadataCommandSamples
     };
 
     private static MetadataCommand Plain(MetadataCommand command) =>
-        command with { Guard = null, IgnoresTenantLimits = false };
+        command with { Guard = null, IgnoresTenantLimits = false, ReplicasPerBrokerMax = 0 };
 
     private static KeyValuePair<string, string>[] Some(WireSamples samples, string[] settings) =>
     [

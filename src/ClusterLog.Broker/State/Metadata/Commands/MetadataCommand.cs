@@ -19,6 +19,11 @@ internal abstract record MetadataCommand
     /// <summary>Set by a restore, from feature level 23 on.</summary>
     public bool IgnoresTenantLimits { get; init; }
 
+    /// <summary>
+    /// The proposing leader's limit, so that all replicas apply the same one; 0 for none. Set from feature level 26 on.
+    /// </summary>
+    public int ReplicasPerBrokerMax { get; init; }
+
     /// <summary>The feature level that the command's values need, if it can be above that of its kind.</summary>
     public virtual (int Level, string What) NeededByValues() => FeatureGate.None;
 }

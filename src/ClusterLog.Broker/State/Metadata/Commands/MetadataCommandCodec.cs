@@ -11,6 +11,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// 60   [60, topic, topicId, command]              Guard; the command is no envelope and no catalog command
 /// 123  [123, changeId, change, administrator]     kind 70 with a TenantAdministrator
 /// 125  [125, command]                             IgnoresTenantLimits; only as the outermost command
+/// 156  [156, max, command]                        ReplicasPerBrokerMax; outermost, or inside kind 125
 /// </code>
 /// </summary>
 [CommandFamily(typeof(MetadataCommand), "a metadata command")]
@@ -19,6 +20,7 @@ internal static partial class MetadataCommandCodec
     private const int Guarded = 60;
     private const int AlterTenantSecurity = 123;
     private const int IgnoreTenantLimits = 125;
+    private const int LimitReplicas = 156;
 
     private static bool TryWrite(ref WireWriter writer, MetadataCommand command)
     {
@@ -27,6 +29,11 @@ internal static partial class MetadataCommandCodec
             case { IgnoresTenantLimits: true }:
                 WriteHeader(ref writer, IgnoreTenantLimits, 1);
                 Write(ref writer, command with { IgnoresTenantLimits = false });
+                return true;
+            case { ReplicasPerBrokerMax: > 0 }:
+                WriteHeader(ref writer, LimitReplicas, 2);
+                writer.Write(command.ReplicasPerBrokerMax);
+                Write(ref writer, command with { ReplicasPerBrokerMax = 0 });
                 return true;
             case { Guard: { } guard }:
                 WriteHeader(ref writer, Guarded, 3);
@@ -78,11 +85,26 @@ internal static partial class MetadataCommandCodec
         return command is null ? null : command with { IgnoresTenantLimits = true };
     }
 
+    [Command(LimitReplicas)]
+    private static MetadataCommand? ReadLimitingReplicas(ref WireReader reader, int count)
+    {
+        StateFields.Require(ref reader, count, 2, "a command with a replica limit");
+        var max = reader.ReadInt32();
+        if (max < 1)
+        {
+            reader.Fail("a replica limit of at least 1", $"{max}");
+        }
+
+        var command = ReadInner(ref reader, LimitReplicas);
+        StateFields.SkipRest(ref reader, count, 2);
+        return command is null ? null : command with { ReplicasPerBrokerMax = max };
+    }
+
     /// <summary>Reads the command in an envelope. Checking its kind first bounds the recursion.</summary>
     private static MetadataCommand? ReadInner(ref WireReader reader, int envelope)
     {
         var (count, kind) = (reader.ReadArrayHeader(), reader.ReadInt32());
-        if (kind == envelope || kind == IgnoreTenantLimits)
+        if (kind == envelope || kind == IgnoreTenantLimits || (kind == LimitReplicas && envelope == Guarded))
         {
             reader.Fail($"a command that kind {envelope} can contain", $"kind {kind}");
         }

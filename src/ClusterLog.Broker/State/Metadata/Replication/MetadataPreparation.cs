@@ -15,6 +15,10 @@ internal static class MetadataPreparation
     /// <summary>The command to propose, or the result with which it is refused.</summary>
     public static (MetadataCommand? Command, MetadataResult? Refusal) Prepare(
         MetadataCommand command, MetadataSnapshot snapshot, MetadataOptions options) =>
+        ReplicaLimitRules.Prepare(PrepareByKind(command, snapshot, options), snapshot, options.ReplicasPerBrokerMax);
+
+    private static (MetadataCommand? Command, MetadataResult? Refusal) PrepareByKind(
+        MetadataCommand command, MetadataSnapshot snapshot, MetadataOptions options) =>
         command switch
         {
             CreateTopicCommand { CreationId: InternalTopics.CreationId } create => PrepareInternal(create, snapshot, options),
@@ -150,14 +154,18 @@ internal static class MetadataPreparation
         [.. snapshot.Brokers.Values.Where(static broker => broker.State == BrokerState.Active).Select(static broker => broker.BrokerId)];
 
     private static ImmutableArray<ImmutableArray<int>> Place(
-        MetadataSnapshot snapshot, int[] brokers, int partitions, int replicas, MetadataOptions options) =>
-        Placement.Spread(
-            brokers,
+        MetadataSnapshot snapshot, int[] brokers, int partitions, int replicas, MetadataOptions options)
+    {
+        var load = Placement.LoadOf(snapshot);
+        var withRoom = Array.FindAll(brokers, broker => load[broker].Replicas < options.ReplicasPerBrokerMax);
+        return Placement.Spread(
+            withRoom.Length >= replicas ? withRoom : brokers,
             partitions,
             replicas,
-            Placement.LoadOf(snapshot),
+            load,
             broker => snapshot.Brokers[broker].Rack,
             options.FitnessOf);
+    }
 
     private static (MetadataCommand? Command, MetadataResult? Refusal) PrepareMore(
         AddPartitionsCommand add, MetadataSnapshot snapshot, MetadataOptions options)
