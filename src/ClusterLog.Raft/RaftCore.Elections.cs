@@ -31,7 +31,7 @@ internal sealed partial class RaftCore
 
     private void TickElection()
     {
-        _electionElapsed++;
+        _electionElapsed += CountsTowardsTimeouts ? 1 : 0;
         var isAlone = Configuration.IsOnlyVoter(_self) && Role == RaftRole.Follower;
         if (!isAlone && _electionElapsed < _electionTimeout)
         {

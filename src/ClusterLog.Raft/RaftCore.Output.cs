@@ -143,7 +143,7 @@ internal sealed partial class RaftCore
     private void TickStorage()
     {
         var waits = _durableSequence < _issuedSequence;
-        _ticksWithoutDurable = waits ? _ticksWithoutDurable + 1 : 0;
+        _ticksWithoutDurable = waits ? _ticksWithoutDurable + (CountsTowardsTimeouts ? 1 : 0) : 0;
     }
 
     private void FlushAppends()

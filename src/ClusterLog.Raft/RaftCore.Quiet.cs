@@ -104,7 +104,19 @@ internal sealed partial class RaftCore
     /// <summary>What is said of one replica of a broker holds for all: it is the broker that is down.</summary>
     private static ReplicaId BrokerOf(ReplicaId replica) => replica with { Incarnation = 0 };
 
-    private bool IsDown(ReplicaId replica) => _down.Exists(absence => absence.Broker == BrokerOf(replica));
+    private bool IsDown(ReplicaId replica)
+    {
+        // No lambda: this runs in every tick of every leader.
+        foreach (var absence in _down)
+        {
+            if (absence.Broker == BrokerOf(replica))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>Whether what was said to be gone is the leader itself, and not a replica that stood in its place before.</summary>
     private bool IsLeaderDown() =>
@@ -150,7 +162,7 @@ internal sealed partial class RaftCore
             return false;
         }
 
-        if (++_idleTicks < _options.ElectionTicks)
+        if (++_idleTicks < IdleTicksBeforeQuiet && _quietRound == 0)
         {
             return false;
         }
@@ -158,6 +170,10 @@ internal sealed partial class RaftCore
         if (_quietRound == 0)
         {
             _quietRound = ++_round;
+            if (IsUnderLoad)
+            {
+                _heartbeatElapsed = _options.HeartbeatTicks;
+            }
         }
 
         IsQuiet = HaveFollowersFallenQuiet();
@@ -212,7 +228,7 @@ internal sealed partial class RaftCore
     /// while quiet itself, on a broker that is up, and then nobody would ever wake either.
     /// </summary>
     private bool IsAway(Progress member)
-        => member.TicksSilent >= _options.ElectionTicks && (IsDown(member.Id) || HasSuccessor(member.Id));
+        => member.TicksSilent >= SilentTicksBeforeAway && (IsDown(member.Id) || HasSuccessor(member.Id));
 
     /// <summary>Whether another replica has taken the member's place on its broker: this one never comes back.</summary>
     private bool HasSuccessor(ReplicaId replica)

@@ -60,7 +60,7 @@ internal sealed partial class RaftCore
         }
 
         _heartbeatElapsed++;
-        _electionElapsed++;
+        _electionElapsed += CountsTowardsTimeouts ? 1 : 0;
         if (_electionElapsed >= _options.ElectionTicks)
         {
             _electionElapsed = 0;

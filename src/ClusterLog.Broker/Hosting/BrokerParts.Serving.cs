@@ -89,7 +89,7 @@ internal sealed partial class BrokerParts
 
     // One for all groups of a shard, on whose thread it is used: thousands of their own would cost more than the rest.
     private Random[] ShardRandoms =>
-        field ??= [.. Enumerable.Range(0, Options.Shards).Select(shard => NewRandom(shard + ShardRandom))];
+        field ??= [.. Enumerable.Range(0, Shards.Count).Select(shard => NewRandom(shard + ShardRandom))];
 
     private int QueueRecordsMax => Math.Min(Options.Limits.QueueRecordsMax, Options.Limits.PeerFrameBytesMax / QueueRecordBytesMax);
 

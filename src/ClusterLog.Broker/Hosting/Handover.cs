@@ -6,11 +6,6 @@ namespace ClusterLog.Broker.Hosting;
 /// <summary>Gives away every group that this broker leads and another could, before it stops.</summary>
 internal static class Handover
 {
-    /// <summary>
-    /// The most groups of one shard on their way to others: each is an election, and thousands at once would time out.
-    /// </summary>
-    private const int UnderWayMax = AwakeReplicas.AdmittedPerTickMax;
-
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>
@@ -28,8 +23,7 @@ internal static class Handover
         {
             // Who keeps up takes over at once. Should nobody for a good while, a leader that is behind is better than none.
             var anyone = time.GetElapsedTime(progressed) >= patience / 3;
-            shards.PostToAll(new HandoverWork(plan, anyone));
-            var left = (await shards.AskAllAsync(CountLeft)).Sum();
+            var left = (await shards.AskAllAsync(shard => Advance(shard, plan, anyone))).Sum();
             if (left < least)
             {
                 (least, progressed) = (left, time.GetTimestamp());
@@ -44,20 +38,21 @@ internal static class Handover
         }
     }
 
-    private static int CountLeft(Shard shard) => shard.Replicas.Count(static replica => replica.CanBeHandedOver);
-
-    private sealed class HandoverWork(LeaderPlan plan, bool anyone) : IShardWork
+    /// <summary>Starts transfers, up to the shard's limit in flight. Returns how many groups are left.</summary>
+    public static int Advance(Shard shard, LeaderPlan plan, bool anyone)
     {
-        public void Run(Shard shard)
+        shard.IsHandingOver = true;
+        Replica[] left = [.. shard.Replicas.Where(static replica => replica.CanBeHandedOver)];
+        var room = shard.Services.Pacing.ElectionsMax - left.Count(static replica => replica.IsBeingHandedOver);
+        foreach (var replica in left.Where(static replica => !replica.IsBeingHandedOver).TakeWhile(_ => room > 0))
         {
-            shard.IsHandingOver = true;
-            var room = UnderWayMax - shard.Replicas.Count(static replica => replica.IsBeingHandedOver);
-            var next = shard.Replicas.Where(static replica => replica.CanBeHandedOver && !replica.IsBeingHandedOver);
-            foreach (var replica in next.Take(Math.Max(0, room)))
-            {
-                var wanted = plan.LeaderOf(replica.Group).Leader;
-                Shard.Guard(replica, (wanted, anyone), static (leader, to) => leader.HandOver(to.anyone, to.wanted));
-            }
+            var wanted = plan.LeaderOf(replica.Group).Leader;
+            Shard.Guard(replica, (wanted, anyone), static (leader, to) => leader.HandOver(to.anyone, to.wanted));
+
+            // A group whose followers are behind takes no room from the others.
+            room -= replica.IsBeingHandedOver ? 1 : 0;
         }
+
+        return left.Length;
     }
 }

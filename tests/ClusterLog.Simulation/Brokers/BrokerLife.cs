@@ -267,6 +267,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         Metrics = SharedMetrics.Instance,
         Time = Clock,
         Raft = _world.Settings.ToRaftOptions(),
+        Pacing = _world.Settings.Pacing,
         Checkpoints = _world.Settings.Checkpoints,
         FeatureLevel = () => Metadata.Snapshot.FeatureLevel switch
         {

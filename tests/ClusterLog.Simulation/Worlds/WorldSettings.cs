@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Foundation;
 
@@ -61,6 +62,12 @@ internal sealed class WorldSettings
             DelayedMax = random.Next(4, 20),
             OfKeyMax = random.Next(4, 10),
             OfKeysMax = random.Next(4, 40),
+        };
+        Pacing = random.Next(4) > 0 ? new ShardPacing() : new ShardPacing
+        {
+            ReplicasPerTickMax = random.Next(2, 6),
+            ElectionsPerTickMax = 1,
+            ElectionsMax = random.Next(1, 3),
         };
     }
 
@@ -133,6 +140,9 @@ internal sealed class WorldSettings
 
     /// <summary>How much leaders know of such queues: mostly so little that they read the log again and again.</summary>
     public BacklogSizes Backlogs { get; init; } = new();
+
+    /// <summary>In a quarter of the seeds so small that a few groups take turns as thousands do.</summary>
+    public ShardPacing Pacing { get; init; }
 
     /// <summary>How often replicas capture their states, so that logs are trimmed and snapshots are sent.</summary>
     public CheckpointOptions Checkpoints { get; init; }

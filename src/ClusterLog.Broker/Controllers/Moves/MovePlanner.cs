@@ -31,6 +31,12 @@ internal static class MovePlanner
         int movesMax,
         Func<int, BrokerFitness>? fitnessOf = null)
     {
+        // The usual case while a broker restarts. Sorting all partitions each second would slow its recovery.
+        if (!snapshot.IsRebalancing && !IsAnythingUnfit(snapshot, gone))
+        {
+            return [];
+        }
+
         var ledger = new BrokerLedger(snapshot, reachable, fitnessOf);
         var isUnfit = UnfitOf(snapshot, gone);
         var moves = new List<PlannedMove>();
@@ -71,9 +77,19 @@ internal static class MovePlanner
         || !snapshot.Brokers.TryGetValue(broker, out var info)
         || info.State == BrokerState.Draining;
 
-    private static bool IsUnfit(MetadataSnapshot snapshot, PartitionInfo partition, Func<int, bool> isUnfit) =>
-        partition.Replicas.Length != partition.ReplicaCountIn(snapshot)
-        || partition.Replicas.Any(replica => isUnfit(replica.Value));
+    private static bool IsUnfit(MetadataSnapshot snapshot, PartitionInfo partition, Func<int, bool> isUnfit)
+    {
+        // No lambda: this runs for every partition each second while a broker is down.
+        foreach (var replica in partition.Replicas)
+        {
+            if (isUnfit(replica.Value))
+            {
+                return true;
+            }
+        }
+
+        return partition.Replicas.Length != partition.ReplicaCountIn(snapshot);
+    }
 
     private static int Urgency(
         MetadataSnapshot snapshot, PartitionInfo partition, IReadOnlySet<int> gone, Func<int, bool> isUnfit) =>

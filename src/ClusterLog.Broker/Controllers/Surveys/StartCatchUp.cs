@@ -17,6 +17,9 @@ internal sealed class StartCatchUp(IShards shards, Func<Task<IReadOnlyList<Group
     /// <summary>The longest wait for a leader.</summary>
     public static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(5);
 
+    /// <summary>The most groups asked at a time. Each question wakes its group on every broker.</summary>
+    private const int QuestionsMax = 1024;
+
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
 
     private volatile int _behind;
@@ -49,13 +52,21 @@ internal sealed class StartCatchUp(IShards shards, Func<Task<IReadOnlyList<Group
         while (waiting.Length > 0)
         {
             _behind = waiting.Length;
-            var deadline = time.GetMilliseconds() + (long)TimeMax.TotalMilliseconds;
-            var asked = waiting.Select(group => AskAsync(group, deadline)).ToArray();
-            var reached = await Task.WhenAll(asked).WaitAsync(cancellationToken);
-            waiting = [.. waiting.Where((_, i) => !reached[i])];
+            var unreached = new List<GroupId>();
+            foreach (var groups in waiting.Chunk(QuestionsMax))
+            {
+                var deadline = time.GetMilliseconds() + (long)TimeMax.TotalMilliseconds;
+                var asked = groups.Select(group => AskAsync(group, deadline)).ToArray();
+                var reached = await Task.WhenAll(asked).WaitAsync(cancellationToken);
+                unreached.AddRange(groups.Where((_, i) => !reached[i]));
+            }
+
+            waiting = [.. unreached];
             if (waiting.Length > 0)
             {
-                await Task.Delay(RetryInterval, time, cancellationToken);
+                // A round visits every waiting group, so many of them are asked less often.
+                var pause = RetryInterval * Math.Max(1, waiting.Length / (8.0 * QuestionsMax));
+                await Task.Delay(pause, time, cancellationToken);
             }
         }
     }

@@ -23,6 +23,9 @@ internal sealed class SyncReporter : IAsyncDisposable
     /// <summary>The interval otherwise: a survey visits every replica.</summary>
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(2);
 
+    /// <summary>The least interval per partition, so that surveys of a large cluster take little CPU.</summary>
+    private static readonly TimeSpan IntervalPerPartition = TimeSpan.FromMicroseconds(100);
+
     private static readonly TimeSpan SendTimeout = TimeSpan.FromSeconds(1);
 
     private readonly int _broker;
@@ -86,7 +89,10 @@ internal sealed class SyncReporter : IAsyncDisposable
         var (tenants, silent) = (snapshot.Security.Tenants, Tenants.FindSilent(snapshot.Brokers.Keys));
         var hasChanged = (own.Fitness, own.Replicas.Count) != _reported || !connected.SequenceEqual(_connected)
             || !ReferenceEquals(tenants, _surveyed.Tenants) || (!tenants.IsEmpty && silent.Count != _surveyed.Silent);
-        if (!hasChanged && !Table.IsAnyCatchingUp && _time.GetElapsedTime(_reportedAt) < IdleInterval)
+        var age = _time.GetElapsedTime(_reportedAt);
+        var isDue = age >= IntervalPerPartition * snapshot.ByGroup.Count
+            && (age >= IdleInterval || Table.IsAnyCatchingUp);
+        if (!hasChanged && !isDue)
         {
             Tenants.Refresh(tenants.All, CountLeaders(snapshot));
             return;

@@ -31,7 +31,8 @@ internal sealed class SyncTable(int self, Func<int, bool> isConnected)
                 _reports.Remove(down);
             }
 
-            var merged = new Dictionary<(GroupId, int), ReplicaHealth>();
+            var entries = _reports.Values.Sum(static one => one.Replicas.Count);
+            var merged = new Dictionary<(GroupId, int), ReplicaHealth>(entries);
             foreach (var (group, holder, health) in _reports.Values.SelectMany(static one => one.Replicas))
             {
                 if (health > merged.GetValueOrDefault((group, holder)))

@@ -1,9 +1,11 @@
+using ClusterLog.Raft;
+
 namespace ClusterLog.Broker.Replication.Shards;
 
 /// <summary>
-/// The replicas of a shard that are ticked: all but the quiet ones, so that ten thousand idle groups cost nothing. Those
-/// that would campaign all at once, which are new ones after a start and the followers of a broker that went down, wait
-/// to be admitted, so many in a tick (raft-notes rule 14).
+/// The replicas of a shard that are ticked: all but the quiet ones, so that idle groups cost nothing. A tick reaches a
+/// bounded number of them, which bounds the rate of heartbeats. Those that would campaign all at once, after a start or
+/// the loss of a broker, wait in the <see cref="ElectionQueue"/>.
 /// </summary>
 /// <remarks>
 /// Why no group sleeps for ever without a leader that works. A replica sleeps only while its core is quiet, which a
@@ -23,23 +25,28 @@ namespace ClusterLog.Broker.Replication.Shards;
 /// And a leader that waits for a follower which is down, or has stopped, does so awake or was told of it in these ways.
 /// Owned by the shard.
 /// </remarks>
-internal sealed class AwakeReplicas
+internal sealed class AwakeReplicas(ShardPacing pacing, RaftOptions raft)
 {
-    /// <summary>
-    /// The most replicas that a tick admits to campaign. All elections at once would take longer each than their
-    /// timeouts, and so be held again.
-    /// </summary>
-    public const int AdmittedPerTickMax = 128;
+    /// <summary>Election timeouts for which the load is remembered, because peers may still be behind.</summary>
+    private const int LoadTimeouts = 5;
 
     private readonly List<Replica> _awake = [];
-
-    // Those that are the first choice to lead come first: by the time that the others' turn comes, most have a leader.
-    private readonly Queue<Replica> _preferred = new();
-    private readonly Queue<Replica> _others = new();
     private int _waiting;
+    private int _loadTicksLeft;
+
+    // The replicas below this position have yet to be ticked in the current pass.
+    private int _unticked;
+
+    public ElectionQueue Elections { get; } = new(pacing, raft);
 
     /// <summary>The replicas that are ticked or are to be ticked soon.</summary>
     public int Count => _awake.Count + _waiting;
+
+    /// <summary>Whether leaderless replicas wait for their turn to campaign.</summary>
+    public bool HasWaiting => _waiting > 0;
+
+    /// <summary>Whether more replicas have recently needed ticks than one tick reaches.</summary>
+    public bool IsUnderLoad => _loadTicksLeft > 0;
 
     /// <summary>Ticks a replica from the next tick on.</summary>
     public void Wake(Replica replica)
@@ -58,19 +65,13 @@ internal sealed class AwakeReplicas
         _awake.Add(replica);
     }
 
-    /// <summary>Ticks a replica once its turn has come.</summary>
-    /// <param name="isPreferred">It is the one that should lead the group now.</param>
-    public void WakeInTurn(Replica replica, bool isPreferred)
+    /// <summary>Ticks a replica once its turn has come. One that waits already keeps its earlier place too.</summary>
+    public void WakeInTurn(Replica replica, ElectionPriority priority)
     {
-        if (replica.Pace == ReplicaPace.Waiting)
-        {
-            return;
-        }
-
+        Elections.Enqueue(replica, priority);
         Sleep(replica);
         replica.Pace = ReplicaPace.Waiting;
         _waiting++;
-        (isPreferred ? _preferred : _others).Enqueue(replica);
     }
 
     /// <summary>Ticks a replica no more.</summary>
@@ -92,40 +93,36 @@ internal sealed class AwakeReplicas
         replica.Pace = ReplicaPace.Asleep;
     }
 
-    /// <summary>One tick: admits those whose turn it is, ticks who is awake, and lets sleep who has become quiet.</summary>
-    public void Tick(long nowMilliseconds)
+    /// <summary>Stops ticking a replica that has become quiet.</summary>
+    public void SleepIfQuiet(Replica replica)
     {
-        Admit();
-
-        // From the end, so that one that falls asleep is replaced by one that has been ticked.
-        for (var i = _awake.Count - 1; i >= 0; i--)
+        if (replica.Pace != ReplicaPace.Asleep && replica.IsQuiet && !replica.IsActive)
         {
-            var replica = _awake[i];
-            if (replica.IsQuiet && !replica.IsActive)
-            {
-                Sleep(replica);
-                replica.TrimExcess();
-            }
-            else
-            {
-                Shard.Guard(replica, nowMilliseconds, static (ticking, now) => ticking.Tick(now));
-            }
+            Sleep(replica);
+            replica.TrimExcess();
         }
     }
 
-    private void Admit()
+    /// <summary>Ticks the replicas that are in an election, and the next of the others.</summary>
+    public void Tick(long nowMilliseconds)
     {
-        for (var admitted = 0; admitted < AdmittedPerTickMax;)
-        {
-            if (!_preferred.TryDequeue(out var replica) && !_others.TryDequeue(out replica))
-            {
-                return;
-            }
+        _loadTicksLeft = Count > pacing.ReplicasPerTickMax
+            ? LoadTimeouts * raft.ElectionTicks
+            : Math.Max(0, _loadTicksLeft - 1);
+        Elections.Advance(this);
+        Elections.TickInFlight(nowMilliseconds);
 
-            if (replica.Pace == ReplicaPace.Waiting)
+        // From the end, so that one that falls asleep is replaced by one that has been ticked.
+        var isNewPass = _unticked == 0 || _awake.Count <= pacing.ReplicasPerTickMax;
+        _unticked = isNewPass ? _awake.Count : Math.Min(_unticked, _awake.Count);
+        for (var left = pacing.ReplicasPerTickMax; left > 0 && _unticked > 0;)
+        {
+            var replica = _awake[--_unticked];
+            if (!replica.HasElectionSlot)
             {
-                Wake(replica);
-                admitted++;
+                left--;
+                Shard.Guard(replica, nowMilliseconds, static (ticking, now) => ticking.Tick(now));
+                SleepIfQuiet(replica);
             }
         }
     }

@@ -43,6 +43,10 @@ internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSeco
     /// <summary>This replica has handed leadership over, and will hear in a moment who has it.</summary>
     public bool AwaitsSuccessor => _ticksToSuccessor > 0 && !replica.IsStopped && !replica.Leads && core.Leader.IsNone;
 
+    /// <summary>Whether this replica is the group's first choice of a leader among the connected brokers.</summary>
+    public bool IsFirstConnectedChoice =>
+        IsPreferredLeader || (isSecondChoice && !replica.Services.Peers.IsConnected(_firstChoice));
+
     /// <summary>Whether this replica is the group's first choice of a leader once a broker's is not there.</summary>
     public bool IsFirstChoiceWithout(ReplicaId peer) =>
         IsPreferredLeader || (isSecondChoice && _firstChoice.IsSameBroker(peer));
@@ -143,6 +147,16 @@ internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSeco
         }
     }
 
+    /// <summary>Starts a pre-vote without waiting for the election timeout, unless the group has a leader.</summary>
+    public void CampaignIfLeaderless()
+    {
+        if (!replica.IsStopped && core.Role == RaftRole.Follower && core.Leader.IsNone && !core.IsStorageStalled)
+        {
+            replica.Touch();
+            core.Campaign();
+        }
+    }
+
     public void NoteSuccession(bool wasBeingHandedOver)
     {
         if (wasBeingHandedOver && !replica.Leads)
@@ -173,7 +187,8 @@ internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSeco
     private void TickCore(Shard shard)
     {
         var wasBeingHandedOver = IsBeingHandedOver;
-        core.MayHandOver = shard.HandoversLeft > 0 && SpaceOf(_firstChoice) <= replica.Log.Storage.Space;
+        core.MayHandOver = replica.Leads && shard.MayHandOver
+            && SpaceOf(_firstChoice) <= replica.Log.Storage.Space;
         if (replica.Log.Storage.IsWritingLargeEntries)
         {
             // The other replicas write them too, so another leader would be no faster.
@@ -183,7 +198,7 @@ internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSeco
         core.Tick();
         if (!wasBeingHandedOver && IsBeingHandedOver)
         {
-            shard.HandoversLeft--;
+            shard.OnHandoverStarted(replica);
         }
 
         NoteSuccession(wasBeingHandedOver);

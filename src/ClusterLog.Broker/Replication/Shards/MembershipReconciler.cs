@@ -29,6 +29,9 @@ internal sealed class MembershipReconciler(Replica replica, RaftCore core)
     /// <summary>Whether the members, as this replica knows them, are those that the metadata wants, or no one has said.</summary>
     public bool IsAsAssigned => _assigned.IsEmpty || MembershipPlan.IsReached(replica.Configuration, _assigned, _assignedLearners);
 
+    /// <summary>Whether a leader has yet to find that the members are as assigned.</summary>
+    public bool HasWork => !_isAsAssigned;
+
     /// <summary>The voters that the metadata wants; empty until it has said.</summary>
     public ImmutableArray<ReplicaId> AssignedVoters => _assigned;
 

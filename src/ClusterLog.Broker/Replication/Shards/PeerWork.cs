@@ -48,7 +48,7 @@ internal sealed class PeerWork(ReplicaId peer, bool isUp) : IShardWork
         {
             if (isUp)
             {
-                Shard.Guard(replica, peer, static (told, up) => told.PeerUp(up));
+                shard.PeerUp(replica, peer);
             }
             else
             {

@@ -27,6 +27,9 @@ internal sealed partial class Replica
     /// <summary>For the shard: how the replica's clock goes.</summary>
     public ReplicaPace Pace { get; set; }
 
+    /// <summary>For the shard: true while the replica counts among the elections in flight.</summary>
+    public bool HasElectionSlot { get; set; }
+
     /// <summary>For the shard: where the replica stands among those awake, if it does.</summary>
     public int AwakeAt { get; set; }
 
@@ -40,6 +43,8 @@ internal sealed partial class Replica
             return;
         }
 
+        // A leader that changes its members must stay awake between the steps.
+        _core.IsUnderLoad = _shard.IsUnderLoad && !(Leads && _reconciler.HasWork);
         _handover.Tick(_shard);
         _reconciler.Tick();
         _requests.ExpireOlderThan(nowMilliseconds);
@@ -70,6 +75,10 @@ internal sealed partial class Replica
             var wasBeingHandedOver = IsBeingHandedOver;
             _core.Step(message);
             _handover.NoteSuccession(wasBeingHandedOver);
+            if (message is PreVoteRequest request)
+            {
+                _shard.OnPreVote(this, request);
+            }
         }
     }
 
@@ -78,7 +87,6 @@ internal sealed partial class Replica
     {
         if (!IsStopped)
         {
-            _shard.Touch(this);
             _core.PeerUp(peer);
         }
     }
@@ -95,7 +103,6 @@ internal sealed partial class Replica
     {
         if (!IsStopped)
         {
-            _shard.Touch(this);
             _core.PeerDown(peer, stoppedIn);
         }
     }

@@ -38,11 +38,24 @@ internal sealed partial class Replica
     /// <inheritdoc cref="LeaderHandover.AwaitsSuccessor"/>
     public bool AwaitsSuccessor => _handover.AwaitsSuccessor;
 
+    /// <inheritdoc cref="LeaderHandover.IsFirstConnectedChoice"/>
+    public bool IsFirstConnectedChoice => _handover.IsFirstConnectedChoice;
+
+    /// <inheritdoc cref="LeaderHandover.CampaignIfLeaderless"/>
+    public void CampaignIfLeaderless() => _handover.CampaignIfLeaderless();
+
     /// <inheritdoc cref="LeaderHandover.IsFirstChoiceWithout"/>
     public bool IsFirstChoiceWithout(ReplicaId peer) => _handover.IsFirstChoiceWithout(peer);
 
     /// <inheritdoc cref="LeaderHandover.PreferLeader"/>
-    public void PreferLeader(ReplicaId replica) => _handover.PreferLeader(replica);
+    public void PreferLeader(ReplicaId replica)
+    {
+        if (replica != PreferredLeader)
+        {
+            _handover.PreferLeader(replica);
+            _shard.OnPreferenceChanged(this);
+        }
+    }
 
     /// <inheritdoc cref="LeaderHandover.CampaignIfNew"/>
     public void CampaignIfNew() => _handover.CampaignIfNew();

@@ -9,6 +9,6 @@ internal enum ReplicaPace
     /// <summary>It stands still until its turn comes, for a new election would follow soon. Messages are taken meanwhile.</summary>
     Waiting,
 
-    /// <summary>It goes: one tick of the replica per tick of the shard.</summary>
+    /// <summary>It goes: with every tick of the shard, or in turns if too many are awake.</summary>
     Awake,
 }

@@ -57,7 +57,7 @@ internal sealed partial class Shard
             return;
         }
 
-        var left = AwakeReplicas.AdmittedPerTickMax;
+        var left = Services.Pacing.ElectionsPerTickMax;
         foreach (var replica in _replicas.Values)
         {
             if (replica is { Leads: true, IsBeingHandedOver: false, Log.Storage.State: StorageState.Full }

@@ -12,17 +12,10 @@ namespace ClusterLog.Broker.Replication.Shards;
 /// </summary>
 internal sealed partial class Shard
 {
-    /// <summary>
-    /// The most leaders of a shard that begin, in one tick, to hand over to the replica that is preferred. Each is an
-    /// election, during which the partition's producers wait: thousands at once, as when a broker comes back, would take
-    /// long for all of them.
-    /// </summary>
-    private const int HandoversPerTickMax = 8;
-
     private readonly Dictionary<GroupId, Replica> _replicas = [];
     private readonly List<Replica> _active = [];
     private readonly List<Replica> _maintained = [];
-    private readonly AwakeReplicas _awake = new();
+    private readonly AwakeReplicas _awake;
     private readonly TailHolders _tails = new();
     private readonly ReplicaTally _tally = new();
     private readonly List<LeaderAnnouncement> _announcements = [];
@@ -35,6 +28,7 @@ internal sealed partial class Shard
         Services = services;
         Inbox = inbox;
         _time = services.Time;
+        _awake = new AwakeReplicas(services.Pacing, services.Raft);
     }
 
     public int Id { get; }
@@ -60,9 +54,6 @@ internal sealed partial class Shard
     /// <summary>Whether the broker stops, and so gives leadership away and takes over none.</summary>
     public bool IsHandingOver { get; set; }
 
-    /// <summary>How many more of its leaders may begin to hand over to a preferred replica in this tick.</summary>
-    public int HandoversLeft { get; set; }
-
     /// <summary>A monotonic clock in milliseconds, for deadlines only.</summary>
     public long NowMilliseconds => _time.GetMilliseconds();
 
@@ -83,7 +74,7 @@ internal sealed partial class Shard
             }
         }
 
-        _awake.WakeInTurn(replica, replica.IsPreferredLeader);
+        _awake.WakeInTurn(replica, replica.IsPreferredLeader ? ElectionPriority.FirstChoice : ElectionPriority.Other);
     }
 
     public void Remove(Replica replica)
@@ -152,36 +143,12 @@ internal sealed partial class Shard
     public void Tick(bool maintains)
     {
         var now = NowMilliseconds;
-        HandoversLeft = HandoversPerTickMax;
+        _handoversLeft = Math.Max(HandoversPerTickMin, _replicas.Count / ReplicasPerHandover);
         _awake.Tick(now);
         if (maintains)
         {
             Maintain(now);
             Due.Run(now);
-        }
-    }
-
-    /// <summary>
-    /// A broker went down, or its replica of one group has stopped. Followers of it forget it at once, so that they
-    /// vote for each other, but campaign in turn.
-    /// </summary>
-    public void PeerDown(Replica replica, ReplicaId peer, Term? stoppedIn = null)
-    {
-        var lostLeader = !replica.Leads && replica.Leader.Value == peer.Value;
-        Guard(replica, (peer, stoppedIn), static (told, down) => told.PeerDown(down.peer, down.stoppedIn));
-        if (lostLeader && replica.Leader.IsNone)
-        {
-            _awake.WakeInTurn(replica, replica.IsFirstChoiceWithout(peer));
-        }
-    }
-
-    /// <summary>A broker may have failed. Its followers start pre-votes in turn; other replicas are not disturbed.</summary>
-    public void SuspectPeer(ReplicaId peer)
-    {
-        foreach (var replica in Replicas.Where(replica => !replica.IsStopped && replica.Leader.IsSameBroker(peer)))
-        {
-            Guard(replica, peer, static (follower, _) => follower.SuspectLeader());
-            _awake.WakeInTurn(replica, replica.IsFirstChoiceWithout(peer));
         }
     }
 
@@ -240,12 +207,14 @@ internal sealed partial class Shard
             return;
         }
 
-        // One that waits for its turn to campaign must not wait once it has been made more than a follower.
-        if (!replica.IsQuiet && (replica.Pace == ReplicaPace.Asleep || replica.Role != RaftRole.Follower))
+        // Only a follower without a leader waits for its turn to campaign.
+        var hasLeaderOrCampaigns = replica.Role != RaftRole.Follower || !replica.Leader.IsNone;
+        if (!replica.IsQuiet && (replica.Pace == ReplicaPace.Asleep || hasLeaderOrCampaigns))
         {
             _awake.Wake(replica);
         }
 
+        _awake.SleepIfQuiet(replica);
         if (replica.NeedsMaintenance && !replica.IsMaintained)
         {
             replica.IsMaintained = true;

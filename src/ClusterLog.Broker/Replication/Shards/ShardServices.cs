@@ -35,6 +35,8 @@ internal sealed class ShardServices
 
     public required RaftOptions Raft { get; init; }
 
+    public ShardPacing Pacing { get; init; } = new();
+
     public CheckpointOptions Checkpoints { get; init; } = new();
 
     /// <summary>Follows what replicas apply; none where nobody does.</summary>

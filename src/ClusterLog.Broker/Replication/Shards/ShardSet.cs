@@ -5,21 +5,24 @@ namespace ClusterLog.Broker.Replication.Shards;
 
 /// <summary>
 /// All shards of a broker: finds the shard of a group (by the group's id, for good), passes on what the peers say, and
-/// makes the shards tick.
+/// makes the shards tick. The metadata group has a shard of its own, so it never waits behind partitions.
 /// </summary>
 internal sealed class ShardSet : IShards, IAsyncDisposable
 {
     private readonly ShardLoop[] _loops;
+    private readonly TickGate[] _gates;
     private readonly TickTimer _timer;
     private readonly CancellationTokenSource _stopping = new();
     private Task _ticking = Task.CompletedTask;
 
+    /// <summary>Starts the given number of shards for partitions, and one for the metadata.</summary>
     public ShardSet(int shards, TimeSpan tick, ShardServices services, Action<Exception> onFailed)
     {
         Services = services;
         _timer = new TickTimer(tick, services.Time, IsResting);
-        _loops = [.. Enumerable.Range(0, shards).Select(id =>
+        _loops = [.. Enumerable.Range(0, shards + 1).Select(id =>
             new ShardLoop(new Shard(id, services, new ShardInbox()), _timer.Wake, onFailed, services.Logger))];
+        _gates = [.. _loops.Select(loop => new TickGate(loop.Shard.Inbox, services.Raft.ElectionTicks))];
     }
 
     public ShardServices Services { get; }
@@ -27,7 +30,8 @@ internal sealed class ShardSet : IShards, IAsyncDisposable
     public int Count => _loops.Length;
 
     /// <summary>The shard that a group belongs to, for good.</summary>
-    public int IndexOf(GroupId group) => (int)(group.Value % (ulong)_loops.Length);
+    public int IndexOf(GroupId group) =>
+        group == GroupId.Metadata ? 0 : 1 + (int)(group.Value % (ulong)(_loops.Length - 1));
 
     public void StartTicking() => _ticking = Task.Run(TickAsync);
 
@@ -81,10 +85,10 @@ internal sealed class ShardSet : IShards, IAsyncDisposable
     // Shards that rest take their turns on this thread, one after the other.
     private void Tick(TickWork work)
     {
-        foreach (var loop in _loops)
+        foreach (var gate in _gates)
         {
             using var turn = FollowUps.Begin();
-            loop.Shard.Inbox.Post(work);
+            gate.Post(work);
         }
     }
 

@@ -21,7 +21,7 @@ internal sealed class HandDrivenShard : IAsyncDisposable
     private int _ticks;
     private ulong _groups;
 
-    public HandDrivenShard()
+    public HandDrivenShard(ShardPacing? pacing = null)
     {
         _storage = StorageEngine.Open(
             new StorageOptions { DataDirectory = _folder.FullName, WalFileBytes = 1 << 20, WalSpareFilesMax = 0 },
@@ -40,6 +40,7 @@ internal sealed class HandDrivenShard : IAsyncDisposable
                 Metrics = _metrics,
                 Time = TimeProvider.System,
                 Raft = new RaftOptions(),
+                Pacing = pacing ?? new ShardPacing(),
                 Logger = NullLogger.Instance,
                 OnStorageFailed = static error => Assert.Fail(error.Message),
             },

@@ -18,7 +18,7 @@ public sealed class ShardTests
         Leaders = null!,
         ColdReads = null!,
         Metrics = null!,
-        Raft = null!,
+        Raft = new RaftOptions(),
     };
 
     [Fact]
@@ -76,10 +76,19 @@ public sealed class ShardTests
     }
 
     [Fact]
+    public async Task IndexOf_TheMetadataGroup_IsSharedWithNoPartition()
+    {
+        await using var shards = new ShardSet(2, TimeSpan.FromMilliseconds(50), Services, static _ => { });
+        var used = Enumerable.Range(1, 10).Select(group => shards.IndexOf(new GroupId((ulong)group))).ToHashSet();
+        Assert.Equal(2, used.Count);
+        Assert.DoesNotContain(shards.IndexOf(GroupId.Metadata), used);
+    }
+
+    [Fact]
     public async Task AskAsync_AfterTheShardsHaveStopped_IsCancelled()
     {
         var shards = new ShardSet(2, TimeSpan.FromMilliseconds(50), Services, static _ => { });
-        Assert.Equal([0, 1], (await shards.AskAllAsync(shard => shard.Id)).Order());
+        Assert.Equal([0, 1, 2], (await shards.AskAllAsync(shard => shard.Id)).Order());
         await shards.DisposeAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => shards.AskAsync(new GroupId(1), shard => shard.Id));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => shards.AskAllAsync(shard => shard.Id));

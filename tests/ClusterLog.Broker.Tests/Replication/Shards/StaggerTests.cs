@@ -7,8 +7,9 @@ namespace ClusterLog.Broker.Tests.Replication.Shards;
 /// <summary>Thousands of groups do not campaign at once, and quiet ones are not ticked at all.</summary>
 public sealed class StaggerTests
 {
-    private const int Most = AwakeReplicas.AdmittedPerTickMax;
+    private const int Most = 128;
 
+    private static readonly ShardPacing Pacing = new() { ElectionsPerTickMax = Most };
     private static readonly ReplicaId Self = new(1);
     private static readonly ReplicaId Leader = new(2);
     private static readonly ReplicaId Other = new(3);
@@ -16,7 +17,7 @@ public sealed class StaggerTests
     [Fact]
     public async Task NewReplicas_AreAdmittedSoManyInATick_PreferredLeadersFirst()
     {
-        await using var shard = new HandDrivenShard();
+        await using var shard = new HandDrivenShard(Pacing);
         var others = shard.Add(200, [Leader, Self, Other]);
         var preferred = shard.Add(100, [Self, Leader, Other]);
         shard.Tick();
@@ -31,7 +32,7 @@ public sealed class StaggerTests
     [Fact]
     public async Task QuietFollowers_SleepUntilTheirLeadersBrokerIsDown_ThenCampaignInTurn()
     {
-        await using var shard = new HandDrivenShard();
+        await using var shard = new HandDrivenShard(Pacing);
         var last = shard.Add(150, [Leader, Other, Self]);
         var next = shard.Add(150, [Leader, Self, Other]);
         Replica[] all = [.. last, .. next];
@@ -62,7 +63,7 @@ public sealed class StaggerTests
     [Fact]
     public async Task QuietFollower_WhoseLeadersReplicaHasStopped_Wakes()
     {
-        await using var shard = new HandDrivenShard();
+        await using var shard = new HandDrivenShard(Pacing);
         var replicas = shard.Add(2, [Leader, Self, Other]);
         shard.FallQuiet(replicas, Leader);
         shard.Run(new ReplicaStoppedWork(replicas[0].Group, Leader, replicas[0].Term));
@@ -73,7 +74,7 @@ public sealed class StaggerTests
     [Fact]
     public async Task ReplicaThatFails_IsAnnounced_AndIsNeitherTickedNorCountedAsWell()
     {
-        await using var shard = new HandDrivenShard();
+        await using var shard = new HandDrivenShard(Pacing);
         var replica = shard.Add(1, [Leader, Self, Other])[0];
         shard.FallQuiet([replica], Leader);
         Assert.Equal((1, 0), (shard.Shard.Summary.Groups, shard.Shard.Summary.Failed));

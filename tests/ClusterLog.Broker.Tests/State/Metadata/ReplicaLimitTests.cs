@@ -48,7 +48,8 @@ public sealed class ReplicaLimitTests
     [Fact]
     public void CreateQueue_BeyondTheLimit_LeavesNothingBehind()
     {
-        var queue = new CreateQueueCommand(Create("q", 1, 3), new("q", "q", 7, [], new()), []);
+        var settings = SubscriptionSettingsText.Parse("q", [new("failures.max", "0")]);
+        var queue = new CreateQueueCommand(Create("q", 1, 3), new("q", "q", 7, [], settings), []);
 
         Run(queue, ErrorCode.TooManyTopics);
         Assert.Equal(["t"], _state.Topics.Keys);

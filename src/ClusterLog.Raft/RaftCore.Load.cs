@@ -1,0 +1,39 @@
+namespace ClusterLog.Raft;
+
+/// <content>Timing while the driver has more groups than it can tick on time. It affects liveness only.</content>
+internal sealed partial class RaftCore
+{
+    /// <summary>How much longer timeouts are under load.</summary>
+    public const int LoadTimeoutFactor = 4;
+
+    /// <summary>
+    /// Set by the driver before a tick. Under load, a late answer is more likely queued than lost, and an election
+    /// would add to the queue. So timeouts are <see cref="LoadTimeoutFactor"/> times as long, and an idle group becomes
+    /// quiet at once. A replica without a leader campaigns as early as ever.
+    /// </summary>
+    public bool IsUnderLoad { get; set; }
+
+    private bool CountsTowardsTimeouts =>
+        !IsUnderLoad
+        || _ticks % LoadTimeoutFactor == 0
+        || (Leader.IsNone && Role != RaftRole.Candidate)
+        || (Role == RaftRole.Leader && IsMajorityDown());
+
+    /// <summary>Idle ticks after which a leader asks its followers to become quiet.</summary>
+    private int IdleTicksBeforeQuiet => IsUnderLoad ? 1 : _options.ElectionTicks;
+
+    /// <summary>Ticks without an answer after which a leader stops waiting for a member that is down.</summary>
+    private int SilentTicksBeforeAway => IsUnderLoad ? 2 : _options.ElectionTicks;
+
+    private bool IsMajorityDown()
+    {
+        var (voters, down) = (0, 0);
+        foreach (var voter in Configuration.Voters)
+        {
+            voters++;
+            down += IsDown(voter) ? 1 : 0;
+        }
+
+        return 2 * down >= voters;
+    }
+}

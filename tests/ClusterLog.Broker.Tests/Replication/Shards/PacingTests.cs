@@ -1,0 +1,154 @@
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Tests.Replication.Shards;
+
+/// <summary>With tiny limits, a dozen groups take turns as thousands do.</summary>
+public sealed class PacingTests
+{
+    private static readonly ReplicaId Self = new(1);
+    private static readonly ReplicaId Leader = new(2);
+    private static readonly ReplicaId Other = new(3);
+    private static readonly ShardPacing Tiny = new() { ReplicasPerTickMax = 4, ElectionsMax = 2 };
+    private static readonly int ElectionTicks = new RaftOptions().ElectionTicks;
+
+    [Fact]
+    public async Task Elections_BeyondTheLimit_WaitUntilOneEnds()
+    {
+        await using var shard = new HandDrivenShard(Tiny);
+        var replicas = FollowQuietly(shard, 6);
+
+        shard.Run(new PeerWork(Leader, isUp: false));
+        shard.Tick(ElectionTicks);
+        Assert.Equal(replicas[..2], Campaigning(replicas));
+
+        // The third has waited for longer than an election timeout, so it starts at once.
+        Hear(shard, replicas[0], Other, term: 2);
+        shard.Tick();
+        Assert.Equal(replicas[1..3], Campaigning(replicas));
+    }
+
+    [Fact]
+    public async Task Elections_ThatNeverEnd_DoNotBlockTheOthers()
+    {
+        await using var shard = new HandDrivenShard(Tiny);
+        var replicas = FollowQuietly(shard, 6);
+
+        shard.Run(new PeerWork(Leader, isUp: false));
+        shard.Tick(5 * ElectionTicks);
+
+        Assert.Equal(replicas, Campaigning(replicas));
+    }
+
+    [Fact]
+    public async Task Elections_OfGroupsInUse_ComeFirst()
+    {
+        await using var shard = new HandDrivenShard(Tiny);
+        var replicas = FollowQuietly(shard, 6);
+        Hear(shard, replicas[4], Leader, term: 1);
+
+        shard.Run(new PeerWork(Leader, isUp: false));
+        shard.Tick(ElectionTicks);
+
+        Assert.Equal([replicas[0], replicas[4]], Campaigning(replicas));
+    }
+
+    [Fact]
+    public async Task Elections_AfterTheLeaderPlanHasChanged_FollowTheNewPlan()
+    {
+        await using var shard = new HandDrivenShard(Tiny);
+        var replicas = FollowQuietly(shard, 6);
+        shard.Run(new PeerWork(Leader, isUp: false));
+
+        Array.ForEach(replicas[..4], static replica => replica.PreferLeader(Other));
+        shard.Tick(ElectionTicks);
+
+        Assert.Equal(replicas[4..], Campaigning(replicas));
+    }
+
+    [Fact]
+    public async Task WaitingReplica_AskedByACandidateWithAShorterLog_CampaignsNext()
+    {
+        await using var shard = new HandDrivenShard(Tiny);
+        var replicas = FollowQuietly(shard, 6);
+        var (last, term) = (replicas[^1], new Term(1));
+        LogEntry[] entries = [new(new LogIndex(1), term, EntryKind.Barrier, 0, 0, 0, default)];
+        Step(shard, last, new AppendRequest(Leader, Self, term, LogIndex.Zero, Term.Zero, LogIndex.Zero, entries));
+        last.PreferLeader(Other);
+
+        shard.Run(new PeerWork(Leader, isUp: false));
+        Step(shard, last, new PreVoteRequest(Other, Self, term.Next, LogIndex.Zero, Term.Zero));
+        shard.Tick();
+
+        Assert.Contains(last, Campaigning(replicas));
+    }
+
+    [Fact]
+    public async Task Suspicion_OfALeaderOfManyGroups_WakesFewAndThoseInUse()
+    {
+        await using var shard = new HandDrivenShard(Tiny);
+        var replicas = FollowQuietly(shard, 12);
+        Hear(shard, replicas[^1], Leader, term: 1);
+
+        shard.Run(new PeerSuspectedWork(Leader));
+
+        Assert.Equal(Tiny.ReplicasPerTickMax, replicas.Count(static replica => replica.Leader.IsNone));
+        Assert.True(replicas[^1].Leader.IsNone);
+    }
+
+    [Fact]
+    public async Task Followers_MoreThanATickReaches_TimeOutLaterButAllDo()
+    {
+        await using var shard = new HandDrivenShard(Tiny);
+        var replicas = FollowQuietly(shard, 12);
+        Array.ForEach(replicas, replica => Hear(shard, replica, Leader, term: 1));
+
+        // Each is ticked every third time, and every fourth of those ticks counts.
+        var slowdown = 3 * RaftCore.LoadTimeoutFactor;
+        shard.Tick(slowdown * (ElectionTicks - 1));
+        Assert.Empty(Campaigning(replicas));
+
+        shard.Tick(slowdown * 2 * ElectionTicks);
+        Assert.Equal(replicas, Campaigning(replicas));
+    }
+
+    [Fact]
+    public async Task Ticks_WhileTheShardIsBehind_AreDroppedButMaintenanceIsNot()
+    {
+        await using var shard = new HandDrivenShard();
+        var inbox = shard.Shard.Inbox;
+        var gate = new TickGate(inbox, ElectionTicks);
+        for (var tick = 0; tick < 100; tick++)
+        {
+            gate.Post(new TickWork(maintains: tick == 50));
+        }
+
+        var queued = 0;
+        for (; inbox.TryTake(out var work); queued++)
+        {
+            shard.Run(work);
+        }
+
+        gate.Post(new TickWork(maintains: false));
+        Assert.Equal((ElectionTicks / 2, true), (queued, inbox.HasLongWork));
+    }
+
+    private static Replica[] FollowQuietly(HandDrivenShard shard, int count)
+    {
+        var replicas = shard.Add(count, [Leader, Self, Other]);
+        shard.FallQuiet(replicas, Leader);
+
+        // Empties the election queue of the entries from their start.
+        shard.Tick();
+        return replicas;
+    }
+
+    private static void Hear(HandDrivenShard shard, Replica replica, ReplicaId leader, ulong term) =>
+        Step(shard, replica, new HeartbeatRequest(leader, Self, new Term(term), LogIndex.Zero, Round: 1, Quiet: false));
+
+    private static void Step(HandDrivenShard shard, Replica replica, RaftMessage message) =>
+        shard.Run(new MessageWork(replica.Group, message));
+
+    private static Replica[] Campaigning(Replica[] replicas) =>
+        Array.FindAll(replicas, static replica => replica.Role == RaftRole.PreCandidate);
+}
