@@ -3,6 +3,7 @@ using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Client;
 using ClusterLog.Client.Producing;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Tests.Cluster;
@@ -34,6 +35,9 @@ public sealed partial class TieredStorageTests
         var restore = new RestoreClusterRequest(1, metadata, ["t"], "t", 0, Finish: false);
         var begun = await CallAsync<RestoreClusterRequest, RestoreClusterResponse>(restore);
         var import = new ImportPartitionRequest("t", 0, begun.Topics[0].Id, begun.MetadataVersion, [], default, 0);
+        var smuggled = await Assert.ThrowsAsync<ClusterLogException>(() =>
+            CallAsync<ImportPartitionRequest, ImportPartitionResponse>(import with { Batches = [MalformedKafka()] }));
+        Assert.Contains("backups hold only native batches", smuggled.Message, StringComparison.Ordinal);
 
         await CallAsync<ImportPartitionRequest, ImportPartitionResponse>(import with { Batches = [batches[0]] });
         var connection = await _client.Access.Connections.GetAsync(_client.Access.Metadata.GetCandidates()[0]);
@@ -54,6 +58,21 @@ public sealed partial class TieredStorageTests
         await UntilAsync(partition => (restoredAt = partition.Ages.TimeAt(0)) is not null);
         Assert.Equal(keepsAges ? 0 : 1, Nullable.Compare(restoredAt, appendedAt));
         Assert.Equal([Value(0).PadRight(20_000), Value(1).PadRight(20_000)], await ReadAsync("t"));
+    }
+
+    // Its header and checksums are valid, and its record is not.
+    private static ReadOnlySequence<byte> MalformedKafka()
+    {
+        var batch = new byte[KafkaBatch.RecordsAt + KafkaRecord.BytesMin];
+        var header = new RecordBatchHeader
+        {
+            Length = batch.Length,
+            FormatVersion = RecordBatchHeader.CurrentFormatVersion,
+            Attributes = BatchAttributes.Kafka,
+            RecordCount = 1,
+        };
+        KafkaBatch.WriteHead(batch, header, 0, [], Crc32C.Compute(batch.AsSpan(KafkaBatch.RecordsAt)));
+        return new(batch);
     }
 
     private async Task<(ReadOnlySequence<byte>, ReadOnlySequence<byte>, List<ReadOnlySequence<byte>>)> ExportAsync()
