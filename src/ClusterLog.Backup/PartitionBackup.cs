@@ -105,7 +105,8 @@ internal sealed class PartitionBackup(
     private ReadOnlyMemory<byte> ToNative(ReadOnlyMemory<byte> batch) => !KafkaBatch.Is(batch.Span)
         ? batch
         : KafkaBatch.ToNative(batch, compress: true) ?? throw new ClusterLogException(
-            ErrorCode.CorruptBatch, $"The batch below offset {_next} of {source.Topic.Name}/{source.Number} is corrupt.");
+            ErrorCode.CorruptBatch,
+            $"The batch below offset {_next} of {source.Topic.Name}/{source.Number} is corrupt.");
 
     // Only fields that compaction keeps.
     private static uint FingerprintOf(in RecordBatchHeader header) => Crc32C.Compute(

@@ -107,7 +107,8 @@ internal sealed class BatchImporter(
         }
 
         RequireEnd(record.Remaining);
-        return builder.Append(timestamp == NoTimestamp ? now : timestamp, key, value, CollectionsMarshal.AsSpan(_headers), delivery);
+        timestamp = timestamp == NoTimestamp ? now : timestamp;
+        return builder.Append(timestamp, key, value, CollectionsMarshal.AsSpan(_headers), delivery);
     }
 
     private static void RequireEnd(int remaining)

@@ -6,7 +6,7 @@ using ClusterLog.Protocol.Batches;
 
 namespace ClusterLog.Kafka.Records;
 
-/// <summary>Puts the head of a <see cref="KafkaBatch"/> in front of a producer's records, without copying them.</summary>
+/// <summary>Puts the head of a <see cref="KafkaBatch"/> before a producer's records, without copying them.</summary>
 internal sealed class BatchWrapper(LimitOptions limits)
 {
     private const int CrcAt = 17;

@@ -62,7 +62,8 @@ internal static class KafkaBatch
         _ = RecordBatchHeader.TryRead(batch, out var header);
         Span<byte> covered = stackalloc byte[WireHeaderBytes - WireCrcFrom];
         WriteCovered(header, covered);
-        header = header with { Attributes = header.Attributes.WithAppendTime(), BaseTimestamp = now, MaxTimestamp = now };
+        var attributes = header.Attributes.WithAppendTime();
+        header = header with { Attributes = attributes, BaseTimestamp = now, MaxTimestamp = now };
         WriteHead(batch, header, NativeRecordsBytes(batch), covered, WireCrc(batch));
     }
 
@@ -85,7 +86,7 @@ internal static class KafkaBatch
     public static int NativeRecordsBytes(ReadOnlySpan<byte> batch) =>
         BinaryPrimitives.ReadInt32LittleEndian(batch[NativeBytesAt..]);
 
-    /// <summary>The most bytes that <see cref="TryWriteNative"/> writes. Safe for a batch that may be damaged.</summary>
+    /// <summary>The most bytes that <see cref="TryWriteNative"/> writes. Bounded even for a damaged batch.</summary>
     public static int NativeBytesMax(ReadOnlySpan<byte> batch)
     {
         _ = RecordBatchHeader.TryRead(batch, out var header);
@@ -155,7 +156,8 @@ internal static class KafkaBatch
         return native;
     }
 
-    private static uint WireCrc(ReadOnlySpan<byte> batch) => BinaryPrimitives.ReadUInt32LittleEndian(batch[WireCrcAt..]);
+    private static uint WireCrc(ReadOnlySpan<byte> batch) =>
+        BinaryPrimitives.ReadUInt32LittleEndian(batch[WireCrcAt..]);
 
     // attributes, lastOffsetDelta, baseTimestamp, maxTimestamp, then -1 as producer id, epoch and sequence, and count
     private static void WriteCovered(in RecordBatchHeader header, Span<byte> output)

@@ -147,7 +147,8 @@ internal struct KafkaRecord
     // A width is the number of bytes after the type code in MessagePack's shortest form.
     private static int LengthWidth(int length) => length <= byte.MaxValue ? 1 : length <= ushort.MaxValue ? 2 : 4;
 
-    private static int StringWidth(int length) => length <= MessagePackRange.MaxFixStringLength ? 0 : LengthWidth(length);
+    private static int StringWidth(int length) =>
+        length <= MessagePackRange.MaxFixStringLength ? 0 : LengthWidth(length);
 
     private static int MapWidth(int count) =>
         count <= MessagePackRange.MaxFixMapCount ? 0 : Math.Max(2, LengthWidth(count));
@@ -170,7 +171,8 @@ internal struct KafkaRecord
     private static int WriteInteger(Span<byte> output, long value)
     {
         var width = IntegerWidth(value);
-        var code = width == 0 ? (byte)value : (value < 0 ? MessagePackCode.Int8 : MessagePackCode.UInt8) + int.Log2(width);
+        var narrowest = value < 0 ? MessagePackCode.Int8 : MessagePackCode.UInt8;
+        var code = width == 0 ? (byte)value : narrowest + int.Log2(width);
         return WriteNumber(output, code, value, width);
     }
 

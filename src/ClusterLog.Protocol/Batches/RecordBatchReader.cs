@@ -8,8 +8,6 @@ namespace ClusterLog.Protocol.Batches;
 /// <summary>
 /// Goes through the records of a batch without copying them. Never throws for what the bytes hold: after the last
 /// <see cref="TryRead"/>, <see cref="Error"/> tells an end from damage.
-/// </summary>
-/// <remarks>
 /// Records stand back to back after the header and the <see cref="DeliveryBlock"/>, or in the block that they are compressed
 /// as, each an array of four or more values, of which later versions may append some:
 /// <code>
@@ -20,7 +18,7 @@ namespace ClusterLog.Protocol.Batches;
 /// offsetDelta     int         in compacted batches only: relative to the batch's baseOffset, higher than the one before
 /// </code>
 /// The records of a <see cref="KafkaBatch"/> are read alike.
-/// </remarks>
+/// </summary>
 internal ref struct RecordBatchReader
 {
     private const int FieldCount = 4;
@@ -144,7 +142,7 @@ internal ref struct RecordBatchReader
         return true;
     }
 
-    /// <summary>Passes over records below an offset, as long as that is cheap: the next may still be below it.</summary>
+    /// <summary>Passes over records below an offset, while that is cheap: the next may still be below it.</summary>
     public void SkipTowards(long offset)
     {
         var count = Math.Min(offset - Header.BaseOffset, Header.RecordCount);

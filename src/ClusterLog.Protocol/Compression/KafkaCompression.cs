@@ -1,6 +1,6 @@
 namespace ClusterLog.Protocol.Compression;
 
-/// <summary>Decompresses the records of a stored Kafka batch. Snappy and LZ4 are framed, unlike in native batches.</summary>
+/// <summary>Decompresses a stored Kafka batch. Snappy and LZ4 are framed, unlike in native batches.</summary>
 internal static class KafkaCompression
 {
     /// <summary>

@@ -11,7 +11,8 @@ internal static class SnappyChunks
 {
     private const int HeaderBytes = 16;
 
-    public static bool IsFramed(ReadOnlySpan<byte> source) => source is [0x82, .. var rest] && rest.StartsWith("SNAPPY\0"u8);
+    public static bool IsFramed(ReadOnlySpan<byte> source) =>
+        source is [0x82, .. var rest] && rest.StartsWith("SNAPPY\0"u8);
 
     /// <summary>The size that the blocks declare; 0 if their headers are corrupt.</summary>
     public static long DecompressedBytesMaxOf(ReadOnlySpan<byte> source)

@@ -227,8 +227,8 @@ public sealed class KafkaBatchTests
         var opened = RecordBatchReader.TryOpen(batch, out var reader);
         Assert.True(opened.IsValid, opened.Message);
         var header = reader.Header;
-        List<string> lines = [$"{header.BaseTimestamp} {header.MaxTimestamp} {header.ProducerId} {header.BaseSequence}"];
-        lines.Add($"{AppendTimeBatch.Is(header, reader.Records.Span)}");
+        List<string> lines = [$"{header.BaseTimestamp} {header.MaxTimestamp} {header.ProducerId}"];
+        lines.Add($"{header.BaseSequence} {AppendTimeBatch.Is(header, reader.Records.Span)}");
         while (reader.TryRead(out var record))
         {
             lines.Add($"{record.Offset} {record.Timestamp} {Hex(record.Key)} {Hex(record.Value)}");

@@ -37,7 +37,8 @@ internal static class KeyCheck
             {
                 return new(
                     ErrorCode.RecordTooLarge,
-                    $"a record has at most {recordBytesMax} bytes; record {i} of {reader.Header.RecordCount} has {reader.NativeBytes}");
+                    $"a record has at most {recordBytesMax} bytes; record {i} of {reader.Header.RecordCount} has "
+                    + $"{reader.NativeBytes}");
             }
         }
 
