@@ -52,8 +52,7 @@ internal sealed class ProduceService(ClientServices services)
         KafkaBatchSummary? summary = null)
     {
         if (FindPartition(request, target) is not { } partition
-            || IsStopping(request, partition)
-            || !CanWrite(request, partition)
+            || IsStopping(request, partition) || !CanWrite(request, partition)
             || !TryFindTenant(request, partition, out var tenant))
         {
             return;
@@ -114,7 +113,11 @@ internal sealed class ProduceService(ClientServices services)
 
     /// <summary>The checks that a retry of a stored batch may fail although its first copy passed.</summary>
     private BatchValidation? CheckTopicLimits(
-        PartitionInfo partition, ReadOnlyMemory<byte> batch, bool mayExpand, KafkaBatchSummary? summary, ProduceReply reply)
+        PartitionInfo partition,
+        ReadOnlyMemory<byte> batch,
+        bool mayExpand,
+        KafkaBatchSummary? summary,
+        ProduceReply reply)
     {
         if (!mayExpand && RecordSizeCheck.Check(partition, batch, summary) is { } tooLarge)
         {
