@@ -43,7 +43,7 @@ public sealed class NativeReaderTests(SingleBroker cluster)
 
         var reads = await ReadEveryWayAsync(client, topic, bytesMax: 1 << 20);
 
-        Assert.Equal([true, true, true, false], reads.Select(batches => KafkaBatch.Is(Assert.Single(batches).FirstSpan)));
+        Assert.Equal([true, true, true, false], reads.Select(batches => FormatOf(Assert.Single(batches)).IsKafka));
         Assert.All(reads, batches => Assert.Equal(Expected(batches: 1), RawFrames.Records(batches)));
     }
 
@@ -67,7 +67,7 @@ public sealed class NativeReaderTests(SingleBroker cluster)
         await using var client = await ConnectAsync();
         var request = new FetchRequest(30_000, MinBytes: 50_000, MaxBytes: 1 << 20, [new(topic, 0, 0, 50_000)]);
         await client.SendAsync(100, request);
-        await client.SendAsync(101, request with { MaxWaitMs = 20_000, Partitions = [new(topic, 0, 4 * BatchRecords, 1)] });
+        await client.SendAsync(101, RawFrames.Fetch(topic, 0, offset: 4 * BatchRecords, minBytes: 1, waitMs: 20_000));
 
         var first = await client.ReceiveAsync();
 
@@ -78,7 +78,8 @@ public sealed class NativeReaderTests(SingleBroker cluster)
     [Theory]
     [InlineData("zstd", ErrorCode.None, 1)]
     [InlineData("none", ErrorCode.FrameTooLarge, 0)]
-    public async Task Fetch_OfAClientWithSmallFrames_GetsWhatFitsOnceConverted(string codec, ErrorCode error, int batches)
+    public async Task Fetch_OfAClientWithSmallFrames_GetsWhatFitsOnceConverted(
+        string codec, ErrorCode error, int batches)
     {
         var topic = await CreateAsync(cluster, codec, batches: 1);
         await using var client = await ConnectAsync(SmallFrames);
@@ -137,7 +138,8 @@ public sealed class NativeReaderTests(SingleBroker cluster)
     {
         var id = cluster.Hosts[0].Metadata.Snapshot.Topics[topic].Id;
         var fetched = await client.AskAsync<FetchRequest, FetchResponse>(RawFrames.Fetch(topic, 0, 0, bytesMax));
-        var peeked = await client.AskAsync<PeekRequest, PeekResponse>(new(topic, topic, 0, WorkState.Ready, 100, bytesMax));
+        var peeked = await client.AskAsync<PeekRequest, PeekResponse>(
+            new(topic, topic, 0, WorkState.Ready, 100, bytesMax));
         var received = await client.AskAsync<ReceiveRequest, ReceiveResponse>(
             new(topic, [new(topic, [0])], LeaseMs: -1, MaxWaitMs: 30_000, MaxRecords: 100, bytesMax));
         var exported = await client.AskAsync<ExportRecordsRequest, FetchResponse>(new(topic, 0, id, 0, bytesMax));

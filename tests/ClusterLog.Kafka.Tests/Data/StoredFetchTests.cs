@@ -24,7 +24,8 @@ public sealed class StoredFetchTests(SingleBroker cluster)
 
         var batches = await FetchAsync(RawClient.Fetch(topic, offset: BatchRecords + 5), version);
 
-        Assert.Equal([(BatchRecords, BatchRecords, expected), (2 * BatchRecords, BatchRecords, expected)], Describe(batches));
+        Assert.Equal(
+            [(BatchRecords, BatchRecords, expected), (2 * BatchRecords, BatchRecords, expected)], Describe(batches));
     }
 
     [Fact]
@@ -42,7 +43,8 @@ public sealed class StoredFetchTests(SingleBroker cluster)
     {
         var topic = await CreateAsync(cluster, "lz4", batches: 1);
         await using var producer = cluster.Native.CreateProducer();
-        await producer.ProduceAsync(new ProducerRecord(topic, Encoding.UTF8.GetBytes(ValueAt(BatchRecords))), Cancelled);
+        var value = Encoding.UTF8.GetBytes(ValueAt(BatchRecords));
+        await producer.ProduceAsync(new ProducerRecord(topic, value), Cancelled);
         await FillAsync(cluster, topic, "none", batches: 1, from: BatchRecords + 1);
         var count = (2 * BatchRecords) + 1;
 
@@ -70,7 +72,8 @@ public sealed class StoredFetchTests(SingleBroker cluster)
         using var client = cluster.Connect();
         var response = await client.AskAsync<FetchResponse>(request, version);
         List<ReadOnlyMemory<byte>> batches = [];
-        for (var rest = response.Topics[0].Partitions[0].Records.Encoded; !rest.IsEmpty; rest = rest[batches[^1].Length..])
+        var records = response.Topics[0].Partitions[0].Records.Encoded;
+        for (var rest = records; !rest.IsEmpty; rest = rest[batches[^1].Length..])
         {
             batches.Add(rest[..(12 + BinaryPrimitives.ReadInt32BigEndian(rest.Span[8..]))]);
         }
