@@ -17,6 +17,9 @@ internal abstract partial class FramedConnection
     /// <summary>After the login, a frame above the limit goes to <see cref="DiscardAsync"/> up to this size.</summary>
     protected virtual int DiscardedFrameBytesMax => 0;
 
+    /// <summary>Completes when the protocol wants more frames. It never fails.</summary>
+    protected virtual Task ReadyForFrames => Task.CompletedTask;
+
     private int FrameBytesMax => !IsEstablished ? Services.Options.Limits.HandshakeFrameBytesMax
         : SendsLargeFrames ? Services.Options.Limits.LargeFrameBytesMax
         : Services.Options.Limits.FrameBytesMax;

@@ -180,14 +180,14 @@ internal abstract partial class FramedConnection
             }
 
             // Between frames, before the time of the next one counts.
+            await (takenBytes > 0 ? ReadyForFrames : Task.CompletedTask);
             await (takenBytes > 0 ? Caller.ProduceShare.WaitForTurnAsync() : Task.CompletedTask);
             await (takenBytes > 0 && Caller.Quota.ReadPause is { Ticks: > 0 } pause ? Task.Delay(pause, Services.Time, ReadCancellation) : Task.CompletedTask);
+            await Services.Throttle.WaitAsync(takenBytes, ref unthrottledBytes);
             if (!NotePartialFrame(partialBytes) || read.IsCompleted)
             {
                 return;
             }
-
-            await Services.Throttle.WaitAsync(takenBytes, ref unthrottledBytes);
         }
     }
 

@@ -21,9 +21,13 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
     /// <summary>Clients pause for the reported time once more. A quota's bucket saves one second of credit, so that costs no throughput.</summary>
     private const int ThrottleMsMax = 1000;
 
+    /// <summary>A produce request of this size that has to wait for its turn stops the reading until then.</summary>
+    private const int LongFrameBytes = 64 << 10;
+
     private readonly CancellationTokenSource _closing = new();
     private Task _started = Task.CompletedTask;
     private Task _answered = Task.CompletedTask;
+    private Task _longFrameTurn = Task.CompletedTask;
 
     public SaslExchange Sasl { get; } = new();
 
@@ -42,6 +46,9 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
     protected override CancellationToken ReadCancellation => _closing.Token;
 
     protected override int DiscardedFrameBytesMax => OversizedProduce.BytesMax;
+
+    // One frame is being imported and one is ready. Further ones would only wait as copies.
+    protected override Task ReadyForFrames => _longFrameTurn;
 
     public override async Task RunAsync()
     {
@@ -113,6 +120,7 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
 
         Window.Enter();
         var isProduce = request.Frame.Span is [0, 0, ..];
+        _longFrameTurn = isProduce && frame.Length >= LongFrameBytes ? _started : Task.CompletedTask;
         (_answered, _started) = (ServeAsync(request, isProduce ? _started : _answered), request.Started);
         return !_closing.IsCancellationRequested;
     }

@@ -20,6 +20,9 @@ internal sealed class ReadThrottle(Func<bool> isBehind, TimeSpan pauseMax, Actio
     /// <summary>Many clients pause for up to half a second each, so that a full producer window is read within a request timeout.</summary>
     public const int ClientsSharingMax = 10;
 
+    /// <summary>A client that sent one long frame owes a pause for each part of it, up to so many.</summary>
+    public const int PausesPerReadMax = 4;
+
     /// <summary>How often a connection that waits looks again.</summary>
     public static readonly TimeSpan Step = TimeSpan.FromMilliseconds(2);
 
@@ -42,11 +45,13 @@ internal sealed class ReadThrottle(Func<bool> isBehind, TimeSpan pauseMax, Actio
             return Task.CompletedTask;
         }
 
+        // Peers, which share no limit, never wait longer: their heartbeats are behind the frame.
+        var pauses = sharingMax > 1 ? (int)Math.Min(unthrottledBytes / BytesPerPause, PausesPerReadMax) : 1;
         unthrottledBytes = 0;
-        return isBehind() ? PauseAsync() : Task.CompletedTask;
+        return isBehind() ? PauseAsync(pauses * pauseMax) : Task.CompletedTask;
     }
 
-    private async Task PauseAsync()
+    private async Task PauseAsync(TimeSpan limit)
     {
         onPaused();
         Interlocked.Increment(ref _waiting);
@@ -55,7 +60,7 @@ internal sealed class ReadThrottle(Func<bool> isBehind, TimeSpan pauseMax, Actio
         {
             await Task.Delay(Step, time);
         }
-        while (isBehind() && time.GetElapsedTime(since) < pauseMax * Math.Min(Volatile.Read(ref _waiting), sharingMax));
+        while (isBehind() && time.GetElapsedTime(since) < limit * Math.Min(Volatile.Read(ref _waiting), sharingMax));
         Interlocked.Decrement(ref _waiting);
     }
 }

@@ -53,6 +53,28 @@ public sealed class ReadThrottleTests
     }
 
     [Theory]
+    [InlineData(3, 2, 2 * StepsMax)]
+    [InlineData(3, 32, ReadThrottle.PausesPerReadMax * StepsMax)]
+    [InlineData(1, 32, StepsMax)]
+    public async Task Wait_AfterALongFrame_IsLongerOnlyForClients(int sharingMax, int parts, int expected)
+    {
+        var throttle = new ReadThrottle(() => true, StepsMax * ReadThrottle.Step, static () => { }, _time, sharingMax);
+        var (wait, steps) = (throttle.WaitAsync(parts * ReadThrottle.BytesPerPause, ref _unthrottled), 0);
+        while (!wait.IsCompleted)
+        {
+            if (_time.TimerCount > 0)
+            {
+                steps++;
+                _time.Advance(ReadThrottle.Step);
+            }
+
+            await Task.Yield();
+        }
+
+        Assert.Equal(expected, steps);
+    }
+
+    [Theory]
     [InlineData(2, 2 * StepsMax)]
     [InlineData(9, 3 * StepsMax)]
     public async Task Wait_OfManyConnections_IsLongerUpToALimit(int connections, int expected)
