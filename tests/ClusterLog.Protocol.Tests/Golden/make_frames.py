@@ -271,6 +271,7 @@ FRAMES = {
     "HandshakeResponse.Ids": [1, 0, 2, "c", "v", 3, 4, [], 1 << 40],
     "HandshakeResponse.Ids.Window": [1, 0, 2, "c", "v", 3, 4, [], 5, 32],
     "HandshakeRequest.Ids.Large": [0, 1, 1, "golden", "0.1.0", True, 20 << 20],
+    "HandshakeRequest.Ids.Large.Kafka": [0, 1, 1, "golden", "0.1.0", True, 20 << 20, True],
     "HandshakeResponse.Ids.Window.Large": [1, 0, 2, "c", "v", 3, 4, [], 5, 32, 18 << 20],
     "FetchRequest.Ids.Rack": [6, 1, 1, 5, 1, 9, [], "b"],
     "RedirectingFetchResponse": [1, 0, [[TOPIC, 3, 0, 9, 0, [], 2]]],
@@ -293,7 +294,6 @@ FRAMES["ClusterStatusResponse.Health.Lacking"] = FRAMES["ClusterStatusResponse.H
 FRAMES["ClusterStatusRequest.Selection"] = FRAMES["ClusterStatusRequest"] + [["orders"], 200]
 FRAMES["ClusterStatusResponse.Health.Lacking.Summary"] = FRAMES["ClusterStatusResponse.Health"] + [[], [*range(1, 14), [100], [14, 15]]]
 FRAMES["ResizeTopicRequest.Ids.Force"] = FRAMES["ResizeTopicRequest.Ids"] + [True]
-FRAMES["HandshakeRequest.Ids.Large.Kafka"] = [*FRAMES["HandshakeRequest.Ids.Large"], True]
 
 if __name__ == "__main__":
     for name, fields in FRAMES.items():
