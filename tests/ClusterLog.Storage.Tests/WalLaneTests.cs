@@ -28,6 +28,7 @@ public sealed class WalLaneTests
         Assert.Equal([first], machine.Completion.Durable);
         Assert.True(machine.Engine.Lane.RunOnce());
         Assert.Equal([first, .. others], machine.Completion.Durable);
+        Assert.Equal([others.Length], machine.Completion.Blocks);
         Assert.Equal(writes + 2, machine.Engine.Counters.WalWrites);
         Assert.Equal(0, machine.Engine.Counters.WalQueueBytes);
     }

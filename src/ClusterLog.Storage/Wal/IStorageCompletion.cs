@@ -9,6 +9,12 @@ internal interface IStorageCompletion
     /// </summary>
     void OnDurable(WalSubmission submission);
 
+    /// <summary>
+    /// Must call <paramref name="report"/> once, which reports every submission of a block, also those of other
+    /// completions. An implementation can thus react once to all of them.
+    /// </summary>
+    void ReportBlock(Action report) => report();
+
     /// <summary>A write or sync failed; nothing was retried, nothing later will complete (design.md, promise 5).</summary>
     void OnFailed(WalSubmission submission, Exception error);
 }

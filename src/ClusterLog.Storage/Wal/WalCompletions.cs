@@ -10,6 +10,8 @@ internal sealed class WalCompletions(
     WalGroups groups, WalRunTracker runs, StorageCounters counters, Func<GroupId, GroupProgress> progressOf)
 {
     private readonly List<WalWork> _ended = [];
+    private Action? _report;
+    private ulong _nextSequence;
 
     /// <summary>Called once a group's removal is durable.</summary>
     public Action<GroupProgress> GroupRemoved { get; set; } = _ => { };
@@ -24,6 +26,32 @@ internal sealed class WalCompletions(
 
     /// <summary>Reports success once the block is written.</summary>
     public void CompleteEnded(ulong nextSequence)
+    {
+        _nextSequence = nextSequence;
+        if (_ended is [{ Submission: { } first }, _, ..])
+        {
+            first.Completion.ReportBlock(_report ??= Report);
+        }
+        else
+        {
+            Report();
+        }
+    }
+
+    /// <summary>Fails the work in the current block, then the work that is still queued.</summary>
+    public void FailAll(WalQueue queue, Exception error)
+    {
+        queue.DrainTo(_ended);
+        foreach (var work in _ended)
+        {
+            counters.AddWalQueueBytes(-work.Bytes);
+            work.Submission?.Completion.OnFailed(work.Submission, error);
+        }
+
+        _ended.Clear();
+    }
+
+    private void Report()
     {
         foreach (var work in _ended)
         {
@@ -41,26 +69,13 @@ internal sealed class WalCompletions(
             }
             else if (work.Fence is not null || work.Remade is not null)
             {
-                OnRepairDurable(work, nextSequence);
+                OnRepairDurable(work, _nextSequence);
             }
             else
             {
                 // Its own, even where the group is here again by now.
                 GroupRemoved(work.Removed!);
             }
-        }
-
-        _ended.Clear();
-    }
-
-    /// <summary>Fails the work in the current block, then the work that is still queued.</summary>
-    public void FailAll(WalQueue queue, Exception error)
-    {
-        queue.DrainTo(_ended);
-        foreach (var work in _ended)
-        {
-            counters.AddWalQueueBytes(-work.Bytes);
-            work.Submission?.Completion.OnFailed(work.Submission, error);
         }
 
         _ended.Clear();

@@ -12,6 +12,16 @@ internal sealed class Completion : IStorageCompletion
 
     public ConcurrentQueue<(WalSubmission Submission, Exception Error)> Failed { get; } = new();
 
+    /// <summary>How many submissions were reported within each call of <see cref="ReportBlock"/>.</summary>
+    public ConcurrentQueue<int> Blocks { get; } = new();
+
+    public void ReportBlock(Action report)
+    {
+        var before = Durable.Count;
+        report();
+        Blocks.Enqueue(Durable.Count - before);
+    }
+
     public void OnDurable(WalSubmission submission)
     {
         Durable.Enqueue(submission);

@@ -66,6 +66,13 @@ internal sealed class ShardWrites(ShardInbox inbox, StorageEngine storage)
             _inbox.Post(this);
         }
 
+        /// <summary>Each shard takes one turn for the whole block, and each socket gets one write.</summary>
+        public void ReportBlock(Action report)
+        {
+            using var work = FollowUps.Begin(_storage.Counters.HasLongWrites);
+            report();
+        }
+
         /// <inheritdoc/>
         public void OnFailed(WalSubmission submission, Exception error) => _inbox.Post(new FailedWork(_storage, error));
 
