@@ -1,7 +1,9 @@
+using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Services;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Protocol.Threads;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Kafka.Connections;
@@ -11,6 +13,7 @@ internal sealed class KafkaCall : ServiceRequest
 {
     private readonly KafkaRequest _request;
     private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private LoopSignal? _waiter;
 
     public KafkaCall(KafkaRequest request)
         : base(request.Connection.Caller, request.Connection.Services)
@@ -39,6 +42,23 @@ internal sealed class KafkaCall : ServiceRequest
     /// <summary>Valid until the call is released.</summary>
     public IReadOnlyList<FetchedPartition> Fetched { get; private set; } = [];
 
+    /// <summary>
+    /// Like <see cref="Done"/>, but continues on the completing thread once its turn has ended, which saves waking a
+    /// pool thread. For one caller, which must not block.
+    /// </summary>
+    public ValueTask WaitInlineAsync()
+    {
+        if (Done.IsCompleted)
+        {
+            return ValueTask.CompletedTask;
+        }
+
+        // Both sides write and then read, behind full fences, so at least one of them sees the other.
+        var waiter = new LoopSignal();
+        Interlocked.Exchange(ref _waiter, waiter);
+        return Done.IsCompleted ? ValueTask.CompletedTask : waiter.WaitAsync();
+    }
+
     public override void Weigh(long bytes) => _request.Weigh(bytes);
 
     public override void Shelve()
@@ -63,6 +83,10 @@ internal sealed class KafkaCall : ServiceRequest
         Ended(Code);
         _request.Waited += Waited;
         _done.SetResult();
+        if (Interlocked.Exchange(ref _waiter, null) is { } waiter && waiter.TryWake())
+        {
+            FollowUps.Add(waiter);
+        }
     }
 
     public override void Fail(ErrorCode code, string message, int retryAfterMs = 0, (ReplicaId Replica, Term Term) leader = default)

@@ -24,7 +24,7 @@ internal sealed class ProduceHandler(ClientServices services)
         request.AllowNext();
         foreach (var batch in batches)
         {
-            await batch.Call.Done;
+            await batch.Call.WaitInlineAsync();
         }
 
         await request.Predecessor;
