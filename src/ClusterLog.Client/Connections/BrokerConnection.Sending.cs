@@ -54,6 +54,26 @@ internal sealed partial class BrokerConnection
     /// <param name="isAlone">Whether others are unlikely to follow: then the calling thread writes it, unless somebody writes already.</param>
     public void Send(PendingRequest request, bool isAlone = false)
     {
+        if (!TryEnqueue(request))
+        {
+            return;
+        }
+
+        if (!isAlone)
+        {
+            Flush();
+        }
+        else if (_canWrite.TryWake())
+        {
+            _canWrite.Execute();
+        }
+    }
+
+    /// <summary>
+    /// Like <see cref="Send"/>, but the caller must call <see cref="Flush"/> later. False if the request has failed.
+    /// </summary>
+    public bool TryEnqueue(PendingRequest request)
+    {
         request.Deadline = _time.GetTimestamp() + _time.ToTimestamps(request.Timeout);
         request.Trace = _takesTraces ? request.Trace : null;
         ClusterLogException? error;
@@ -70,15 +90,12 @@ internal sealed partial class BrokerConnection
         {
             request.Fail(error);
         }
-        else if (!isAlone)
-        {
-            _canWrite.Give();
-        }
-        else if (_canWrite.TryWake())
-        {
-            _canWrite.Execute();
-        }
+
+        return error is null;
     }
+
+    /// <summary>Starts to write the enqueued requests. Never waits.</summary>
+    public void Flush() => _canWrite.Give();
 
     /// <summary>Whether the broker takes such requests.</summary>
     public bool Serves<TRequest>()

@@ -207,6 +207,7 @@ internal sealed partial class PartitionSender
         if (_isStorageFull != isFull)
         {
             _isStorageFull = isFull;
+            _loop.Writes.Flush();
             _options.OnStorageFull!(isFull);
         }
     }
@@ -224,6 +225,7 @@ internal sealed partial class PartitionSender
             return;
         }
 
+        _loop.Writes.Flush();
         SetStorageFull(false);
         var sendTime = batch.SentAt is { } sentAt ? _access.Time.GetElapsedTime(sentAt) : default(TimeSpan?);
         _counters.CountRecords(_partition.Topic, batch.Count, sendTime, error?.Code);

@@ -284,6 +284,6 @@ internal sealed partial class PartitionSender
             return;
         }
 
-        connection.Send(exchange, isAlone);
+        _loop.Writes.Send(connection, exchange, isAlone);
     }
 }

@@ -12,6 +12,9 @@ namespace ClusterLog.Client.Producing;
 /// </summary>
 internal sealed class SenderLoop : IAsyncDisposable
 {
+    /// <summary>A metadata change scans all senders. The next scan waits 1 ms for this many of them.</summary>
+    private const int SendersPerPauseMs = 250;
+
     private static readonly TimeSpan ExpiryIntervalMax = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentQueue<PartitionSender> _dirty = new();
@@ -28,6 +31,7 @@ internal sealed class SenderLoop : IAsyncDisposable
     private PartitionSender? _alone;
     private long _nextExpiry;
     private long _nextStallCheck = long.MaxValue;
+    private long _nextScan = long.MinValue;
     private int _hasNews;
 
     public SenderLoop(ClusterAccess access, TimeSpan deliveryTimeout, Func<bool, ClusterLogException> endError)
@@ -41,6 +45,9 @@ internal sealed class SenderLoop : IAsyncDisposable
         access.Metadata.Changed += OnMetadataChanged;
         _run = Task.Run(RunAsync);
     }
+
+    /// <summary>What the senders send through.</summary>
+    public TurnWrites Writes { get; } = new();
 
     /// <summary>Makes a partition's sender known. Any thread, before it is first woken.</summary>
     public void Add(PartitionSender sender) => _added.Enqueue(sender);
@@ -156,6 +163,7 @@ internal sealed class SenderLoop : IAsyncDisposable
 
         VisitWaiting(now);
         VisitScheduled(now);
+        Writes.Flush();
         CheckStalls(now);
         Arm(now);
     }
@@ -171,11 +179,12 @@ internal sealed class SenderLoop : IAsyncDisposable
     /// <summary>There may be another leader for those that wait for one.</summary>
     private void VisitWaiting(long now)
     {
-        if (Interlocked.Exchange(ref _hasNews, 0) == 0)
+        if (now < _nextScan || Interlocked.Exchange(ref _hasNews, 0) == 0)
         {
             return;
         }
 
+        _nextScan = now + _access.Time.ToTimestamps(TimeSpan.FromMilliseconds(_senders.Count / SendersPerPauseMs));
         foreach (var sender in _senders)
         {
             if (sender.AwaitsLeader(now))
@@ -249,6 +258,11 @@ internal sealed class SenderLoop : IAsyncDisposable
     private void Arm(long now)
     {
         var next = _schedule.TryPeek(out _, out var time) ? Math.Min(time, _nextExpiry) : _nextExpiry;
+        if (now < _nextScan && Volatile.Read(ref _hasNews) != 0)
+        {
+            next = Math.Min(next, _nextScan);
+        }
+
         var wait = TimeSpan.FromSeconds(Math.Max(0, Math.Min(next, _nextStallCheck) - now) / (double)_access.Time.TimestampFrequency);
 
         // Timers count in milliseconds: one that is set to less would fire at once, again and again.
