@@ -13,12 +13,14 @@ namespace ClusterLog.Peers;
 internal static class PeerOptions
 {
     public static readonly Argument<string> Workload = new Argument<string>("workload")
-        .AcceptOnlyFromAmong("produce", "latency", "turns", "consume", "produce-rounds", "consume-rounds");
+        .AcceptOnlyFromAmong(
+            "produce", "latency", "turns", "consume", "create", "delete", "produce-rounds", "consume-rounds");
 
     public static readonly Option<long> Count = Define("--count", "Records to consume", 0L);
 
     private static readonly Argument<string> Peer = new Argument<string>("peer").AcceptOnlyFromAmong(
-        "nats", "redis", "rabbitmq-quorum", "rabbitmq-stream", "kafka", "clusterlog", "clusterlog-memory");
+        "nats", "redis", "rabbitmq-quorum", "rabbitmq-stream", "kafka", "clusterlog", "clusterlog-memory",
+        "nats-driver", "rabbitmq-stream-driver");
 
     private static readonly Argument<string> Servers = new("servers")
     {
@@ -36,13 +38,13 @@ internal static class PeerOptions
     private static readonly Option<string> Topic = Define("--topic", "Kafka, ClusterLog: the topic", "bench");
     private static readonly Option<int> Producers = Define("--producers", "Kafka, ClusterLog: producers", 1);
     private static readonly Option<bool> Keyed = Define("--keyed", "Kafka, ClusterLog: random keys", false);
-    private static readonly Option<bool> Zstd = Define("--zstd", "Kafka, ClusterLog: compress batches", false);
+    private static readonly Option<bool> Zstd = Define("--zstd", "Compress batches, where possible", false);
     private static readonly Option<int> Linger = Define("--linger", "Kafka, ClusterLog: linger in ms", 0);
     private static readonly Option<int> WaitFor = Define("--wait-for", "Redis: replicas to wait for", 0);
     private static readonly Option<int> AckEvery = Define("--ack-every", "Quorum queues: deliveries per ack", 0);
     private static readonly Option<int> Prefetch = Define("--prefetch", "Quorum queues: the prefetch count", 0);
 
-    public static RootCommand CreateCommand() => new("Puts the loads of the benchmarks on ClusterLog or another system.")
+    public static RootCommand CreateCommand() => new("Puts a benchmark's load on ClusterLog or another system.")
     {
         Workload, Peer, Servers, Count, Partitions, RecordSize, Duration, WarmUp, Rate, Window, Values, BatchBytes,
         Topic, Producers, Keyed, Zstd, Linger, WaitFor, AckEvery, Prefetch,
@@ -53,9 +55,13 @@ internal static class PeerOptions
         "kafka" => new KafkaPeer(ReadTopicClient(parse)),
         "clusterlog" => new ClusterLogPeer(ReadTopicClient(parse), "disk"),
         "clusterlog-memory" => new ClusterLogPeer(ReadTopicClient(parse) with { Topic = "memory" }, "memory"),
-        "nats" => new NatsPeer(ReadPorts(parse), TopicClient.Replicas),
+        "nats" => new NatsPeer(ReadPorts(parse)),
         "rabbitmq-quorum" => new QuorumQueuePeer(ReadPorts(parse), parse.GetValue(AckEvery), parse.GetValue(Prefetch)),
-        "rabbitmq-stream" => new StreamPeer(ReadPorts(parse), parse.GetValue(BatchBytes)),
+        "rabbitmq-stream" => new StreamPeer(ReadPorts(parse), parse.GetValue(BatchBytes), parse.GetValue(Zstd)),
+
+        // Minimal clients of our own. They are faster than the official ones when client and servers share few cores.
+        "nats-driver" => new NatsDriver(ReadPorts(parse), TopicClient.Replicas),
+        "rabbitmq-stream-driver" => new StreamDriver(ReadPorts(parse), parse.GetValue(BatchBytes)),
         _ => new RedisPeer(ReadPorts(parse)[0], parse.GetValue(WaitFor)),
     };
 

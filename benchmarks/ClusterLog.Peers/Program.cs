@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Peers;
+using ClusterLog.Peers.Kafka;
 using ClusterLog.Peers.Load;
 
 var command = PeerOptions.CreateCommand();
@@ -12,6 +13,8 @@ command.SetAction(async (parse, _) =>
         "produce" => PrintAsync(Workloads.ProduceAsync(peer, load, time)),
         "latency" => PrintAsync(Workloads.LatencyAsync(peer, load, time)),
         "consume" => PrintAsync(Workloads.ConsumeAsync(peer, load, count, time)),
+        "create" => peer.CreateAsync(load.Partitions),
+        "delete" => (peer as KafkaPeer)?.DeleteAsync() ?? throw new NotSupportedException("Only kafka has `delete`."),
         "produce-rounds" => Rounds.ProduceAsync(peer, load, time),
         "consume-rounds" => Rounds.ConsumeAsync(peer, load, count, time),
         _ => Workloads.TurnsAsync(peer, load, time),

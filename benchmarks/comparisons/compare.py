@@ -1,11 +1,15 @@
 #!/usr/bin/env python3
-"""ClusterLog beside NATS JetStream, RabbitMQ and Redis: the same loads on three processes of each on this machine.
+"""ClusterLog beside NATS JetStream, RabbitMQ, Redis and Kafka: the same loads through each system's official client.
 
-One system runs at a time, and all take turns in each round; the table has the medians of the rounds. The latency of streams is measured
-again where the machine's host has disturbed it (host.py), but not with --quick. Whoever is root gets the
-other systems installed from Debian's packages; their processes and data go when it ends. Ports are taken from PORT_BASE (19400).
+One system runs at a time, as three processes on this machine, and all get the same warm-up. They take turns in each
+round; the table has the medians. The latency of streams is measured again after CPU steal (host.py), but not with
+--quick. As root, it installs missing systems from Debian's packages. Ports are taken from PORT_BASE (19400).
+
+Kafka is measured only with --kafka, on topics named clusterlog-bench-*, which are deleted afterwards. By default Kafka
+does not fsync before it acknowledges; ClusterLog does. `clusterlog-kafka` is ClusterLog with the same Kafka client.
 """
 import argparse
+import functools
 import json
 import os
 import pathlib
@@ -17,17 +21,26 @@ import cluster as harness
 import host
 from bars import draw, figure
 from cluster import say
-from peers import PACED, SYSTEMS, ClusterLog, install
+from peers import Nats, Redis, install
+from topic_systems import KafkaListener, KafkaProtocol, Native, RabbitMq, RunningKafka
 
-# Of each load. Longer ones write more than the host of a virtual disk may cache, and then measure that host.
-SECONDS = 3
+SYSTEMS = (Native, Nats, RabbitMq, Redis, KafkaListener, RunningKafka)
+# These are also loaded through a driver of ours, and the higher throughput counts.
+OWN_DRIVERS = ("nats", "rabbitmq-stream")
+TOPIC_LOADS = {
+    "produce-12-1024": "produce", "produce-zstd": "produce, zstd", "produce-keyed": "produce, keyed",
+    "consume-12-1024": "consume", "consume-zstd": "consume, zstd",
+}
 
 # What is measured, by which load, the figure that tells it, its unit, and whether more is better.
 ROWS = (
     ("produce 1,024 B, 12 partitions", "produce-12-1024", lambda got: got["mbPerSecond"], "MB/s", True),
     ("produce 1,024 B, 1 partition", "produce-1-1024", lambda got: got["mbPerSecond"], "MB/s", True),
     ("produce 100 B, 12 partitions", "produce-12-100", lambda got: got["recordsPerSecond"] / 1000, "k/s", True),
+    ("produce JSON with zstd, 12 partitions", "produce-zstd", lambda got: got["mbPerSecond"], "MB/s", True),
+    ("16 producers, random keys, 100 partitions", "produce-keyed", lambda got: got["mbPerSecond"], "MB/s", True),
     ("consume 1,024 B, 12 partitions", "consume-12-1024", lambda got: got["mbPerSecond"], "MB/s", True),
+    ("consume JSON with zstd, 12 partitions", "consume-zstd", lambda got: got["mbPerSecond"], "MB/s", True),
     ("acknowledged, 1,000/s, p50", "latency-12-1024", lambda got: got["latencyMs"]["p50"], "ms", False),
     ("acknowledged, 1,000/s, p99", "latency-12-1024", lambda got: got["latencyMs"]["p99"], "ms", False),
     ("consumed, 1,000/s, p50", "latency-12-1024", lambda got: got["endToEndMs"]["p50"], "ms", False),
@@ -36,28 +49,32 @@ ROWS = (
     ("queue: receive and ack one by one", "work-single", lambda got: got["recordsPerSecond"] / 1000, "k/s", True),
     ("queue: delivered, 1,000/s, p50", "work-latency", lambda got: got["endToEndMs"]["p50"], "ms", False),
     ("queue: delivered, 1,000/s, p99", "work-latency", lambda got: got["endToEndMs"]["p99"], "ms", False),
+    *((f"broker CPU: {name}", load, lambda got: got.get("brokerCpuPerGb"), "s/GB", False)
+      for load, name in TOPIC_LOADS.items()),
 )
 
 
 def main():
     options = read_arguments()
     harness.build("benchmarks/ClusterLog.Peers")
-    install()
-    systems = [system for system in SYSTEMS if not options.only or set(system.kinds) & {"clusterlog", *options.only}]
-    runs = {kind: [] for system in systems for kind in system.kinds}
+    systems = choose_systems(options)
+    if systems.keys() & {Nats, RabbitMq, Redis}:
+        install()
+    durability = {kind: text for system in systems for kind, text in system.kinds.items()}
+    runs = {kind: [] for kind in durability}
     commits = []
     attempts = 1 if options.quick else host.ATTEMPTS_MAX
     for turn in range(options.rounds):
         commits.append(host.attempts(bare.latency_with_consumer, attempts)[0].result)
-        for system in systems[turn % len(systems):] + systems[:turn % len(systems)]:
-            with system() as peer:
+        first = turn % len(systems)
+        for system in [*systems][first:] + [*systems][:first]:
+            with systems[system]() as peer:
                 for kind in system.kinds:
-                    run = measure(peer, kind, SECONDS, attempts)
-                    runs[kind].append(run)
+                    runs[kind].append(measure(peer, kind, options, attempts))
+                    found = summaries({kind: runs[kind][-1:]})
                     say(f"round {turn + 1}, {kind}: " + ", ".join(
-                        f"{figure(read(run[load]))} {unit}" for _, load, read, unit, _ in ROWS if load in run))
-    results = [summary(runs, *row) for row in ROWS]
-    durability = {kind: text for system in systems for kind, text in system.kinds.items()}
+                        f"{figure(row['medians'][kind])} {row['unit']}" for row in found))
+    results = summaries(runs)
     print(table(results, durability, options.rounds))
     print("\nThe system calls of a synced commit alone (bare.py), 1,000/s:")
     for what in commits[0]:
@@ -71,35 +88,87 @@ def main():
 
 def read_arguments():
     reader = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    reader.add_argument("--quick", action="store_true", help="one round, in under 10 minutes")
+    reader.add_argument("--quick", action="store_true", help="one round")
     reader.add_argument("--rounds", type=int)
     reader.add_argument("--only", nargs="+", choices=[kind for system in SYSTEMS for kind in system.kinds])
     reader.add_argument("--svg", type=pathlib.Path)
     reader.add_argument("--json", type=pathlib.Path)
+    reader.add_argument("--seconds", type=int, default=3,
+                        help="of each load (default: 3). Long ones measure the disk once its cache is full")
+    reader.add_argument("--warm-up", type=int, default=20, metavar="SECONDS", help="of each system (default: 20)")
+    reader.add_argument("--load-warm-up", type=int, default=4, metavar="SECONDS", help="of each load (default: 4)")
+    reader.add_argument("--kafka", metavar="HOST:PORT", help="a running plaintext Kafka with three or more brokers")
+    reader.add_argument("--kafka-pids", type=int, nargs="+", default=[], metavar="PID",
+                        help="its processes on this machine, to report their CPU time")
+    reader.add_argument("--kafka-client", choices=("librdkafka", "java"), default="librdkafka",
+                        help="java needs a JDK, and Kafka's jars in KAFKA_CLASSPATH")
     options = reader.parse_args()
     options.rounds = options.rounds or (1 if options.quick else 5)
+    if min(options.rounds, options.seconds, options.warm_up, options.load_warm_up) < 1:
+        reader.error("--rounds, --seconds and the warm-ups must be at least 1")
+    if not options.kafka and (options.kafka_pids or "kafka" in (options.only or ())):
+        reader.error("name Kafka's address with --kafka")
+    if options.kafka_client == "java" and "KAFKA_CLASSPATH" not in os.environ:
+        reader.error("set KAFKA_CLASSPATH to Kafka's jars")
+    for pid in options.kafka_pids:
+        if not pathlib.Path(f"/proc/{pid}").exists():
+            reader.error(f"no process has the id {pid}")
     return options
 
 
-def measure(peer, kind, seconds, attempts):
+def choose_systems(options):
+    """The systems to measure, each with the function that starts it. Its ClusterLog counterpart always runs too."""
+    kinds = set(options.only or [kind for system in SYSTEMS for kind in system.kinds if kind != "kafka"])
+    kinds |= {"kafka"} if options.kafka else set()
+    kinds |= {counterpart(kind) for kind in kinds}
+    arguments = {KafkaListener: [options.kafka_client],
+                 RunningKafka: [options.kafka_client, options.kafka, options.kafka_pids]}
+    return {system: functools.partial(system, *arguments.get(system, ()))
+            for system in SYSTEMS if kinds & system.kinds.keys()}
+
+
+def counterpart(kind):
+    """Kafka is compared with ClusterLog under the same client, and the others with the native client."""
+    return "clusterlog-kafka" if kind in ("kafka", "clusterlog-kafka") else "clusterlog"
+
+
+def measure(peer, kind, options, attempts):
     """All loads on one system, one after the other; what is consumed is what was produced just before."""
-    load = {"duration": seconds, "warm_up": 2}
-    peer.warm_up(kind)
+    load = {"duration": options.seconds, "warm_up": options.load_warm_up}
+    peer.warm_up(kind, options.warm_up)
     # Before full loads, of which a disk may still be writing some for a while.
-    paced = host.attempts(lambda: peer.measure(kind, "latency", partitions=12, record_size=1024, rate=1000, **(load | PACED)), attempts)
+    paced = host.attempts(
+        lambda: peer.measure(kind, "latency", partitions=12, record_size=1024, rate=1000, **load), attempts)
     run = {"latency-12-1024": paced[0].result, "latency-attempts": [attempt._asdict() for attempt in paced]}
-    for partitions, size in ((12, 100), (1, 1024), (12, 1024)):
-        run[f"produce-{partitions}-{size}"] = peer.measure(kind, "produce", partitions=partitions, record_size=size, **load)
+    if isinstance(peer, KafkaProtocol):
+        return run | peer.measure_topics(kind, **load)
+    official = measure_throughput(peer, kind, load)
+    own = measure_throughput(peer, f"{kind}-driver", load) if kind in OWN_DRIVERS else {}
+    run |= {name: max(result, own.get(name, result), key=lambda got: got["mbPerSecond"])
+            for name, result in official.items()}
+    run |= {"official-client": official, "own-driver": own}
+    return run | peer.measure_queues(kind, **load) | peer.measure_topics(kind, **load)
+
+
+def measure_throughput(peer, kind, load):
+    run = {f"produce-{count}-{size}": peer.measure(kind, "produce", partitions=count, record_size=size, **load)
+           for count, size in ((12, 100), (1, 1024), (12, 1024))}
     # What a queue has delivered is gone, and cannot be read once more.
-    again = 0 if kind == "rabbitmq-quorum" else 5
+    again = 0 if kind == "rabbitmq-quorum" else load["warm_up"]
     run["consume-12-1024"] = peer.measure(
         kind, "consume", partitions=12, record_size=1024, count=run["produce-12-1024"]["records"], warm_up=again)
-    return run | peer.measure_queues(kind, **load)
+    return run
+
+
+def summaries(runs):
+    """The rows that at least one system has."""
+    return [row for row in (summary(runs, *row) for row in ROWS) if row["medians"]]
 
 
 def summary(runs, name, load, read, unit, more):
-    """One row over all rounds, of the systems that have its load."""
-    values = {kind: [read(run[load]) for run in rounds] for kind, rounds in runs.items() if load in rounds[0]}
+    """One row over all rounds, of the systems that have its figure."""
+    values = {kind: [read(run[load]) for run in rounds] for kind, rounds in runs.items()
+              if load in rounds[0] and read(rounds[0][load]) is not None}
     return {"name": name, "unit": unit, "more": more,
             "medians": {kind: statistics.median(found) for kind, found in values.items()},
             "spread": {kind: (min(found), max(found)) for kind, found in values.items()}}
@@ -120,7 +189,7 @@ def table(results, durability, rounds):
 def cell(row, kind):
     if kind not in row["medians"]:
         return "–"
-    ours = next(iter(ClusterLog.kinds))
+    ours = counterpart(kind)
     value, (low, high) = row["medians"][kind], row["spread"][kind]
     ratio = row["medians"][ours] / value if row["more"] else value / row["medians"][ours]
     times = "" if kind == ours else f" ({ratio:.1f})" if ratio >= 1 else f" ({ratio:.2f})"

@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 """Kafka clients against the working tree and a baseline, in turns: throughput, broker CPU per GB and peak memory.
 
-1 KiB records, 3 replicas, acks=all with idempotence. The default baseline is the last release. Both sides get the same
+1 KiB records, 3 replicas, acks=all. The default baseline is the last release. Both sides get the same
 warm-up before each load. CPU is the sum of three brokers, per GB before compression. The paced loads send 5,000 keyed
 records/s to 100 partitions, and compare p50 with that at 200 records/s. `paced-native` uses the working tree's client
 on both sides. librdkafka sends one partition per Produce request, and the Java client many.
+Each keeps its default for idempotence: off in librdkafka, on in Java.
 
 The CPU targets are ratios to 0.2.0. With the default baseline, exit code 1 means that a target was missed.
 """
@@ -28,7 +29,7 @@ from process import cpu_seconds, peak_mib
 from spread import compared, spread
 from topic_loads import KEYED, PACED, PLAIN, ZSTD, Client, Shape
 
-PEAK_MIB_MAX, SLOWDOWN_MAX = 300, 4
+PEAK_MIB_MAX, SLOWDOWN_MAX = 300.0, 4.0
 IDLE_RATE = 200
 WARM_UP_STEP_SECONDS, JIT_SHARE_MAX = 2, 0.15
 JIT = "JIT s per s"
@@ -145,7 +146,7 @@ def report(name: str, samples: dict[str, list[Sample]]) -> bool:
             limits[CPU] = (ratio, LOADS[name].cpu_ratio_max)
         if figure in limits:
             value, limit = limits[figure]
-            text += f"; target {limit}: {'met' if value <= limit else 'MISSED'}"
+            text += f"; target {limit:g}: {'met' if value <= limit else 'MISSED'}"
             met &= value <= limit
         print(f"  {figure:<17}{text}", flush=True)
     return met

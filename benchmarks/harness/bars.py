@@ -2,7 +2,7 @@
 import html
 
 LABELS, BAR, WIDTH, ROW = 250, 520, 940, 17
-COLOURS = ("#1f77b4", "#7f7f7f", "#bcbd22", "#17becf", "#ff7f0e", "#9467bd")
+COLOURS = ("#1f77b4", "#7f7f7f", "#bcbd22", "#17becf", "#ff7f0e", "#9467bd", "#2ca02c")
 
 
 def figure(value):

@@ -19,12 +19,10 @@ LOAD = ROOT / "benchmarks/ClusterLog.Peers/bin/Release/net10.0/ClusterLog.Peers.
 PACKAGES = ("nats-server", "redis-server", "rabbitmq-server")
 RABBITMQ = pathlib.Path(os.environ.get("RABBITMQ_BIN", "/usr/lib/rabbitmq/bin"))
 START_SECONDS = 90
+LOAD_SECONDS_MAX = 600
 
 # RabbitMQ may refuse to make a queue anew right after it was deleted.
 ATTEMPTS = 3
-
-# At a low rate it takes longer until a runtime has compiled what is used often.
-PACED = {"warm_up": 10}
 
 # Work queues: one for each server to lead.
 QUEUES = {"partitions": 3, "record_size": 1024}
@@ -67,6 +65,11 @@ def named_options(**options):
 
 def load_command(workload, kind, ports, *arguments, **options):
     return ["dotnet", str(LOAD), workload, kind, ",".join(map(str, ports)), *arguments, *named_options(**options)]
+
+
+def run_load(*arguments, **options):
+    """Runs the load generator once, and returns its figures, if it has any."""
+    return json.loads(subprocess.check_output(load_command(*arguments, **options), timeout=LOAD_SECONDS_MAX) or "{}")
 
 
 class Peer:
@@ -133,9 +136,14 @@ class Peer:
             say(f"{' '.join(command[2:])} has failed:\n{done.stdout}{done.stderr}")
         sys.exit(f"FAILED: {workload} of {kind}, {ATTEMPTS} times")
 
-    def warm_up(self, kind):
-        """An uncounted load: processes that have just started may compile their code."""
+    def warm_up(self, kind, seconds):
+        """The same unmeasured loads for every system: a short full one, and then single records while JITs finish."""
         self.measure(kind, "produce", partitions=12, record_size=100, duration=3, warm_up=1)
+        self.measure(kind, "latency", partitions=12, rate=1000, duration=seconds, warm_up=1)
+
+    def measure_topics(self, kind, **load):
+        """The figures of the keyed and compressed loads by their names; none if the system lacks them."""
+        return {}
 
     def measure_queues(self, kind, **load):
         """The figures of work queues by their names; none where it is not measured as one."""
@@ -200,6 +208,7 @@ class RabbitMq(Peer):
 queue_leader_locator = client-local
 listeners.tcp.1 = 127.0.0.1:{self.port(server)}
 stream.listeners.tcp.1 = 127.0.0.1:{self.port(server, 1)}
+stream.advertised_host = 127.0.0.1
 cluster_formation.peer_discovery_backend = classic_config
 {nodes}
 """)
@@ -228,7 +237,7 @@ cluster_formation.peer_discovery_backend = classic_config
         return self.answers() and self.answers(1) and self.control("await_online_nodes", "3", "--timeout", "5").returncode == 0
 
     def ports(self, kind):
-        return [self.port(server, 1 if kind == "rabbitmq-stream" else 0) for server in range(3)]
+        return [self.port(server, 1 if kind.startswith("rabbitmq-stream") else 0) for server in range(3)]
 
     def measure_queues(self, kind, **load):
         """One consumer for each queue, at its leader. What it acknowledges is gone, so the queues are filled each time."""
@@ -239,7 +248,7 @@ cluster_formation.peer_discovery_backend = classic_config
         for name, shape in (("work-batches", batches), ("work-single", single)):
             filled = self.measure(kind, "produce", **QUEUES, duration=load["duration"], warm_up=0)
             run[name] = self.measure(kind, "consume", **QUEUES, **shape, count=filled["records"], warm_up=0)
-        run["work-latency"] = self.measure(kind, "latency", **QUEUES, **single, rate=1000, **(load | PACED))
+        run["work-latency"] = self.measure(kind, "latency", **QUEUES, **single, rate=1000, **load)
         return run
 
     def clean_up(self):
@@ -257,6 +266,7 @@ class ClusterLog(Cluster):
 
     kinds = {"clusterlog": "majority, synced"}
     last_topic = None
+    warm_up = Peer.warm_up
 
     def measure(self, kind, workload, partitions, record_size=1024, **options):
         topic = f"{workload if workload == 'latency' else 'produce'}-{partitions}-{record_size}"
@@ -270,18 +280,10 @@ class ClusterLog(Cluster):
         return self.cli("bench", workload, "--topic", topic, "--partitions", str(partitions), "--replicas", "3",
                         "--record-size", str(record_size), *wanted)
 
-    def warm_up(self, kind):
-        """Brokers go on compiling for half a minute, also what only single records need."""
-        Peer.warm_up(self, kind)
-        self.measure(kind, "latency", partitions=12, rate=1000, duration=20)
-
     def measure_queues(self, kind, **load):
         self.measure(kind, "produce", **QUEUES, duration=load["duration"])
         return {
             "work-batches": self.measure(kind, "work", **QUEUES, workers=6, batch=1000, **load),
             "work-single": self.measure(kind, "work", **QUEUES, workers=64, **load),
-            "work-latency": self.measure(kind, "latency", **QUEUES, workers=64, rate=1000, **(load | PACED)),
+            "work-latency": self.measure(kind, "latency", **QUEUES, workers=64, rate=1000, **load),
         }
-
-
-SYSTEMS = (ClusterLog, Nats, RabbitMq, Redis)

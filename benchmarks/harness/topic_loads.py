@@ -1,4 +1,4 @@
-"""Loads on partitioned topics, and the clients that run them in rounds: Confluent.Kafka, Kafka's Java client and ours."""
+"""Loads on partitioned topics, and the clients that run them in rounds: librdkafka, the Java client and ours."""
 import contextlib
 import dataclasses
 import json
@@ -46,7 +46,8 @@ def json_value(source: random.Random) -> bytes:
               "cents": source.randrange(10_000), "warehouse": source.choice(("north", "south")), "tax": "standard"}
              for _ in range(6)]
     event = {"type": "order.created", "id": source.randbytes(16).hex(), "trace": source.randbytes(16).hex(),
-             "customer": source.randrange(10**6), "time": f"2026-01-01T12:00:{source.randrange(60):02}Z", "items": items}
+             "customer": source.randrange(10**6), "time": f"2026-01-01T12:00:{source.randrange(60):02}Z",
+             "items": items}
     return json.dumps(event).encode().ljust(RECORD_BYTES)
 
 
@@ -81,10 +82,11 @@ class Client:
 
 
 @contextlib.contextmanager
-def connect(client: str, action: str, servers: str, topic: str, shape: Shape, folder: pathlib.Path) -> Iterator[Client]:
+def connect(client: str, action: str, servers: str, topic: str, shape: Shape, folder: pathlib.Path,
+            count: int = FILL_SECONDS * FILL_RATE) -> Iterator[Client]:
     """Starts a client ("librdkafka", "java" or "native") that produces to or consumes an existing topic."""
     options = peers.named_options(
-        **dataclasses.asdict(shape), topic=topic, values=values_file(folder, shape), count=FILL_SECONDS * FILL_RATE)
+        **dataclasses.asdict(shape), topic=topic, values=values_file(folder, shape), count=count)
     if client == "java":
         command = [*java_command(folder), f"{action}-rounds", servers]
     else:

@@ -4,14 +4,13 @@ using Confluent.Kafka.Admin;
 
 namespace ClusterLog.Peers.Kafka;
 
-/// <summary>Kafka, or ClusterLog's Kafka listener, through Confluent.Kafka with acks=all and idempotence.</summary>
+/// <summary>Kafka, or ClusterLog's Kafka listener, through Confluent.Kafka with acks=all.</summary>
 internal sealed class KafkaPeer(TopicClient settings) : IPeer
 {
     /// <inheritdoc/>
     public async Task CreateAsync(int partitions)
     {
-        var config = new AdminClientConfig { BootstrapServers = settings.Bootstrap };
-        using var admin = new AdminClientBuilder(config).Build();
+        using var admin = ConnectAdmin();
         await admin.CreateTopicsAsync(
         [
             new TopicSpecification
@@ -24,6 +23,12 @@ internal sealed class KafkaPeer(TopicClient settings) : IPeer
         ]);
     }
 
+    public async Task DeleteAsync()
+    {
+        using var admin = ConnectAdmin();
+        await admin.DeleteTopicsAsync([settings.Topic]);
+    }
+
     /// <inheritdoc/>
     public IPublisher OpenPublisher(int partitions, Flight flight) => new Publisher(settings, flight);
 
@@ -34,6 +39,9 @@ internal sealed class KafkaPeer(TopicClient settings) : IPeer
             cancellationToken,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default);
+
+    private IAdminClient ConnectAdmin() =>
+        new AdminClientBuilder(new AdminClientConfig { BootstrapServers = settings.Bootstrap }).Build();
 
     private void Consume(int partitions, RecordHandler onRecord, CancellationToken cancellationToken)
     {
@@ -87,7 +95,6 @@ internal sealed class KafkaPeer(TopicClient settings) : IPeer
             {
                 BootstrapServers = settings.Bootstrap,
                 Acks = Acks.All,
-                EnableIdempotence = true,
                 BatchSize = settings.BatchBytes,
                 LingerMs = settings.LingerMs,
                 CompressionType = settings.Zstd ? CompressionType.Zstd : CompressionType.None,

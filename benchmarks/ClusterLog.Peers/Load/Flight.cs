@@ -43,8 +43,7 @@ internal sealed class Flight
     {
         if (error is not null)
         {
-            Console.Error.WriteLine($"A record was not delivered: {error}");
-            Environment.Exit(1);
+            Fail(error.ToString());
         }
 
         ref var start = ref _starts[number % _starts.Length];
@@ -57,6 +56,24 @@ internal sealed class Flight
                 Monitor.Pulse(_change);
             }
         }
+    }
+
+    /// <summary>Completes the records when the task, which awaits their acknowledgement, ends.</summary>
+    public void CompleteAfter(Task acknowledged, long[] numbers) => acknowledged.ContinueWith(
+        task =>
+        {
+            Exception? error = task.IsCanceled ? new TimeoutException() : task.Exception;
+            Array.ForEach(numbers, number => Complete(number, error));
+        },
+        CancellationToken.None,
+        TaskContinuationOptions.ExecuteSynchronously,
+        TaskScheduler.Default);
+
+    /// <summary>Ends the process because a record was not delivered.</summary>
+    public static void Fail(string reason)
+    {
+        Console.Error.WriteLine($"A record was not delivered: {reason}");
+        Environment.Exit(1);
     }
 
     /// <summary>Waits until a quarter of the window is free, so that what follows is sent together.</summary>

@@ -2,7 +2,7 @@ using ClusterLog.Cli.Measurement;
 
 namespace ClusterLog.Peers.Load;
 
-/// <summary>The values of a load. Each stays valid while its record is in the window, so clients need no copy.</summary>
+/// <summary>The values of a load. They are never overwritten, so clients need no copy.</summary>
 internal sealed class Values(PeerLoad load)
 {
     private readonly byte[]? _file = load.Values is null ? null : File.ReadAllBytes(load.Values);

@@ -1,134 +1,91 @@
-using System.Globalization;
-using System.Text;
-using System.Text.Json;
 using ClusterLog.Peers.Load;
+using NATS.Client.Core;
+using NATS.Client.JetStream;
+using NATS.Client.JetStream.Models;
 
 namespace ClusterLog.Peers.Nats;
 
 /// <summary>
-/// NATS JetStream: a partition is a stream of its own on three servers. Its own clients publish asynchronously too; that each stream
-/// is published and read at its leader spares the servers a hop, which most clients do not.
+/// NATS JetStream through NATS.Net, with concurrent publishing and ordered consumers. A partition is a stream. It is
+/// written and read at its leader, which saves the servers a hop.
 /// </summary>
-internal sealed class NatsPeer(int[] ports, int replicas) : IPeer
+/// <param name="ports">The ports of the servers n0, n1 and n2.</param>
+internal sealed class NatsPeer(int[] ports) : IPeer
 {
+    private const int PullRecords = 4_000;
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+
+    private readonly NatsJSContext[] _servers = Array.ConvertAll(ports, Connect);
+
     /// <inheritdoc/>
-    public Task CreateAsync(int partitions) => Task.Run(() => Create(partitions));
-
-    private void Create(int partitions)
+    public async Task CreateAsync(int partitions)
     {
-        var connection = new NatsConnection(ports[0]);
-        var names = connection.Request("$JS.API.STREAM.NAMES", "{}");
-        if (names.TryGetProperty("streams", out var streams) && streams.ValueKind == JsonValueKind.Array)
+        foreach (var name in await _servers[0].ListStreamNamesAsync().ToArrayAsync())
         {
-            foreach (var stream in streams.EnumerateArray())
-            {
-                Check(connection.Request($"$JS.API.STREAM.DELETE.{stream}", ""));
-            }
+            await _servers[0].DeleteStreamAsync(name);
         }
 
-        for (var i = 0; i < partitions; i++)
+        foreach (var name in Enumerable.Range(0, partitions).Select(Name))
         {
-            Check(connection.Request($"$JS.API.STREAM.CREATE.{Name(i)}", string.Create(
-                CultureInfo.InvariantCulture,
-                $$"""
-                {"name":"{{Name(i)}}","subjects":["{{Name(i)}}"],"num_replicas":{{replicas}},"storage":"file","retention":"limits",
-                "max_consumers":-1,"max_msgs":-1,"max_bytes":-1,"max_age":0,"duplicate_window":0,"discard":"old"}
-                """)));
+            await _servers[0].CreateStreamAsync(new StreamConfig(name, [name]) { NumReplicas = TopicClient.Replicas });
         }
-
-        connection.Wire.Dispose();
     }
 
     /// <inheritdoc/>
     public IPublisher OpenPublisher(int partitions, Flight flight) =>
-        new NatsPublisher(ConnectToLeaders(partitions), flight);
+        new Publisher(Task.WhenAll(Enumerable.Range(0, partitions).Select(FindLeaderAsync)).Result, flight);
 
     /// <inheritdoc/>
-    public Task ConsumeAsync(int partitions, RecordHandler onRecord, CancellationToken cancellationToken)
-    {
-        Subscribe(partitions, onRecord);
-        return Task.Delay(Timeout.Infinite, cancellationToken);
-    }
-
-    private void Subscribe(int partitions, RecordHandler onRecord) =>
-        NatsSubscriber.Start(ConnectToLeaders(partitions), onRecord);
-
-    /// <summary>The name of a partition's stream, and of its subject.</summary>
-    public static string Name(int partition) => string.Create(CultureInfo.InvariantCulture, $"p{partition}");
-
-    /// <summary>An answer of JetStream's that is an error ends it all.</summary>
-    public static void Check(JsonElement answer)
-    {
-        if (answer.ValueKind != JsonValueKind.Object || answer.TryGetProperty("error", out _))
+    public async Task ConsumeAsync(int partitions, RecordHandler onRecord, CancellationToken cancellationToken) =>
+        await await Task.WhenAny(Enumerable.Range(0, partitions).Select(async partition =>
         {
-            throw new InvalidOperationException($"JetStream: {answer}");
-        }
-    }
-
-    /// <summary>For each partition the connection to its leader. Servers are called n0, n1, n2, in the order of the ports.</summary>
-    private NatsConnection[] ConnectToLeaders(int partitions)
-    {
-        var connections = ports.Select(static port => new NatsConnection(port)).ToArray();
-        return [.. Enumerable.Range(0, partitions).Select(i =>
-        {
-            var info = connections[0].Request($"$JS.API.STREAM.INFO.{Name(i)}", "");
-            Check(info);
-            var leader = info.TryGetProperty("cluster", out var cluster) ? cluster.GetProperty("leader").GetString()! : "n0";
-            return connections[int.Parse(leader.AsSpan(1), CultureInfo.InvariantCulture)];
-        })];
-    }
-
-    private sealed class NatsPublisher : IPublisher
-    {
-        private readonly NatsConnection[] _connections;
-        private readonly Target[] _targets;
-
-        public NatsPublisher(NatsConnection[] byPartition, Flight flight)
-        {
-            _connections = [.. byPartition.Distinct()];
-            _targets = [.. byPartition.Select((connection, i) => new Target(
-                connection, Encoding.ASCII.GetBytes(Name(i)), Encoding.ASCII.GetBytes(Inbox(Array.IndexOf(_connections, connection)))))];
-            for (var i = 0; i < _connections.Length; i++)
+            var leader = await FindLeaderAsync(partition);
+            var consumer = await leader.CreateOrderedConsumerAsync(Name(partition), null, cancellationToken);
+            var options = new NatsJSConsumeOpts { MaxMsgs = PullRecords };
+            var messages = consumer.ConsumeAsync<NatsMemoryOwner<byte>>(null, options, cancellationToken);
+            await foreach (var message in messages)
             {
-                _connections[i].Write($"SUB {Inbox(i)}* 2\r\n");
-                _connections[i].Wire.Send();
-                _connections[i].Start((subject, _, body) => Complete(flight, subject, body));
+                using var value = message.Data;
+                onRecord(value.Span);
             }
-        }
+        }));
+
+    private static string Name(int partition) => FormattableString.Invariant($"p{partition}");
+
+    private static NatsJSContext Connect(int port) => new(new NatsConnection(new NatsOpts
+    {
+        Url = FormattableString.Invariant($"nats://127.0.0.1:{port}"),
+        RequestTimeout = Timeout,
+        CommandTimeout = Timeout,
+        SubPendingChannelFullMode = System.Threading.Channels.BoundedChannelFullMode.Wait,
+    }));
+
+    private async Task<NatsJSContext> FindLeaderAsync(int partition)
+    {
+        var stream = await _servers[0].GetStreamAsync(Name(partition));
+        return _servers[stream.Info.Cluster!.Leader![^1] - '0'];
+    }
+
+    private sealed class Publisher(NatsJSContext[] leaders, Flight flight) : IPublisher
+    {
+        private readonly string[] _subjects = [.. Enumerable.Range(0, leaders.Length).Select(Name)];
 
         public void Publish(int partition, long number, ReadOnlyMemory<byte> value)
         {
-            const int SendBytes = 64 * 1024;
-            var (connection, subject, inbox) = _targets[partition];
-            connection.Publish(subject, inbox, number, value.Span);
-            if (connection.Wire.Unsent >= SendBytes)
-            {
-                connection.Wire.Send();
-            }
+            var future = leaders[partition].PublishConcurrentAsync(_subjects[partition], value).Wait();
+            flight.CompleteAfter(AwaitAckAsync(future), [number]);
         }
 
         public void Flush()
         {
-            foreach (var connection in _connections)
-            {
-                connection.Wire.Send();
-            }
         }
 
-        // An inbox is heard by its own connection only. The number of a record follows it.
-        private static string Inbox(int connection) => string.Create(CultureInfo.InvariantCulture, $"_A{connection}.");
-
-        private static void Complete(Flight flight, ReadOnlySpan<byte> subject, ReadOnlySpan<byte> body)
+        private static async Task AwaitAckAsync(NatsJSPublishConcurrentFuture future)
         {
-            if (body.IndexOf("\"seq\""u8) < 0 || body.IndexOf("\"error\""u8) >= 0)
+            await using (future)
             {
-                throw new InvalidOperationException("JetStream did not store a message: " + Encoding.UTF8.GetString(body));
+                (await future.GetResponseAsync()).EnsureSuccess();
             }
-
-            flight.Complete(long.Parse(subject[(subject.IndexOf((byte)'.') + 1)..], NumberStyles.None, CultureInfo.InvariantCulture));
         }
-
-        /// <summary>Where a partition's records go, and what their acknowledgements are sent to.</summary>
-        private sealed record Target(NatsConnection Connection, byte[] Subject, byte[] Inbox);
     }
 }

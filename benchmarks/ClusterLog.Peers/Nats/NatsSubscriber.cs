@@ -11,7 +11,7 @@ internal static class NatsSubscriber
     private const int Batch = 2_000;
 
     /// <summary>Begins to read, partition by partition, each on the connection that is given for it.</summary>
-    public static void Start(NatsConnection[] byPartition, RecordHandler onRecord)
+    public static void Start(NatsWire[] byPartition, RecordHandler onRecord)
     {
         var subjects = byPartition.Select(static (connection, i) => Create(connection, i)).ToArray();
         foreach (var connection in byPartition.Distinct())
@@ -46,16 +46,16 @@ internal static class NatsSubscriber
         }
     }
 
-    private static string Create(NatsConnection connection, int partition)
+    private static string Create(NatsWire connection, int partition)
     {
-        var stream = NatsPeer.Name(partition);
+        var stream = NatsDriver.Name(partition);
         var answer = connection.Request(
             $"$JS.API.CONSUMER.CREATE.{stream}",
             $$"""
             {"stream_name":"{{stream}}","config":{"ack_policy":"none","deliver_policy":"all","replay_policy":"instant",
             "mem_storage":true,"num_replicas":1,"max_waiting":8,"inactive_threshold":300000000000} }
             """);
-        NatsPeer.Check(answer);
+        NatsDriver.Check(answer);
         return $"$JS.API.CONSUMER.MSG.NEXT.{stream}.{answer.GetProperty("name").GetString()}";
     }
 

@@ -29,7 +29,7 @@ internal sealed class StreamPublisher : IPublisher
             {
                 frame.U8((byte)partition);
                 frame.U16(0);
-                frame.Text(StreamPeer.Name(partition), 2);
+                frame.Text(StreamDriver.Name(partition), 2);
             }));
         }
 

@@ -1,56 +1,70 @@
-using System.Globalization;
-using System.Text;
 using ClusterLog.Peers.Load;
-using ClusterLog.Peers.Wires;
+using StackExchange.Redis;
 
 namespace ClusterLog.Peers.Redis;
 
 /// <summary>
-/// Redis streams on one master, to which replicas are attached: a partition is a key. Commands are pipelined.
+/// Redis streams through StackExchange.Redis, with pipelined batches. A partition is a key on the primary. WAIT and
+/// XREAD BLOCK hold up their connection, so each partition's publisher and the consumer have their own.
 /// </summary>
-/// <param name="port">The master's.</param>
-/// <param name="waitsFor">
-/// How many replicas must have a record before it counts (<c>WAIT</c>); 0 for none: the master's answer is the acknowledgement.
-/// </param>
+/// <param name="port">The primary's port.</param>
+/// <param name="waitsFor">How many replicas must have a record before it counts as acknowledged.</param>
 internal sealed class RedisPeer(int port, int waitsFor) : IPeer
 {
-    /// <inheritdoc/>
-    public Task CreateAsync(int partitions) => Task.Run(() => Create(partitions));
+    private const int BatchBytes = 64 * 1024;
+    private const int ReadRecords = 1_000;
+    private const int BlockMs = 1_000;
 
-    private void Create(int partitions)
+    /// <inheritdoc/>
+    public async Task CreateAsync(int partitions)
     {
-        using var wire = new Wire(port);
-        wire.Write("FLUSHALL SYNC\r\n"u8);
-        wire.Send();
-        while (!TryReadAnswer(wire))
+        await using var connection = Connect();
+        await connection.GetDatabase().ExecuteAsync("FLUSHALL", "SYNC");
+    }
+
+    /// <inheritdoc/>
+    public IPublisher OpenPublisher(int partitions, Flight flight)
+    {
+        var databases = Enumerable.Range(0, partitions).Select(_ => Connect().GetDatabase()).ToArray();
+        return new BatchingPublisher(partitions, BatchBytes, (partition, records) =>
         {
-            wire.Fill();
+            var (batch, key) = (databases[partition].CreateBatch(), Key(partition));
+            Task[] replies =
+            [
+                .. records.Select(record => batch.StreamAddAsync(key, "v", record.Value)),
+                batch.ExecuteAsync("WAIT", waitsFor, 0),
+            ];
+            batch.Execute();
+            flight.CompleteAfter(Task.WhenAll(replies), Array.ConvertAll(records, record => record.Number));
+        });
+    }
+
+    /// <inheritdoc/>
+    public async Task ConsumeAsync(int partitions, RecordHandler onRecord, CancellationToken cancellationToken)
+    {
+        using var connection = Connect();
+        var lastIds = Enumerable.Range(0, partitions).ToDictionary(Key, _ => "0-0");
+        while (true)
+        {
+            // The typed API has no BLOCK. The reply is [[key, [[id, [field, value]], ...]], ...].
+            object[] arguments =
+                ["COUNT", ReadRecords, "BLOCK", BlockMs, "STREAMS", .. lastIds.Keys, .. lastIds.Values];
+            var reply = await connection.GetDatabase().ExecuteAsync("XREAD", arguments).WaitAsync(cancellationToken);
+            foreach (var stream in (RedisResult[]?)reply ?? [])
+            {
+                var entries = (RedisResult[])stream[1]!;
+                foreach (var entry in entries)
+                {
+                    onRecord((byte[])entry[1][1]!);
+                }
+
+                lastIds[(string)stream[0]!] = (string)entries[^1][0]!;
+            }
         }
     }
 
-    /// <inheritdoc/>
-    public IPublisher OpenPublisher(int partitions, Flight flight) =>
-        new RedisPublisher(port, waitsFor, partitions, flight);
+    private static string Key(int partition) => FormattableString.Invariant($"p{partition}");
 
-    /// <inheritdoc/>
-    public Task ConsumeAsync(int partitions, RecordHandler onRecord, CancellationToken cancellationToken)
-    {
-        Subscribe(partitions, onRecord);
-        return Task.Delay(Timeout.Infinite, cancellationToken);
-    }
-
-    private void Subscribe(int partitions, RecordHandler onRecord) => RedisSubscriber.Start(port, partitions, onRecord);
-
-    /// <summary>The key of a partition.</summary>
-    public static string Key(int partition) => string.Create(CultureInfo.InvariantCulture, $"p{partition}");
-
-    /// <summary>A bulk string, as commands consist of them.</summary>
-    public static string Bulk(string text) =>
-        string.Create(CultureInfo.InvariantCulture, $"${Encoding.UTF8.GetByteCount(text)}\r\n{text}\r\n");
-
-    private static bool TryReadAnswer(Wire wire)
-    {
-        var reader = new RespReader(wire.Received);
-        return reader.TryRead(out _, out _, out _);
-    }
+    private ConnectionMultiplexer Connect() => ConnectionMultiplexer.Connect(FormattableString.Invariant(
+        $"127.0.0.1:{port},allowAdmin=true,protocol=resp2,asyncTimeout=60000,syncTimeout=60000"));
 }

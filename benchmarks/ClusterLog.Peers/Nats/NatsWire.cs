@@ -9,14 +9,14 @@ namespace ClusterLog.Peers.Nats;
 internal delegate void NatsHandler(ReadOnlySpan<byte> subject, int subscription, ReadOnlySpan<byte> body);
 
 /// <summary>A connection to one server by NATS' text protocol.</summary>
-internal sealed class NatsConnection
+internal sealed class NatsWire
 {
     private const string Connect = """CONNECT {"verbose":false,"pedantic":false,"headers":true,"no_responders":true,"protocol":1}""";
 
     private int _requests;
 
     /// <summary>Connects and greets.</summary>
-    public NatsConnection(int port)
+    public NatsWire(int port)
     {
         Wire = new Wire(port);
         Write($"{Connect}\r\nPING\r\n");
