@@ -48,8 +48,7 @@ public sealed class ReplicaLimitTests
     [Fact]
     public void CreateQueue_BeyondTheLimit_LeavesNothingBehind()
     {
-        var settings = SubscriptionSettingsText.Parse("q", [new("failures.max", "0")]);
-        var queue = new CreateQueueCommand(Create("q", 1, 3), new("q", "q", 7, [], settings), []);
+        var queue = new CreateQueueCommand(Create("q", 1, 3), new("q", "q", 7, [], new() { FailuresMax = 0 }), []);
 
         Run(queue, ErrorCode.TooManyTopics);
         Assert.Equal(["t"], _state.Topics.Keys);
