@@ -30,9 +30,13 @@ internal sealed class AwakeReplicas(ShardPacing pacing, RaftOptions raft)
     /// <summary>Election timeouts for which the load is remembered, because peers may still be behind.</summary>
     private const int LoadTimeouts = 5;
 
+    /// <summary>Election timeouts for which clients get to catch up after a large failover.</summary>
+    private const int FailoverTimeouts = 15;
+
     private readonly List<Replica> _awake = [];
     private int _waiting;
     private int _loadTicksLeft;
+    private int _failoverTicksLeft;
 
     // The replicas below this position have yet to be ticked in the current pass.
     private int _unticked;
@@ -42,8 +46,8 @@ internal sealed class AwakeReplicas(ShardPacing pacing, RaftOptions raft)
     /// <summary>The replicas that are ticked or are to be ticked soon.</summary>
     public int Count => _awake.Count + _waiting;
 
-    /// <summary>Whether leaderless replicas wait for their turn to campaign.</summary>
-    public bool HasWaiting => _waiting > 0;
+    /// <summary>Whether replicas wait for their turn to campaign, or very many have recently.</summary>
+    public bool IsFailingOver => _waiting > 0 || _failoverTicksLeft > 0;
 
     /// <summary>Whether more replicas have recently needed ticks than one tick reaches.</summary>
     public bool IsUnderLoad => _loadTicksLeft > 0;
@@ -109,6 +113,9 @@ internal sealed class AwakeReplicas(ShardPacing pacing, RaftOptions raft)
         _loadTicksLeft = Count > pacing.ReplicasPerTickMax
             ? LoadTimeouts * raft.ElectionTicks
             : Math.Max(0, _loadTicksLeft - 1);
+        _failoverTicksLeft = _waiting > pacing.ReplicasPerTickMax
+            ? FailoverTimeouts * raft.ElectionTicks
+            : Math.Max(0, _failoverTicksLeft - 1);
         Elections.Advance(this);
         Elections.TickInFlight(nowMilliseconds);
 

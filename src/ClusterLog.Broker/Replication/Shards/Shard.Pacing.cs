@@ -16,7 +16,7 @@ internal sealed partial class Shard
     public bool IsUnderLoad => _awake.IsUnderLoad;
 
     /// <summary>Whether another leader may begin a transfer to its preferred replica in this tick.</summary>
-    public bool MayHandOver => _handoversLeft > 0 && !_awake.HasWaiting && _awake.Elections.FreeSlots > 0;
+    public bool MayHandOver => _handoversLeft > 0 && !_awake.IsFailingOver && _awake.Elections.FreeSlots > 0;
 
     public void OnHandoverStarted(Replica replica)
     {

@@ -84,6 +84,22 @@ public sealed class PacingTests
     }
 
     [Fact]
+    public async Task Rebalancing_AfterALargeFailover_WaitsAndThenResumes()
+    {
+        await using var shard = new HandDrivenShard(Tiny);
+        var replicas = FollowQuietly(shard, 6);
+        shard.Run(new PeerWork(Leader, isUp: false));
+        shard.Tick();
+        Array.ForEach(replicas, replica => Hear(shard, replica, Other, term: 2));
+
+        shard.Tick(10 * ElectionTicks);
+        Assert.False(shard.Shard.MayHandOver);
+
+        shard.Tick(5 * ElectionTicks);
+        Assert.True(shard.Shard.MayHandOver);
+    }
+
+    [Fact]
     public async Task Suspicion_OfALeaderOfManyGroups_WakesFewAndThoseInUse()
     {
         await using var shard = new HandDrivenShard(Tiny);
