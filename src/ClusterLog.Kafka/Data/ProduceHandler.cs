@@ -120,7 +120,8 @@ internal sealed class ProduceHandler(ClientServices services)
             var call = new KafkaCall(request);
             var key = new PartitionKey(target.Topic, target.Partition);
             var ((bytes, summary), sentBytes, isTransactional) = batch;
-            _produce.Produce(call, key, bytes, Acks.All, timeoutMs, backlog: false, isTransactional, sentBytes, summary);
+            _produce.Produce(
+                call, key, bytes, Acks.All, timeoutMs, backlog: false, isTransactional, sentBytes, summary);
             if (call.Done.IsCompleted && call.Code == ErrorCode.KeyRequired)
             {
                 call.InvalidRecords = FindKeyless(bytes.ToArray());

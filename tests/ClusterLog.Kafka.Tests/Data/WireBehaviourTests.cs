@@ -98,7 +98,8 @@ public sealed class WireBehaviourTests(SingleBroker cluster) : IDisposable
         using var producer = cluster.Producer("compression.type=zstd", "batch.num.messages=1");
         await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => producer.ProduceAsync(topic, new() { Value = new('x', 400_000) }, Cancelled)));
 
-        var response = await _client.AskAsync<FetchResponse>(RawClient.Fetch(topic) with { MaxBytes = int.MaxValue }, 9);
+        var fetch = RawClient.Fetch(topic) with { MaxBytes = int.MaxValue };
+        var response = await _client.AskAsync<FetchResponse>(fetch, 9);
 
         Assert.InRange(response.Topics[0].Partitions[0].Records.Length, 800_000, 1 << 20);
     }
