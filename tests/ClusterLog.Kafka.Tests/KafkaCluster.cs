@@ -33,6 +33,9 @@ public class KafkaCluster : IAsyncLifetime
     /// <summary>Exceptions that the brokers logged as errors.</summary>
     public IEnumerable<string> Faults => _log.Faults;
 
+    /// <summary>Messages that the brokers logged as warnings.</summary>
+    public IEnumerable<string> Warnings => _log.Warnings;
+
     internal BrokerHost[] Hosts { get; private set; } = [];
 
     internal ConcurrentDictionary<int, ClientServices> Services { get; } = [];
@@ -144,13 +147,19 @@ public class KafkaCluster : IAsyncLifetime
     {
         public ConcurrentQueue<string> Faults { get; } = [];
 
+        public ConcurrentQueue<string> Warnings { get; } = [];
+
         public ILogger CreateLogger(string categoryName) => this;
 
-        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Error;
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
 
         public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            if (IsEnabled(logLevel) && exception is not null)
+            if (logLevel == LogLevel.Warning)
+            {
+                Warnings.Enqueue($"{state}");
+            }
+            else if (logLevel >= LogLevel.Error && exception is not null)
             {
                 Faults.Enqueue($"{state}: {exception}");
             }

@@ -119,7 +119,7 @@ internal sealed class MetadataHandler(ClientServices services)
                 var topic = TopicName.IsValid(name) ? _discovery.Describe(call, [name], "").Topics[0] : new(name, ErrorCode.InvalidTopicName, 0, []);
                 if (topic.Error == ErrorCode.UnknownTopic && !isById && body.AllowAutoCreation && MayCreate(call, name))
                 {
-                    await _topics.CreateAsync(call, name, partitions: 0, replicas: 0, [], WaitMsMax);
+                    await CreateAsync(call, name);
                     topic = _discovery.Describe(call, [name], "").Topics[0];
                 }
 
@@ -144,12 +144,29 @@ internal sealed class MetadataHandler(ClientServices services)
         var isEnabled = services.Options.Kafka.AutoCreateTopics;
         if (!isEnabled && !_firstMisses.ShouldLog(topic) && _missWarnings.ShouldLog(topic))
         {
-            var client = PrintableText.Escape(PrintableText.Shorten(call.Caller.ClientName));
-            services.Logger.TopicNotAutoCreated(client, topic);
+            services.Logger.TopicNotAutoCreated(ClientOf(call), topic);
         }
 
         return isEnabled;
     }
+
+    // A Metadata response has no field for the reason, so only the log can tell it.
+    private async Task CreateAsync(KafkaCall call, string topic)
+    {
+        try
+        {
+            await _topics.CreateAsync(call, topic, partitions: 0, replicas: 0, [], WaitMsMax);
+        }
+        catch (BrokerException error)
+            when (KafkaErrors.OfTopic(error.Code) == KafkaError.PolicyViolation && _missWarnings.ShouldLog(topic))
+        {
+            services.Logger.AutoCreationRefused(ClientOf(call), topic, error.Message);
+            throw;
+        }
+    }
+
+    private static string ClientOf(KafkaCall call) =>
+        PrintableText.Escape(PrintableText.Shorten(call.Caller.ClientName));
 
     private MetadataResponse.Topic Translate(KafkaCall call, MetadataTopic topic, MetadataRequest body, HashSet<int> listed) => new(
         KafkaErrors.OfTopic(topic.Error),

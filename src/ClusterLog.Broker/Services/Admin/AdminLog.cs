@@ -28,6 +28,10 @@ internal static partial class AdminLog
         + "Kafka.AutoCreateTopics")]
     public static partial void TopicNotAutoCreated(this ILogger logger, string client, string topic);
 
+    [LoggerMessage(5334, LogLevel.Warning,
+        "Kafka client {Client} is waiting for topic '{Topic}', which cannot be created: {Reason}")]
+    public static partial void AutoCreationRefused(this ILogger logger, string client, string topic, string reason);
+
     [LoggerMessage(5330, LogLevel.Warning, "{Warning}")]
     private static partial void EvenReplicaCount(ILogger logger, string warning);
 }

@@ -29,7 +29,8 @@ public sealed class ReplicaLimitTests
     public void Create_BeyondTheLimit_IsRefusedUntilATopicIsDeleted()
     {
         var message = Run(Create("u", partitions: 1, replicas: 2), ErrorCode.TooManyTopics);
-        Assert.Contains("has 4 partition replicas, and this needs 1 more. The limit is 4 per broker.", message);
+        Assert.Contains(
+            "has 4 partition replicas, and the new topic 'u' needs 1 more. The limit is 4 per broker.", message);
         Assert.Contains("Topics.ReplicasPerBrokerMax", message);
         Run(new AddPartitionsCommand("t", 5, []), ErrorCode.TooManyTopics);
         Run(Create("restored", 1, 2) with { IgnoresTenantLimits = true }, ErrorCode.TooManyTopics);

@@ -49,7 +49,7 @@ internal static class ReplicaLimitRules
 
         var refusal = command is SetReplicaCountCommand
             ? RefuseTotal(before, applied.Snapshot, max)
-            : RefusePlacement(before, applied.Snapshot, max);
+            : RefusePlacement(before, applied.Snapshot, max, command is CreateTopicCommand create ? create.Name : null);
         return refusal is null ? applied : Applied.Refuse(before, ErrorCode.TooManyTopics, $"{refusal} {Remedy}");
     }
 
@@ -72,7 +72,8 @@ internal static class ReplicaLimitRules
         || snapshot.Topics.GetValueOrDefault(topic) is { IsInternal: true }
         || snapshot.Subscriptions.Values.Any(subscription => subscription.Settings.DeadLetterTopic == topic);
 
-    private static string? RefusePlacement(MetadataSnapshot before, MetadataSnapshot after, int max)
+    // A new topic is named, because the caller may not know of it: a subscription creates its dead-letter topic.
+    private static string? RefusePlacement(MetadataSnapshot before, MetadataSnapshot after, int max, string? topic)
     {
         var (held, wanted) = (Placement.LoadOf(before), Placement.LoadOf(after));
         var counts = held.Values.Select(static load => load.Replicas).DefaultIfEmpty().ToArray();
@@ -85,7 +86,8 @@ internal static class ReplicaLimitRules
             var has = held.GetValueOrDefault(broker).Replicas;
             if (load.Replicas > has && load.Replicas > allowed)
             {
-                return $"Broker {broker} has {has} partition replicas, and this needs {load.Replicas - has} more. "
+                var subject = topic is null ? "this" : $"the new topic '{topic}'";
+                return $"Broker {broker} has {has} partition replicas, and {subject} needs {load.Replicas - has} more. "
                     + $"The limit is {max} per broker.";
             }
         }
