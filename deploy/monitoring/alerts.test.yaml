@@ -183,6 +183,19 @@ tests:
         exp_samples:
           - {labels: '{alertname="ClusterLogTransactionOpen", instance="a"}', value: 1}
 
+  - name: a broker near its replica limit, and one with room
+    interval: 1m
+    input_series:
+      - {series: 'clusterlog_broker_groups{instance="near"}', values: "95x20"}
+      - {series: 'clusterlog_broker_groups_limit{instance="near"}', values: "100x20"}
+      - {series: 'clusterlog_broker_groups{instance="roomy"}', values: "80x20"}
+      - {series: 'clusterlog_broker_groups_limit{instance="roomy"}', values: "100x20"}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="ClusterLogReplicasNearLimit", instance="near"}', value: 1}
+
   - name: a tenant that is refused, one near its partition limit, and one without limits
     interval: 1m
     input_series:

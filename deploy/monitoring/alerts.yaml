@@ -203,6 +203,14 @@ groups:
           summary: Object store operation {{ $labels.operation }} keeps failing on {{ $labels.instance }}.
           runbook: docs/operations/alerts.md#clusterlogobjectstoreerrors
 
+      - alert: ClusterLogReplicasNearLimit
+        expr: clusterlog_broker_groups / clusterlog_broker_groups_limit > 0.9
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Broker {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its replica limit.
+          runbook: docs/operations/alerts.md#clusterlogreplicasnearlimit
+
       - alert: ClusterLogTenantNearLimit
         expr: |
           max by (job, tenant) (

@@ -25,6 +25,9 @@ internal sealed record BrokerGauges
     /// <summary>Groups that this broker has a replica of, group 0 included.</summary>
     public int Groups { get; init; }
 
+    /// <summary>The setting <c>Topics.ReplicasPerBrokerMax</c>.</summary>
+    public int GroupsLimit { get; init; }
+
     /// <summary>Groups that this broker leads.</summary>
     public int GroupsLed { get; init; }
 

@@ -18,6 +18,9 @@ internal sealed partial class BrokerMetrics
         Gauge(
             "groups", "{group}", "Replicas on this broker, including the metadata log and coordinators.",
             () => gauges.Read().Groups);
+        Gauge(
+            "groups.limit", "{group}", "The most partition replicas that this broker takes.",
+            () => gauges.Read().GroupsLimit);
         Gauge("groups.led", "{group}", "Replicas on this broker that are leaders.", () => gauges.Read().GroupsLed);
         Gauge(
             "groups.without_leader", "{group}", "Replicas on this broker with no known leader.",

@@ -70,6 +70,7 @@ public sealed class BrokerMetricsTests : IDisposable
                 return new BrokerGauges
                 {
                     Groups = 7,
+                    GroupsLimit = 70,
                     GroupsLed = 3,
                     GroupsWithoutLeader = 1,
                     GroupsFailed = 2,
@@ -106,7 +107,7 @@ public sealed class BrokerMetricsTests : IDisposable
         [
             "groups 7", "groups_led 3", "groups_without_leader 1", "groups_failed 2", "produce_waiting_bytes 100",
             "wal_records_total 9", "wal_queue_bytes 12", "segments_bytes_total 13", "segments_writes_total 14",
-            "segments_sync_seconds_total 0.25", "wal_state 1",
+            "segments_sync_seconds_total 0.25", "wal_state 1", "groups_limit 70",
             "wal_bytes_total 4096", "wal_writes_total 5", "wal_files 6",
             "requests_in_flight 8", "memory_bytes{pool=\"clients\"} 77", "topic_size_bytes{topic=\"t\"} 31",
             "partition_without_leader_seconds{topic=\"t\",partition=\"2\"} 1.5",
