@@ -14,7 +14,8 @@ import json
 import os
 import pathlib
 import statistics
-import sys
+from collections.abc import Callable
+from typing import Any
 
 import bare
 import cluster as harness
@@ -23,6 +24,10 @@ from bars import draw, figure
 from cluster import say
 from peers import Nats, Redis, install
 from topic_systems import KafkaListener, KafkaProtocol, Native, RabbitMq, RunningKafka
+
+Figures = dict[str, Any]
+# The rounds of each kind of system.
+Runs = dict[str, list[Figures]]
 
 SYSTEMS = (Native, Nats, RabbitMq, Redis, KafkaListener, RunningKafka)
 # These are also loaded through a driver of ours, and the higher throughput counts.
@@ -54,14 +59,14 @@ ROWS = (
 )
 
 
-def main():
+def main() -> None:
     options = read_arguments()
     harness.build("benchmarks/ClusterLog.Peers")
     systems = choose_systems(options)
     if systems.keys() & {Nats, RabbitMq, Redis}:
         install()
     durability = {kind: text for system in systems for kind, text in system.kinds.items()}
-    runs = {kind: [] for kind in durability}
+    runs: Runs = {kind: [] for kind in durability}
     commits = []
     attempts = 1 if options.quick else host.ATTEMPTS_MAX
     for turn in range(options.rounds):
@@ -83,10 +88,11 @@ def main():
     if options.svg:
         options.svg.write_text(draw(results, durability))
     if options.json:
-        options.json.write_text(json.dumps({"cores": os.cpu_count(), "results": results, "bare": commits, "runs": runs}, indent=2) + "\n")
+        report = {"cores": os.cpu_count(), "results": results, "bare": commits, "runs": runs}
+        options.json.write_text(json.dumps(report, indent=2) + "\n")
 
 
-def read_arguments():
+def read_arguments() -> argparse.Namespace:
     reader = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     reader.add_argument("--quick", action="store_true", help="one round")
     reader.add_argument("--rounds", type=int)
@@ -116,7 +122,7 @@ def read_arguments():
     return options
 
 
-def choose_systems(options):
+def choose_systems(options: argparse.Namespace) -> dict[Any, Callable[[], Any]]:
     """The systems to measure, each with the function that starts it. Its ClusterLog counterpart always runs too."""
     kinds = set(options.only or [kind for system in SYSTEMS for kind in system.kinds if kind != "kafka"])
     kinds |= {"kafka"} if options.kafka else set()
@@ -127,12 +133,12 @@ def choose_systems(options):
             for system in SYSTEMS if kinds & system.kinds.keys()}
 
 
-def counterpart(kind):
+def counterpart(kind: str) -> str:
     """Kafka is compared with ClusterLog under the same client, and the others with the native client."""
     return "clusterlog-kafka" if kind in ("kafka", "clusterlog-kafka") else "clusterlog"
 
 
-def measure(peer, kind, options, attempts):
+def measure(peer: Any, kind: str, options: argparse.Namespace, attempts: int) -> Figures:
     """All loads on one system, one after the other; what is consumed is what was produced just before."""
     load = {"duration": options.seconds, "warm_up": options.load_warm_up}
     peer.warm_up(kind, options.warm_up)
@@ -150,7 +156,7 @@ def measure(peer, kind, options, attempts):
     return run | peer.measure_queues(kind, **load) | peer.measure_topics(kind, **load)
 
 
-def measure_throughput(peer, kind, load):
+def measure_throughput(peer: Any, kind: str, load: dict[str, int]) -> Figures:
     run = {f"produce-{count}-{size}": peer.measure(kind, "produce", partitions=count, record_size=size, **load)
            for count, size in ((12, 100), (1, 1024), (12, 1024))}
     # What a queue has delivered is gone, and cannot be read once more.
@@ -160,12 +166,12 @@ def measure_throughput(peer, kind, load):
     return run
 
 
-def summaries(runs):
+def summaries(runs: Runs) -> list[Figures]:
     """The rows that at least one system has."""
     return [row for row in (summary(runs, *row) for row in ROWS) if row["medians"]]
 
 
-def summary(runs, name, load, read, unit, more):
+def summary(runs: Runs, name: str, load: str, read: Callable[[Any], Any], unit: str, more: bool) -> Figures:
     """One row over all rounds, of the systems that have its figure."""
     values = {kind: [read(run[load]) for run in rounds] for kind, rounds in runs.items()
               if load in rounds[0] and read(rounds[0][load]) is not None}
@@ -174,10 +180,11 @@ def summary(runs, name, load, read, unit, more):
             "spread": {kind: (min(found), max(found)) for kind, found in values.items()}}
 
 
-def table(results, durability, rounds):
+def table(results: list[Figures], durability: dict[str, str], rounds: int) -> str:
     """Markdown: each system's median and spread, and in brackets how many times as good ClusterLog is."""
     title = f"Medians of {rounds} rounds, and below them the lowest and the highest" if rounds > 1 else "One round"
-    lines = [f"{title}, {os.cpu_count()} cores; in brackets how many times as good ClusterLog is. A dash: not measured.", "",
+    legend = "in brackets how many times as good ClusterLog is. A dash: not measured."
+    lines = [f"{title}, {os.cpu_count()} cores; {legend}", "",
              "| | " + " | ".join(durability) + " |", "|---" * (len(durability) + 1) + "|",
              "| acknowledged once it is with | " + " | ".join(durability.values()) + " |"]
     for row in results:
@@ -186,7 +193,7 @@ def table(results, durability, rounds):
     return "\n".join(lines)
 
 
-def cell(row, kind):
+def cell(row: Figures, kind: str) -> str:
     if kind not in row["medians"]:
         return "–"
     ours = counterpart(kind)
@@ -197,4 +204,4 @@ def cell(row, kind):
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

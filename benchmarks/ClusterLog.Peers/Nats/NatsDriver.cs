@@ -6,8 +6,8 @@ using ClusterLog.Peers.Load;
 namespace ClusterLog.Peers.Nats;
 
 /// <summary>
-/// NATS JetStream: a partition is a stream of its own on three servers. Its own clients publish asynchronously too; that each stream
-/// is published and read at its leader spares the servers a hop, which most clients do not.
+/// A minimal client for NATS JetStream. A partition is a stream on three servers, published and read at its leader,
+/// which spares the servers a hop.
 /// </summary>
 internal sealed class NatsDriver(int[] ports, int replicas) : IPeer
 {
@@ -31,7 +31,8 @@ internal sealed class NatsDriver(int[] ports, int replicas) : IPeer
             Check(connection.Request($"$JS.API.STREAM.CREATE.{Name(i)}", string.Create(
                 CultureInfo.InvariantCulture,
                 $$"""
-                {"name":"{{Name(i)}}","subjects":["{{Name(i)}}"],"num_replicas":{{replicas}},"storage":"file","retention":"limits",
+                {"name":"{{Name(i)}}","subjects":["{{Name(i)}}"],"num_replicas":{{replicas}},
+                "storage":"file","retention":"limits",
                 "max_consumers":-1,"max_msgs":-1,"max_bytes":-1,"max_age":0,"duplicate_window":0,"discard":"old"}
                 """)));
         }
@@ -65,7 +66,7 @@ internal sealed class NatsDriver(int[] ports, int replicas) : IPeer
         }
     }
 
-    /// <summary>For each partition the connection to its leader. Servers are called n0, n1, n2, in the order of the ports.</summary>
+    /// <summary>The connection to each partition's leader. Servers are named n0, n1, n2, in port order.</summary>
     private NatsWire[] ConnectToLeaders(int partitions)
     {
         var connections = ports.Select(static port => new NatsWire(port)).ToArray();
@@ -73,7 +74,9 @@ internal sealed class NatsDriver(int[] ports, int replicas) : IPeer
         {
             var info = connections[0].Request($"$JS.API.STREAM.INFO.{Name(i)}", "");
             Check(info);
-            var leader = info.TryGetProperty("cluster", out var cluster) ? cluster.GetProperty("leader").GetString()! : "n0";
+            var leader = info.TryGetProperty("cluster", out var cluster)
+                ? cluster.GetProperty("leader").GetString()!
+                : "n0";
             return connections[int.Parse(leader.AsSpan(1), CultureInfo.InvariantCulture)];
         })];
     }
@@ -87,7 +90,9 @@ internal sealed class NatsDriver(int[] ports, int replicas) : IPeer
         {
             _connections = [.. byPartition.Distinct()];
             _targets = [.. byPartition.Select((connection, i) => new Target(
-                connection, Encoding.ASCII.GetBytes(Name(i)), Encoding.ASCII.GetBytes(Inbox(Array.IndexOf(_connections, connection)))))];
+                connection,
+                Encoding.ASCII.GetBytes(Name(i)),
+                Encoding.ASCII.GetBytes(Inbox(Array.IndexOf(_connections, connection)))))];
             for (var i = 0; i < _connections.Length; i++)
             {
                 _connections[i].Write($"SUB {Inbox(i)}* 2\r\n");
@@ -122,10 +127,12 @@ internal sealed class NatsDriver(int[] ports, int replicas) : IPeer
         {
             if (body.IndexOf("\"seq\""u8) < 0 || body.IndexOf("\"error\""u8) >= 0)
             {
-                throw new InvalidOperationException("JetStream did not store a message: " + Encoding.UTF8.GetString(body));
+                throw new InvalidOperationException(
+                    "JetStream did not store a message: " + Encoding.UTF8.GetString(body));
             }
 
-            flight.Complete(long.Parse(subject[(subject.IndexOf((byte)'.') + 1)..], NumberStyles.None, CultureInfo.InvariantCulture));
+            var number = subject[(subject.IndexOf((byte)'.') + 1)..];
+            flight.Complete(long.Parse(number, NumberStyles.None, CultureInfo.InvariantCulture));
         }
 
         /// <summary>Where a partition's records go, and what their acknowledgements are sent to.</summary>

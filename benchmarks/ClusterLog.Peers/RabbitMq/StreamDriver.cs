@@ -6,8 +6,8 @@ using ClusterLog.Peers.Wires;
 namespace ClusterLog.Peers.RabbitMq;
 
 /// <summary>
-/// RabbitMQ's streams by their own protocol, which is several times as fast as AMQP. A partition is a stream, led by the node whose
-/// connection creates it, and published and read there. Records go in batches (sub-entries), as in the Java client.
+/// A minimal client for RabbitMQ's stream protocol. A partition is a stream, led by the node whose connection creates
+/// it, and published and read there. Records go in batches (sub-entries), as in the Java client.
 /// </summary>
 internal sealed class StreamDriver(int[] ports, int batchBytes) : IPeer
 {
