@@ -34,6 +34,25 @@ public sealed class FairDispatchTests
         Assert.Equal([5, 3], rig.Drain(Room));
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public void Receive_WhosePickExpiresInTheSameEntry_SaysWhetherOthersAreReady(int records, bool hasOthers)
+    {
+        using var rig = new DispatchRig(settings: HandQueue.Subscription.Settings with { IsByKey = true });
+        rig.Produce(records + 1, keyOf: static _ => "k");
+        rig.Settle(rig.Receive(Room), SettleVerb.Ack);
+        var subscription = rig.Info.Subscriptions[0];
+        var expiry = new DiscardChange(subscription.Id, [(1, 2)], DiscardReason.Expired, false, 0);
+        var sweep = new DiscardWork(rig.Info, subscription, expiry) { DeadlineMilliseconds = long.MaxValue };
+        rig.Cluster[rig.Leader].Post(rig.Info.Group, sweep);
+
+        var received = rig.Ask(Room);
+
+        Assert.Empty(received.Leases);
+        Assert.Equal(hasOthers, received.LostPicks);
+    }
+
     [Fact]
     public void Burst_WhenWaitersHaveVanished_IsAllAvailableToTheRest()
     {

@@ -177,6 +177,7 @@ internal sealed class ReceiveService(ClientServices services)
     private static bool MayHaveMoreSoon(AskedPartition partition, Received received) =>
         (received.Unsorted is { } unsorted && partition.HadBefore(unsorted))
         || received.HasUndelivered
+        || received.LostPicks
         || (received.Leases.Count > 0 && received.Expiry != default);
 
     private TimeSpan PauseUntil(long dueAt, TimeSpan left, bool holdsSuspect)

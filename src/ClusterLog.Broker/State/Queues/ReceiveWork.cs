@@ -25,6 +25,9 @@ internal sealed record Received(ErrorCode Code, string Message, IReadOnlyList<Qu
     /// <summary>Nothing was leased, but see <see cref="PartitionQueues.HasUndelivered"/>.</summary>
     public bool HasUndelivered { get; init; }
 
+    /// <summary>The picked records were discarded before they could be leased, and others are ready.</summary>
+    public bool LostPicks { get; init; }
+
     /// <summary>
     /// Set if nothing was leased because more urgent records may come: the partition's high watermark.
     /// </summary>
@@ -198,6 +201,8 @@ internal sealed class ReceiveWork(
             Unsorted = _leases.Count == 0 ? _queues!.FindUnsorted(subscription) : null,
             AwaitedEnd = IsHeldBack ? _queues.Bounds.HighWatermark : null,
             HasUndelivered = _leases.Count == 0 && (_sawUndelivered || _queues!.HasUndelivered),
+            LostPicks = _leases.Count == 0 && _picks is { Picks.Count: > 0 }
+                && !IsHeldBack && _queues.HasReady(subscription, Isolation),
             Expiry = _leases.Count > 0 ? _queues!.ExpiryOf(subscription) : default,
         });
     }
