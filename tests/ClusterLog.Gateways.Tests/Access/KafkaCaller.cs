@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Net.Sockets;
+using System.Reflection;
 using System.Text;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
@@ -80,7 +81,8 @@ internal sealed class KafkaCaller(AccessCluster cluster) : IDisposable
         KafkaError error => [error],
         object[] items => items.SelectMany(ErrorsIn),
         _ when value?.GetType() is { IsClass: true } type && type.Assembly == typeof(KafkaError).Assembly =>
-            type.GetProperties().SelectMany(property => ErrorsIn(property.GetValue(value))),
+            type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
+                .SelectMany(property => ErrorsIn(property.GetValue(value))),
         _ => [],
     };
 }
