@@ -36,6 +36,9 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
     /// <summary>Whether the client has named itself as librdkafka, or as a library that is built on it.</summary>
     public bool IsLibrdkafka { get; set; }
 
+    /// <summary>Whether the client has named a library that includes snappy, lz4 and zstd. All include gzip.</summary>
+    public bool HasAllCodecs { get; set; }
+
     /// <summary>How many times larger the last fetched batches were once transcoded.</summary>
     public int FetchExpansion { get; set; } = 1;
 

@@ -91,8 +91,15 @@ internal sealed class FetchExporter(KafkaRequest request, int bytesMax)
     }
 
     private bool IsSentAsStored(ReadOnlySpan<byte> batch) =>
-        KafkaBatch.Is(batch) && (request.Version >= FetchRequest.ZstdSince || !IsZstd(batch));
+        KafkaBatch.Is(batch)
+        && RecordBatchHeader.TryRead(batch, out var header)
+        && CanDecompress(header.Attributes.Compression);
 
-    private static bool IsZstd(ReadOnlySpan<byte> batch) =>
-        RecordBatchHeader.TryRead(batch, out var header) && header.Attributes.Compression == CompressionType.Zstd;
+    // In KafkaJS and kafka-python these codecs are optional packages, and a consumer that lacks one stops at the batch.
+    private bool CanDecompress(CompressionType codec) => codec switch
+    {
+        CompressionType.None or CompressionType.Gzip => true,
+        CompressionType.Zstd => request.Connection.HasAllCodecs && request.Version >= FetchRequest.ZstdSince,
+        _ => request.Connection.HasAllCodecs,
+    };
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using ClusterLog.Client;
+using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Data;
 using ClusterLog.Kafka.Records;
 using ClusterLog.Protocol;
@@ -38,6 +39,22 @@ public sealed class StoredFetchTests(SingleBroker cluster)
         Assert.Equal([(0, BatchRecords, CompressionType.None)], Describe(batches));
     }
 
+    [Theory]
+    [InlineData("kafka-python", "gzip", CompressionType.Gzip)]
+    [InlineData("kafka-python", "snappy", CompressionType.None)]
+    [InlineData("kafka-python", "lz4", CompressionType.None)]
+    [InlineData("", "zstd", CompressionType.None)]
+    [InlineData("confluent-kafka-python", "zstd", CompressionType.Zstd)]
+    public async Task Fetch_InACodecThatTheClientMayLack_IsUncompressed(
+        string software, string codec, CompressionType expected)
+    {
+        var topic = await CreateAsync(cluster, codec, batches: 1);
+
+        var batches = await FetchAsync(RawClient.Fetch(topic), software: software);
+
+        Assert.Equal([(0, BatchRecords, expected)], Describe(batches));
+    }
+
     [Fact]
     public async Task Fetch_OfBothFormats_KeepsTheirOrderAndTheLimits()
     {
@@ -67,9 +84,11 @@ public sealed class StoredFetchTests(SingleBroker cluster)
             return (BinaryPrimitives.ReadInt64BigEndian(batch.Span), header.Count, header.Compression);
         });
 
-    private async Task<List<ReadOnlyMemory<byte>>> FetchAsync(FetchRequest request, short version = 12)
+    private async Task<List<ReadOnlyMemory<byte>>> FetchAsync(
+        FetchRequest request, short version = 12, string software = "apache-kafka-java")
     {
         using var client = cluster.Connect();
+        await client.AskAsync<ApiVersionsResponse>(new ApiVersionsRequest(software, "1"));
         var response = await client.AskAsync<FetchResponse>(request, version);
         List<ReadOnlyMemory<byte>> batches = [];
         var records = response.Topics[0].Partitions[0].Records.Encoded;
