@@ -23,7 +23,7 @@ internal sealed class TopicOptions
 
     /// <summary>
     /// Most partition replicas on one broker; 1 to 10,000,000. More is refused with TooManyTopics. The default of
-    /// 51,000 is tested with 1 GiB per broker, and leaves room for internal topics beside 50,000 partitions.
+    /// 51,000 leaves room for internal topics beside 50,000 partitions.
     /// </summary>
     public int ReplicasPerBrokerMax { get; set; } = 51_000;
 
