@@ -26,6 +26,7 @@ internal sealed partial class PartitionSender
     private bool _hadNoLeader;
     private Lane _lastLane;
     private long _pausedUntil;
+    private long _leaderlessUntil = long.MinValue;
     private int _failures;
     private long _failingSince;
 
@@ -60,7 +61,7 @@ internal sealed partial class PartitionSender
     }
 
     /// <summary>Whether it waits for a leader that can be reached, so that news of another may end that.</summary>
-    public bool AwaitsLeader(long now) => now < _pausedUntil || _connecting is not null;
+    public bool AwaitsLeader(long now) => now < _pausedUntil || now < _leaderlessUntil || _connecting is not null;
 
     /// <summary>Whether batches have been sent and not answered.</summary>
     public bool AwaitsResponse => _outstanding > 0;
@@ -115,10 +116,11 @@ internal sealed partial class PartitionSender
 
         if (leader is null)
         {
-            wakeAt = OnNoLeader(now);
+            wakeAt = now < _leaderlessUntil ? _leaderlessUntil : OnNoLeader(now);
             return false;
         }
 
+        _leaderlessUntil = long.MinValue;
         if (_connecting is null || !leader.Equals(_lastLeader))
         {
             (_lastLeader, _lastLane) = (leader, NextLane);
@@ -255,7 +257,8 @@ internal sealed partial class PartitionSender
         var isRepeated = _failures > 0 && topicError == ErrorCode.None && _hadNoLeader;
         var wakeAt = PauseAfter(isRepeated ? _lastError! : _access.Metadata.Current.NoLeader(_partition), now);
         _hadNoLeader = topicError == ErrorCode.None;
-        return wakeAt;
+        _leaderlessUntil = _hadNoLeader ? now + _access.Time.ToTimestamps(_loop.LeaderlessPauseMin) : now;
+        return Math.Max(wakeAt, _leaderlessUntil);
     }
 
     // Terms only rise, so an answer from a broker that is behind cannot send the batches back and forth.
@@ -283,18 +286,5 @@ internal sealed partial class PartitionSender
         ClusterLogException error => error,
         { } other => new ClusterLogException(ErrorCode.ShuttingDown, other.Message, other),
         null => new ClusterLogException(ErrorCode.ShuttingDown, "The client was disposed."),
-    };
-
-    private ClusterLogException TransactionFailed(bool wasSent)
-    {
-        var failure = _identities.Transaction!.Failure!;
-        return new(failure.Code, $"The transaction cannot commit. {failure.Message}", failure) { IsOutcomeUnknown = false };
-    }
-
-    private ClusterLogException TopicRecreated(bool wasSent) => new(
-        ErrorCode.TopicRecreated,
-        $"Records for {_partition} were not delivered: the topic was deleted and created again. Later records go to the new topic.")
-    {
-        IsOutcomeUnknown = wasSent,
     };
 }

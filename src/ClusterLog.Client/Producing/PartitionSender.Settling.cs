@@ -264,4 +264,17 @@ internal sealed partial class PartitionSender
             + (last is null ? string.Empty : $" Last error: {last.Message}");
         return new ClusterLogException(ErrorCode.RequestTimedOut, message, last) { IsOutcomeUnknown = wasSent };
     }
+
+    private ClusterLogException TransactionFailed(bool wasSent)
+    {
+        var failure = _identities.Transaction!.Failure!;
+        return new(failure.Code, $"The transaction cannot commit. {failure.Message}", failure) { IsOutcomeUnknown = false };
+    }
+
+    private ClusterLogException TopicRecreated(bool wasSent) => new(
+        ErrorCode.TopicRecreated,
+        $"Records for {_partition} were not delivered: the topic was deleted and created again. Later records go to the new topic.")
+    {
+        IsOutcomeUnknown = wasSent,
+    };
 }

@@ -13,9 +13,13 @@ namespace ClusterLog.Client.Producing;
 internal sealed class SenderLoop : IAsyncDisposable
 {
     /// <summary>A metadata change scans all senders. The next scan waits 1 ms for this many of them.</summary>
-    private const int SendersPerPauseMs = 250;
+    private const int SendersPerPauseMs = 100;
 
-    private static readonly TimeSpan ExpiryIntervalMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ExpiryInterval = TimeSpan.FromSeconds(1);
+
+    // Both checks visit every sender, so their intervals grow to keep them at about a hundredth of a core.
+    private static readonly TimeSpan ExpiryIntervalPerSender = TimeSpan.FromMicroseconds(200);
+    private static readonly TimeSpan StallIntervalPerSender = TimeSpan.FromMicroseconds(40);
 
     private readonly ConcurrentQueue<PartitionSender> _dirty = new();
     private readonly ConcurrentQueue<PartitionSender> _added = new();
@@ -25,7 +29,7 @@ internal sealed class SenderLoop : IAsyncDisposable
     private readonly LoopSignal _signal = new();
     private readonly ClusterAccess _access;
     private readonly ITimer _timer;
-    private readonly long _expiryInterval;
+    private readonly TimeSpan _expiryIntervalMax;
     private readonly Task _run;
     private Func<bool, ClusterLogException> _endError;
     private PartitionSender? _alone;
@@ -38,8 +42,8 @@ internal sealed class SenderLoop : IAsyncDisposable
     {
         _access = access;
         _endError = endError;
-        _expiryInterval = _access.Time.ToTimestamps(deliveryTimeout / 10 < ExpiryIntervalMax ? deliveryTimeout / 10 : ExpiryIntervalMax);
-        _nextExpiry = access.Time.GetTimestamp() + _expiryInterval;
+        _expiryIntervalMax = deliveryTimeout / 10;
+        _nextExpiry = access.Time.GetTimestamp() + GetExpiryInterval();
         _timer = access.Time.CreateTimer(
             static state => ((LoopSignal)state!).Give(), _signal, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         access.Metadata.Changed += OnMetadataChanged;
@@ -48,6 +52,9 @@ internal sealed class SenderLoop : IAsyncDisposable
 
     /// <summary>What the senders send through.</summary>
     public TurnWrites Writes { get; } = new();
+
+    /// <summary>The least pause of a partition without a leader, unless it gets one.</summary>
+    public TimeSpan LeaderlessPauseMin => Scale(TimeSpan.Zero, ExpiryIntervalPerSender);
 
     /// <summary>Makes a partition's sender known. Any thread, before it is first woken.</summary>
     public void Add(PartitionSender sender) => _added.Enqueue(sender);
@@ -198,7 +205,7 @@ internal sealed class SenderLoop : IAsyncDisposable
     {
         if (now >= _nextExpiry)
         {
-            _nextExpiry = now + _expiryInterval;
+            _nextExpiry = now + GetExpiryInterval();
             _access.Metadata.KeepFresh();
             foreach (var sender in _senders)
             {
@@ -251,9 +258,18 @@ internal sealed class SenderLoop : IAsyncDisposable
     {
         if (_nextStallCheck == long.MaxValue && sender.AwaitsResponse)
         {
-            _nextStallCheck = now + _access.Time.ToTimestamps(StallMonitor.Interval);
+            _nextStallCheck = now + _access.Time.ToTimestamps(Scale(StallMonitor.Interval, StallIntervalPerSender));
         }
     }
+
+    private long GetExpiryInterval()
+    {
+        var interval = Scale(ExpiryInterval, ExpiryIntervalPerSender);
+        return _access.Time.ToTimestamps(interval < _expiryIntervalMax ? interval : _expiryIntervalMax);
+    }
+
+    private TimeSpan Scale(TimeSpan least, TimeSpan perSender) =>
+        TimeSpan.FromTicks(Math.Max(least.Ticks, perSender.Ticks * _senders.Count));
 
     private void Arm(long now)
     {
