@@ -26,22 +26,22 @@ public sealed class ReplicationLagTests : IDisposable
 
         var leader = _cluster.AwaitLeader(info.Group);
         _cluster.TickUntil(() => (leader = _cluster.AwaitLeader(info.Group)).Id == 1);
-        _cluster.TickUntil(() => ReplicationSurvey.Of(leader.Shard) is { UnderReplicated: 0 });
+        _cluster.TickUntil(() => LagOf(leader.Shard) is { UnderReplicated: 0 });
         _cluster.Cut(3);
         for (var i = 0; i < 5; i++)
         {
             Assert.Equal(ErrorCode.None, _cluster.Produce(leader.Id, info, 7, i, $"v{i}").Code);
         }
 
-        var lag = ReplicationSurvey.Of(leader.Shard);
+        var lag = LagOf(leader.Shard);
         Assert.Equal(1, lag.UnderReplicated);
         Assert.Equal(5, lag.EntriesByBroker[3]);
         Assert.Equal(0, lag.EntriesByBroker[2]);
         Assert.Equal(new ReplicationLag(2, lag.EntriesByBroker).UnderReplicated, (lag + lag).UnderReplicated);
-        Assert.Equal(0, ReplicationSurvey.Of(_cluster[2].Shard).UnderReplicated);
+        Assert.Equal(0, LagOf(_cluster[2].Shard).UnderReplicated);
 
         _cluster.Heal(3);
-        _cluster.TickUntil(() => ReplicationSurvey.Of(leader.Shard) is { UnderReplicated: 0 } now && now.EntriesByBroker[3] == 0);
+        _cluster.TickUntil(() => LagOf(leader.Shard) is { UnderReplicated: 0 } now && now.EntriesByBroker[3] == 0);
     }
 
     [Theory]
@@ -71,11 +71,11 @@ public sealed class ReplicationLagTests : IDisposable
             leader.Services.PeerDisks.Update(new(id), new DiskReport(DiskSpace.Full, withSpace), long.MaxValue);
         }
 
-        Assert.Equal(outOfSync, SyncReport.Survey(shard).Select(entry => entry.Broker).Order());
-        Assert.Equal(Math.Min(outOfSync.Length, 1), ReplicationSurvey.Of(shard).UnderReplicated);
+        Assert.Equal(outOfSync, new ReplicationSurvey(shard).OutOfSync.Select(entry => entry.Broker).Order());
+        Assert.Equal(Math.Min(outOfSync.Length, 1), LagOf(shard).UnderReplicated);
 
         leader.Services.PeerDisks.Expire(long.MaxValue);
-        Assert.Empty(SyncReport.Survey(shard));
+        Assert.Empty(new ReplicationSurvey(shard).OutOfSync);
     }
 
     [Theory]
@@ -97,11 +97,13 @@ public sealed class ReplicationLagTests : IDisposable
 
         var lag = FollowerLag.Of(leader).Single(one => one.Follower == learner);
         Assert.Equal((false, underReplicated == 1), (lag.IsInSync, lag.IsRefilling));
-        Assert.Equal(underReplicated, ReplicationSurvey.Of(shard).UnderReplicated);
-        Assert.Equal(underReplicated, SyncReport.Survey(shard).Count);
+        Assert.Equal(underReplicated, LagOf(shard).UnderReplicated);
+        Assert.Equal(underReplicated, new ReplicationSurvey(shard).OutOfSync.Count);
 
         _cluster.Start(target, "empty").Open(info, learner.Incarnation);
         _cluster.TickUntil(() => FollowerLag.Of(leader).All(one => one.IsInSync));
-        Assert.Empty(SyncReport.Survey(shard));
+        Assert.Empty(new ReplicationSurvey(shard).OutOfSync);
     }
+
+    private static ReplicationLag LagOf(Shard shard) => new ReplicationSurvey(shard).Lag;
 }

@@ -25,7 +25,7 @@ internal sealed class MoveScheduler : IAsyncDisposable
     private readonly Dictionary<int, long> _missingSince = [];
     private readonly Rounds _rounds;
 
-    // In which nothing was to be done while all brokers were there. To plan goes through every partition.
+    // In which nothing is to be done until a broker is given up. To plan goes through every partition.
     private MetadataSnapshot? _settled;
 
     /// <param name="fitnessOf">Says which brokers are down, and which to avoid as targets.</param>
@@ -61,7 +61,7 @@ internal sealed class MoveScheduler : IAsyncDisposable
         var snapshot = _group.Snapshot;
         var reachable = snapshot.Brokers.Keys.Where(IsReachable).ToHashSet();
         var gone = Missing(snapshot, reachable);
-        if (_missingSince.Count == 0 && ReferenceEquals(snapshot, _settled))
+        if (gone.Count == 0 && ReferenceEquals(snapshot, _settled))
         {
             return;
         }
@@ -71,7 +71,8 @@ internal sealed class MoveScheduler : IAsyncDisposable
         var moves = MovePlanner.Next(snapshot, reachable, gone, _options.MovesMax, broker => fitness[broker]);
 
         // A broker without room may be the target of a move later, with no change in the metadata.
-        var isWaiting = _missingSince.Count > 0 || fitness.Values.Any(static one => one >= BrokerFitness.Unwritable);
+        var mayImprove = _missingSince.Count > 0 || fitness.Values.Any(static one => one >= BrokerFitness.Unwritable);
+        var isWaiting = gone.Count > 0 || (mayImprove && MovePlanner.IsAnythingUnfit(snapshot, gone));
         _settled = !isRaising && moves.Count == 0 && !isWaiting && !snapshot.IsRebalancing ? snapshot : null;
         foreach (var move in moves)
         {

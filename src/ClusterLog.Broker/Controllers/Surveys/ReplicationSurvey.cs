@@ -4,32 +4,60 @@ using ClusterLog.Broker.State.Machines;
 
 namespace ClusterLog.Broker.Controllers.Surveys;
 
-/// <summary>Measures replication lag on a shard's thread.</summary>
-internal static class ReplicationSurvey
+/// <summary>Finds a shard's replication lag and its replicas that are not in sync, in one pass on its thread.</summary>
+internal sealed class ReplicationSurvey
 {
-    /// <summary>Looks at what one shard leads.</summary>
-    public static ReplicationLag Of(Shard shard)
-    {
-        var (under, entries, bytes) = (0, new Dictionary<int, long>(), new Dictionary<int, long>());
-        var missing = new List<PartitionTrouble>();
-        foreach (var leader in shard.Replicas.Where(static replica => replica.Leads))
-        {
-            var away = 0;
-            foreach (var lag in FollowerLag.Of(leader))
-            {
-                var broker = lag.Follower.Value;
-                entries[broker] = Math.Max(entries.GetValueOrDefault(broker), lag.Entries);
-                bytes[broker] = Math.Max(bytes.GetValueOrDefault(broker), lag.Bytes);
-                away += lag.IsMissing ? 1 : 0;
-            }
+    private readonly Dictionary<int, long> _entries = [];
+    private readonly Dictionary<int, long> _bytes = [];
+    private readonly List<PartitionTrouble> _missing = [];
+    private int _underReplicated;
 
-            under += away > 0 ? 1 : 0;
-            if (away > 0 && missing.Count < BrokerMetrics.ShownMax && leader.Machine is IPartitionMachine { Address: { } partition })
+    public ReplicationSurvey(Shard shard)
+    {
+        foreach (var replica in shard.Replicas)
+        {
+            if (replica is { IsStopped: true, HasLeft: false })
             {
-                missing.Add(new PartitionTrouble(partition.Topic, partition.Partition, away));
+                OutOfSync.Add(new(replica.Group, replica.Identity.Value, ReplicaHealth.Offline));
+            }
+            else if (replica.Leads)
+            {
+                AddFollowers(replica);
+            }
+            else if (!replica.IsStopped && FullMinority.Contains(replica, replica.Identity))
+            {
+                // After a restart, this broker could otherwise be ready before the leader hears of its full disk.
+                OutOfSync.Add(new(replica.Group, replica.Identity.Value, ReplicaHealth.Behind));
+            }
+        }
+    }
+
+    /// <summary>The shard's stopped or full replicas, and the missing followers of the groups that it leads.</summary>
+    public List<SyncEntry> OutOfSync { get; } = [];
+
+    /// <summary>How far the followers of the groups that the shard leads are behind.</summary>
+    public ReplicationLag Lag => new(_underReplicated, _entries) { BytesByBroker = _bytes, MissingReplicas = _missing };
+
+    private void AddFollowers(Replica leader)
+    {
+        var away = 0;
+        foreach (var lag in FollowerLag.Of(leader))
+        {
+            var broker = lag.Follower.Value;
+            _entries[broker] = Math.Max(_entries.GetValueOrDefault(broker), lag.Entries);
+            _bytes[broker] = Math.Max(_bytes.GetValueOrDefault(broker), lag.Bytes);
+            if (lag.IsMissing)
+            {
+                away++;
+                OutOfSync.Add(new(leader.Group, broker, ReplicaHealth.Behind));
             }
         }
 
-        return new ReplicationLag(under, entries) { BytesByBroker = bytes, MissingReplicas = missing };
+        _underReplicated += away > 0 ? 1 : 0;
+        if (away > 0 && _missing.Count < BrokerMetrics.ShownMax
+            && leader.Machine is IPartitionMachine { Address: { } partition })
+        {
+            _missing.Add(new PartitionTrouble(partition.Topic, partition.Partition, away));
+        }
     }
 }

@@ -1,6 +1,5 @@
 using ClusterLog.Broker.Controllers.Metering;
 using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
@@ -25,33 +24,6 @@ internal sealed partial record SyncReport(
     /// <summary>The tenants' stored bytes. Null, and left out, while the sender knows of no tenant.</summary>
     [WireOptional]
     public IReadOnlyList<TenantBytes>? Tenants { get; init; }
-
-    /// <summary>A shard's stopped or full replicas, and missing followers. On the shard's thread.</summary>
-    public static List<SyncEntry> Survey(Shard shard)
-    {
-        var found = new List<SyncEntry>();
-        foreach (var replica in shard.Replicas)
-        {
-            if (replica is { IsStopped: true, HasLeft: false })
-            {
-                found.Add(new(replica.Group, replica.Identity.Value, ReplicaHealth.Offline));
-            }
-            else if (replica.Leads)
-            {
-                foreach (var lag in FollowerLag.Of(replica).Where(static lag => lag.IsMissing))
-                {
-                    found.Add(new(replica.Group, lag.Follower.Value, ReplicaHealth.Behind));
-                }
-            }
-            else if (!replica.IsStopped && FullMinority.Contains(replica, replica.Identity))
-            {
-                // After a restart, this broker could otherwise be ready before the leader hears of its full disk.
-                found.Add(new(replica.Group, replica.Identity.Value, ReplicaHealth.Behind));
-            }
-        }
-
-        return found;
-    }
 
     /// <summary>Null if the bytes are not a report.</summary>
     public static SyncReport? Decode(ReadOnlyMemory<byte> bytes) => PeerMessage.Decode<SyncReport>(bytes, Kind);

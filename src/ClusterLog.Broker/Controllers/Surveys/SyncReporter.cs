@@ -100,13 +100,12 @@ internal sealed class SyncReporter : IAsyncDisposable
 
         (_reported, _connected, _reportedAt) = ((own.Fitness, own.Replicas.Count), connected, _time.GetTimestamp());
         var shards = await _shards.AskAllAsync(shard => (
-            Lag: ReplicationSurvey.Of(shard),
-            Replicas: SyncReport.Survey(shard),
+            Replication: new ReplicationSurvey(shard),
             Tenants: TenantBytes.Survey(shard, tenants, silent)));
-        _lag = shards.Select(static shard => shard.Lag).Aggregate(static (left, right) => left + right);
+        _lag = shards.Select(static shard => shard.Replication.Lag).Aggregate(static (left, right) => left + right);
         var report = own with
         {
-            Replicas = [.. own.Replicas, .. shards.SelectMany(static shard => shard.Replicas)],
+            Replicas = [.. own.Replicas, .. shards.SelectMany(static shard => shard.Replication.OutOfSync)],
 
             // A broker that has not read its metadata yet must not report that its disks are empty.
             Tenants = tenants.IsEmpty ? null : TenantBytes.Sum(shards.SelectMany(static shard => shard.Tenants)),

@@ -15,10 +15,10 @@ internal sealed class SyncTable(int self, Func<int, bool> isConnected)
 
     // Replaced whole, never changed.
     private volatile Dictionary<(GroupId Group, int Broker), ReplicaHealth> _replicas = [];
+    private volatile ILookup<int, GroupId> _behindByBroker = Array.Empty<GroupId>().ToLookup(static _ => 0);
 
     /// <summary>Whether a connected broker has a replica that is behind.</summary>
-    public bool IsAnyCatchingUp =>
-        _replicas.Any(replica => replica.Value == ReplicaHealth.Behind && IsUp(replica.Key.Broker));
+    public bool IsAnyCatchingUp => _behindByBroker.Any(behind => IsUp(behind.Key));
 
     /// <summary>Replaces a broker's report, and drops those of brokers that are down.</summary>
     public void Update(int broker, SyncReport report)
@@ -32,7 +32,7 @@ internal sealed class SyncTable(int self, Func<int, bool> isConnected)
             }
 
             var entries = _reports.Values.Sum(static one => one.Replicas.Count);
-            var merged = new Dictionary<(GroupId, int), ReplicaHealth>(entries);
+            var merged = new Dictionary<(GroupId Group, int Broker), ReplicaHealth>(entries);
             foreach (var (group, holder, health) in _reports.Values.SelectMany(static one => one.Replicas))
             {
                 if (health > merged.GetValueOrDefault((group, holder)))
@@ -42,6 +42,8 @@ internal sealed class SyncTable(int self, Func<int, bool> isConnected)
             }
 
             _replicas = merged;
+            _behindByBroker = merged.Where(static replica => replica.Value == ReplicaHealth.Behind)
+                .ToLookup(static replica => replica.Key.Broker, static replica => replica.Key.Group);
         }
     }
 
@@ -67,10 +69,7 @@ internal sealed class SyncTable(int self, Func<int, bool> isConnected)
 
     /// <summary>The groups whose replica on this broker is behind, unless it is still moving here.</summary>
     public IEnumerable<GroupId> FindBehind(MetadataSnapshot snapshot) =>
-        from replica in _replicas
-        where replica.Key.Broker == self && replica.Value == ReplicaHealth.Behind
-        where snapshot.ByGroup.GetValueOrDefault(replica.Key.Group)?.IsMovingTo(self) != true
-        select replica.Key.Group;
+        _behindByBroker[self].Where(group => snapshot.ByGroup.GetValueOrDefault(group)?.IsMovingTo(self) != true);
 
     public bool IsUp(int broker) => broker == self || isConnected(broker);
 }
