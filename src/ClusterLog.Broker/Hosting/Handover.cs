@@ -19,11 +19,12 @@ internal static class Handover
         var started = time.GetTimestamp();
         var progressed = started;
         var least = int.MaxValue;
+        List<Replica>[] led = [.. Enumerable.Range(0, shards.Count).Select(static _ => new List<Replica>())];
         while (true)
         {
             // Who keeps up takes over at once. Should nobody for a good while, a leader that is behind is better than none.
             var anyone = time.GetElapsedTime(progressed) >= patience / 3;
-            var left = (await shards.AskAllAsync(shard => Advance(shard, plan, anyone))).Sum();
+            var left = (await shards.AskAllAsync(shard => Advance(shard, led[shard.Id], plan, anyone))).Sum();
             if (left < least)
             {
                 (least, progressed) = (left, time.GetTimestamp());
@@ -39,11 +40,22 @@ internal static class Handover
     }
 
     /// <summary>Starts transfers, up to the shard's limit in flight. Returns how many groups are left.</summary>
-    public static int Advance(Shard shard, LeaderPlan plan, bool anyone)
+    /// <param name="left">The groups that the shard led at the last call.</param>
+    private static int Advance(Shard shard, List<Replica> left, LeaderPlan plan, bool anyone)
     {
         shard.IsHandingOver = true;
-        Replica[] left = [.. shard.Replicas.Where(static replica => replica.CanBeHandedOver)];
-        var room = shard.Services.Pacing.ElectionsMax - left.Count(static replica => replica.IsBeingHandedOver);
+        var transfersMax = shard.Services.Pacing.ElectionsMax;
+
+        // A look at every replica takes longer than a transfer, so thousands of leaders are worked off from a list.
+        left.RemoveAll(static replica => !replica.Leads);
+        if (left.Count < transfersMax)
+        {
+            left.Clear();
+            left.AddRange(shard.Replicas.Where(static replica => replica.Leads));
+        }
+
+        var room = transfersMax - left.Count(static replica => replica.IsBeingHandedOver);
+        var stuck = 0;
         foreach (var replica in left.Where(static replica => !replica.IsBeingHandedOver).TakeWhile(_ => room > 0))
         {
             var wanted = plan.LeaderOf(replica.Group).Leader;
@@ -51,8 +63,9 @@ internal static class Handover
 
             // A group whose followers are behind takes no room from the others.
             room -= replica.IsBeingHandedOver ? 1 : 0;
+            stuck += replica.IsBeingHandedOver || replica.CanBeHandedOver ? 0 : 1;
         }
 
-        return left.Length;
+        return left.Count - stuck;
     }
 }
