@@ -168,6 +168,7 @@ internal sealed partial class RaftCore
         {
             _votes.Record(response.From, response.Granted);
             DecideVote();
+            RetrySoonIfSplit();
         }
     }
 

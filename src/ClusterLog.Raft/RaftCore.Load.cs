@@ -25,6 +25,33 @@ internal sealed partial class RaftCore
     /// <summary>Ticks without an answer after which a leader stops waiting for a member that is down.</summary>
     private int SilentTicksBeforeAway => IsUnderLoad ? 2 : _options.ElectionTicks;
 
+    /// <summary>A broker that is down is probed when it is back, so under load it gets no heartbeats.</summary>
+    private bool NeedsHeartbeat(ReplicaId member) =>
+        !IsUnderLoad || !_down.Contains(new Absence(BrokerOf(member), StoppedIn: null));
+
+    /// <summary>
+    /// Ends a vote that only replicas which are down could still decide. Waiting for its timeout would leave the group
+    /// without a leader for seconds under load, where two candidates are most likely.
+    /// </summary>
+    private void RetrySoonIfSplit()
+    {
+        if (Role != RaftRole.Candidate || !IsUnderLoad)
+        {
+            return;
+        }
+
+        foreach (var voter in Configuration.Voters)
+        {
+            if (_votes.VoteOf(voter) is null && !IsDown(voter))
+            {
+                return;
+            }
+        }
+
+        BecomeFollower(Term, ReplicaId.None);
+        _electionTimeout = _random.Next(1, PeerDownTicksMax + 1) + (Rank() * PeerDownTicksMax);
+    }
+
     private bool IsMajorityDown()
     {
         var (voters, down) = (0, 0);

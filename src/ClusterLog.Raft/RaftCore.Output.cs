@@ -31,7 +31,8 @@ internal sealed partial class RaftCore
     /// <summary>True when the disk has confirmed nothing for an election timeout, though something waits for it.</summary>
     public bool IsStorageStalled => _ticksWithoutDurable >= _options.ElectionTicks;
 
-    private RaftOutput Output => _output ??= new RaftOutput();
+    private RaftOutput Output =>
+        _output ??= Spares is not null && Spares.Outputs.TryPop(out var spare) ? spare : new RaftOutput();
 
     private bool IsHardStateChanged => Term != _writtenTerm || _vote != _writtenVote
         || ConfigurationIndex != _writtenConfigurationIndex;
@@ -92,7 +93,14 @@ internal sealed partial class RaftCore
     public void Reuse(RaftOutput output)
     {
         output.Clear();
-        _output ??= output;
+        if (Spares is null)
+        {
+            _output ??= output;
+        }
+        else
+        {
+            Spares.Add(output);
+        }
     }
 
     /// <summary>The disk is slow for a known reason, and does not hang: the time to a stall starts again.</summary>

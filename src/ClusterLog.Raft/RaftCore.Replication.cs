@@ -114,7 +114,7 @@ internal sealed partial class RaftCore
     {
         foreach (var member in _tracker.Members)
         {
-            if (member.Id != _self)
+            if (member.Id != _self && NeedsHeartbeat(member.Id))
             {
                 // A follower may hold a suffix that is not ours: it may commit only what it is known to match.
                 var commit = LogIndex.Min(member.Match, Commit);

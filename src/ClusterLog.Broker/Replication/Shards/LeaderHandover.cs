@@ -207,7 +207,13 @@ internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSeco
     /// <summary>Spreads leaders as they were placed, at a group's birth and at a start, without waiting for an election timeout.</summary>
     private void CampaignIfPreferred()
     {
-        if (IsPreferredLeader && _ticks++ < FirstCampaignTicks && _ticks % 2 == 0 && core.Leader.IsNone)
+        if (!IsPreferredLeader || _ticks >= FirstCampaignTicks)
+        {
+            return;
+        }
+
+        // A candidate that began again would discard the votes that are on their way.
+        if (++_ticks % 2 == 0 && core.Leader.IsNone && core.Role != RaftRole.Candidate)
         {
             core.Campaign();
         }

@@ -122,8 +122,8 @@ internal sealed class ProposalQueue
     /// <summary>Lets go of the room that a burst has left, once it is over.</summary>
     public void TrimExcess()
     {
-        _committing.TrimExcess();
-        _syncing.TrimExcess();
+        _committing.TrimIfGrown();
+        _syncing.TrimIfGrown();
     }
 
     private void Clear()

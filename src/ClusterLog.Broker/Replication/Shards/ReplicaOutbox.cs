@@ -74,8 +74,8 @@ internal sealed class ReplicaOutbox(Replica replica, RaftCore core, ProposalQueu
 
     public void TrimExcess()
     {
-        _pendingWrites.TrimExcess();
-        _pendingMessages.TrimExcess();
+        _pendingWrites.TrimIfGrown();
+        _pendingMessages.TrimIfGrown();
     }
 
     private void Release(PendingWrite pending)
