@@ -51,7 +51,8 @@ internal sealed partial class PartitionLog
     /// the WAL wants back.
     /// </summary>
     /// <param name="nowMilliseconds">Milliseconds of a monotonic clock.</param>
-    public void Maintain(long nowMilliseconds)
+    /// <param name="flushesByAge">False puts off a flush that is due only by age.</param>
+    public void Maintain(long nowMilliseconds, bool flushesByAge = true)
     {
         if (_waitingBytes == 0)
         {
@@ -61,8 +62,7 @@ internal sealed partial class PartitionLog
         else
         {
             _waitingSince ??= nowMilliseconds;
-            var waited = nowMilliseconds - _waitingSince.Value;
-            if (_progress.FlushWanted || waited >= _engine.Options.SegmentFlushInterval.TotalMilliseconds)
+            if (_progress.FlushWanted || (flushesByAge && IsFlushDueByAge(nowMilliseconds)))
             {
                 HandOver();
             }
@@ -70,6 +70,11 @@ internal sealed partial class PartitionLog
 
         QueueCheckpoint();
     }
+
+    /// <summary>Whether committed entries have waited for the flush interval, and no flush is queued.</summary>
+    public bool IsFlushDueByAge(long nowMilliseconds) => _waitingBytes > 0
+        && !_progress.WriteQueued
+        && TimeSpan.FromMilliseconds(nowMilliseconds - _waitingSince ?? 0) >= _engine.Options.SegmentFlushInterval;
 
     private bool IsFlushDue => _waitingBytes >= _engine.Options.SegmentFlushBytes
         && (_waitingBytes >= (long)_engine.Options.RunsFlushFactor * _engine.Options.SegmentFlushBytes

@@ -55,11 +55,11 @@ internal sealed partial class Replica
     }
 
     /// <summary>Writes lazily what is due; about once a second.</summary>
-    public void Maintain(long nowMilliseconds)
+    public void Maintain(long nowMilliseconds, bool flushesByAge)
     {
         if (!IsStopped)
         {
-            Log.Maintain(nowMilliseconds);
+            Log.Maintain(nowMilliseconds, flushesByAge);
             _applier.Checkpoints.Maintain(nowMilliseconds);
         }
     }

@@ -14,7 +14,7 @@ internal sealed partial class Shard
 {
     private readonly Dictionary<GroupId, Replica> _replicas = [];
     private readonly List<Replica> _active = [];
-    private readonly List<Replica> _maintained = [];
+    private readonly MaintenanceQueue _maintenance;
     private readonly AwakeReplicas _awake;
     private readonly TailHolders _tails = new();
     private readonly ReplicaTally _tally = new();
@@ -29,6 +29,7 @@ internal sealed partial class Shard
         Inbox = inbox;
         _time = services.Time;
         _awake = new AwakeReplicas(services.Pacing, services.Raft);
+        _maintenance = new MaintenanceQueue(services.Pacing);
     }
 
     public int Id { get; }
@@ -147,7 +148,7 @@ internal sealed partial class Shard
         _awake.Tick(now);
         if (maintains)
         {
-            Maintain(now);
+            _maintenance.Run(now, IsUnderLoad);
             Due.Run(now);
         }
     }
@@ -215,31 +216,9 @@ internal sealed partial class Shard
         }
 
         _awake.SleepIfQuiet(replica);
-        if (replica.NeedsMaintenance && !replica.IsMaintained)
-        {
-            replica.IsMaintained = true;
-            _maintained.Add(replica);
-        }
-
+        _maintenance.Note(replica);
         _tails.Note(replica);
         _tally.Count(replica);
-    }
-
-    private void Maintain(long now)
-    {
-        var kept = 0;
-        for (var i = 0; i < _maintained.Count; i++)
-        {
-            var replica = _maintained[i];
-            Guard(replica, now, static (maintained, milliseconds) => maintained.Maintain(milliseconds));
-            replica.IsMaintained = replica.NeedsMaintenance;
-            if (replica.IsMaintained)
-            {
-                _maintained[kept++] = replica;
-            }
-        }
-
-        _maintained.RemoveRange(kept, _maintained.Count - kept);
     }
 
     private void Forget(Replica replica)

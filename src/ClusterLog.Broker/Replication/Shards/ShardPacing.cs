@@ -14,4 +14,10 @@ internal sealed record ShardPacing
 
     /// <summary>The most elections and leadership transfers in flight.</summary>
     public int ElectionsMax { get; init; } = 512;
+
+    /// <summary>The most replicas whose lazy work is looked at in a second. More take turns.</summary>
+    public int MaintainedPerSecondMax { get; init; } = 2048;
+
+    /// <summary>The most segment flushes that begin in a second only because their entries are old.</summary>
+    public int AgedFlushesPerSecondMax { get; init; } = 128;
 }

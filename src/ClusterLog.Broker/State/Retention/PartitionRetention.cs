@@ -143,6 +143,11 @@ internal sealed class PartitionRetention(IRetentionHost partition)
         _deleter.Delete(doneTo, excess);
         CallWhenNextIsDue(Math.Max(doneTo, excess.End), cutoff);
         LookOnceAcked();
+        if (Config.RetentionBytes != TopicConfig.Unlimited && replica.Log.NeedsMaintenance)
+        {
+            // Size counts only what is in segments, and a shard with many partitions flushes them in turns.
+            LookOnceWritten();
+        }
     }
 
     private long StartBySize(long first)
