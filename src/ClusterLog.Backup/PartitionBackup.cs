@@ -97,16 +97,30 @@ internal sealed class PartitionBackup(
             _openPassed++;
         }
 
-        var stored = int.IsOddInteger(_openPassed) ? TransactionMarker.HoleFor(batch.Span) : ToNative(batch);
+        var stored = batch;
+        if (int.IsOddInteger(_openPassed))
+        {
+            stored = TransactionMarker.HoleFor(batch.Span);
+        }
+        else
+        {
+            RequireNative(header, source);
+        }
+
         return new(default, new(header.Term), EntryKind.Data, header.BaseOffset, header.OffsetCount, header.MaxTimestamp, stored);
     }
 
-    // Every release can read and restore native batches.
-    private ReadOnlyMemory<byte> ToNative(ReadOnlyMemory<byte> batch) => !KafkaBatch.Is(batch.Span)
-        ? batch
-        : KafkaBatch.ToNative(batch, compress: true) ?? throw new ClusterLogException(
-            ErrorCode.CorruptBatch,
-            $"The batch below offset {_next} of {source.Topic.Name}/{source.Number} is corrupt.");
+    /// <summary>Restores take only native batches. The broker converts every Kafka batch that it can read.</summary>
+    public static void RequireNative(in RecordBatchHeader header, SourcePartition source)
+    {
+        if (header.Attributes.IsKafka)
+        {
+            throw new ClusterLogException(
+                ErrorCode.CorruptBatch,
+                $"The batch at offset {header.BaseOffset} of {source.Topic.Name}/{source.Number} cannot be backed up: "
+                + "the broker could not convert its corrupt records from Kafka's format.");
+        }
+    }
 
     // Only fields that compaction keeps.
     private static uint FingerprintOf(in RecordBatchHeader header) => Crc32C.Compute(
