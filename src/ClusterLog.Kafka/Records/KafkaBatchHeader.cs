@@ -89,4 +89,11 @@ internal readonly record struct KafkaBatchHeader(
         BinaryPrimitives.WriteInt32BigEndian(batch[CountAt..], count);
         BinaryPrimitives.WriteUInt32BigEndian(batch[CrcAt..], Crc32C.Compute(batch[AttributesAt..]));
     }
+
+    /// <summary>Sets the codec, the length and the CRC of a sealed batch whose records were compressed since.</summary>
+    public static void SealCompressed(Span<byte> batch, CompressionType codec)
+    {
+        batch[AttributesAt + 1] |= (byte)codec;
+        Seal(batch, BinaryPrimitives.ReadInt32BigEndian(batch[CountAt..]));
+    }
 }
