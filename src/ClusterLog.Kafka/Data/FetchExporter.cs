@@ -2,7 +2,6 @@ using System.Buffers;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Records;
 using ClusterLog.Kafka.Wire;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
 using DotNext.Buffers;
@@ -11,10 +10,12 @@ namespace ClusterLog.Kafka.Data;
 
 /// <summary>
 /// Fills one fetch response, partition by partition. A Kafka producer's batch is sent whole from where it was read, and
-/// clients skip its records before their offset. Other batches are transcoded.
+/// clients skip its records before their offset. Other batches are transcoded, and compressed again as
+/// <see cref="FetchCodecs"/> decides.
 /// </summary>
 /// <remarks>
 /// The limits apply again here, because batches grow when they are decompressed. A first batch may exceed them.
+/// A transcoded batch counts with its uncompressed size, which bounds the time and the memory of a response.
 /// </remarks>
 internal sealed class FetchExporter(KafkaRequest request, int bytesMax)
 {
@@ -27,13 +28,19 @@ internal sealed class FetchExporter(KafkaRequest request, int bytesMax)
     /// <summary>Whether the response refers to the fetched batches, which must then live until it is sent.</summary>
     public bool BorrowsBatches { get; private set; }
 
-    /// <summary>How many times larger the exported batches are than the stored ones; null if there are none.</summary>
+    /// <summary>How many times their stored size the exported batches count; null if there are none.</summary>
     public int? Expansion => _storedBytes == 0 ? null : (int)Math.Max(1, _bytes / _storedBytes);
 
     /// <summary>Exports as many batches as fit, up to a corrupt one. Null if the first is corrupt.</summary>
     public RecordSet? Export(in FetchPartition wanted, IReadOnlyList<ReadOnlySequence<byte>> batches)
     {
-        var (count, transcodedBytes) = Select(batches, wanted.MaxBytes);
+        if (batches.Count == 0)
+        {
+            return RecordSet.Empty;
+        }
+
+        var codecs = FetchCodecs.Of(request, wanted.Topic, allowsZstd: request.Version >= FetchRequest.ZstdSince);
+        var (count, transcodedBytes) = Select(batches, wanted.MaxBytes, codecs);
         var output = transcodedBytes > 0 ? new PoolingArrayBufferWriter<byte>() : null;
         if (count == 0 || (output is not null && !request.TryHold(output, transcodedBytes)))
         {
@@ -46,13 +53,16 @@ internal sealed class FetchExporter(KafkaRequest request, int bytesMax)
         for (var i = 0; i < count; i++)
         {
             var batch = batches[i].First;
-            if (IsSentAsStored(batch.Span))
+            if (IsSentAsStored(batch.Span, codecs))
             {
                 stored.Add((length, batch));
                 BorrowsBatches = true;
             }
             else if (BatchExporter.TryExport(batch, wanted.Offset, output!))
             {
+                _ = RecordBatchHeader.TryRead(batch.Span, out var header);
+                var codec = codecs.ForTranscoded(header.Attributes.Compression);
+                _bytes += BatchCompressor.Compress(output!, start: length, codec);
                 length = output!.WrittenCount;
             }
             else
@@ -69,12 +79,12 @@ internal sealed class FetchExporter(KafkaRequest request, int bytesMax)
     }
 
     private (int Count, int TranscodedBytes) Select(
-        IReadOnlyList<ReadOnlySequence<byte>> batches, int partitionBytesMax)
+        IReadOnlyList<ReadOnlySequence<byte>> batches, int partitionBytesMax, in FetchCodecs codecs)
     {
         var (count, taken, transcoded, bytesLeft) = (0, 0L, 0, bytesMax - _bytes);
         for (; count < batches.Count && RecordBatchHeader.TryRead(batches[count].FirstSpan, out var header); count++)
         {
-            var isAsStored = IsSentAsStored(batches[count].FirstSpan);
+            var isAsStored = IsSentAsStored(batches[count].FirstSpan, codecs);
             var bytes = isAsStored
                 ? RecordSet.SizeOf(header.Length)
                 : RecordBatchHeader.Size + header.RecordsBytes + (RecordGrowthBytes * header.RecordCount);
@@ -90,16 +100,8 @@ internal sealed class FetchExporter(KafkaRequest request, int bytesMax)
         return (count, transcoded);
     }
 
-    private bool IsSentAsStored(ReadOnlySpan<byte> batch) =>
+    private static bool IsSentAsStored(ReadOnlySpan<byte> batch, in FetchCodecs codecs) =>
         KafkaBatch.Is(batch)
         && RecordBatchHeader.TryRead(batch, out var header)
-        && CanDecompress(header.Attributes.Compression);
-
-    // In KafkaJS and kafka-python these codecs are optional packages, and a consumer that lacks one stops at the batch.
-    private bool CanDecompress(CompressionType codec) => codec switch
-    {
-        CompressionType.None or CompressionType.Gzip => true,
-        CompressionType.Zstd => request.Connection.HasAllCodecs && request.Version >= FetchRequest.ZstdSince,
-        _ => request.Connection.HasAllCodecs,
-    };
+        && codecs.AllowsAsStored(header.Attributes.Compression);
 }

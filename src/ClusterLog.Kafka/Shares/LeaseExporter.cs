@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Services.Queues;
+using ClusterLog.Kafka.Data;
 using ClusterLog.Kafka.Records;
 using ClusterLog.Protocol.Batches;
 using DotNext.Buffers;
@@ -11,19 +12,24 @@ namespace ClusterLog.Kafka.Shares;
 /// </summary>
 internal static class LeaseExporter
 {
-    /// <summary>Exports as many leased records as the limits allow.</summary>
+    /// <summary>Exports as many leased records as the limits allow. Batches count uncompressed.</summary>
     /// <param name="isFirst">Whether the first batch may exceed <paramref name="bytesMax"/>.</param>
     public static Export Write(
-        ReceiveResult received, int recordsMax, int bytesMax, bool isFirst, PoolingArrayBufferWriter<byte> output)
+        ReceiveResult received,
+        int recordsMax,
+        int bytesMax,
+        bool isFirst,
+        FetchCodecs codecs,
+        PoolingArrayBufferWriter<byte> output)
     {
         var (from, limit) = (received.Leases[0].Offset, EndOf(received, recordsMax));
-        var export = new Export(from, Bytes: 0, StoredBytes: 0, IsCorrupt: false);
+        var export = new Export(from, Bytes: 0, PlainBytes: 0, StoredBytes: 0, IsCorrupt: false);
         foreach (var batch in received.Batches.TakeWhile(_ => export.End < limit))
         {
             var hasHeader = RecordBatchHeader.TryRead(batch.FirstSpan, out var header);
             var end = hasHeader ? Math.Min(limit, header.LastOffset + 1) : limit;
             var room = isFirst && export.Bytes == 0 ? int.MaxValue : bytesMax;
-            if (export.Bytes + (long)header.RecordsBytes > room)
+            if (export.PlainBytes + (long)header.RecordsBytes > room)
             {
                 break;
             }
@@ -34,12 +40,14 @@ internal static class LeaseExporter
                 return export.Bytes > 0 ? export : export with { End = end, IsCorrupt = true };
             }
 
-            if (output.WrittenCount > room)
+            var plainBytes = export.PlainBytes + output.WrittenCount - export.Bytes;
+            if (plainBytes > room)
             {
                 break;
             }
 
-            export = new(end, output.WrittenCount, export.StoredBytes + batch.Length, IsCorrupt: false);
+            BatchCompressor.Compress(output, start: export.Bytes, codecs.ForTranscoded(header.Attributes.Compression));
+            export = new(end, output.WrittenCount, plainBytes, export.StoredBytes + batch.Length, IsCorrupt: false);
         }
 
         return export;
@@ -60,5 +68,6 @@ internal static class LeaseExporter
 
     /// <param name="End">The leased records below this offset were written, or are corrupt.</param>
     /// <param name="Bytes">How much of the output is valid.</param>
-    internal readonly record struct Export(long End, int Bytes, long StoredBytes, bool IsCorrupt);
+    /// <param name="PlainBytes">The size of those batches before they were compressed.</param>
+    internal readonly record struct Export(long End, int Bytes, int PlainBytes, long StoredBytes, bool IsCorrupt);
 }

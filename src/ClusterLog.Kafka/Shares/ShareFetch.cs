@@ -2,6 +2,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Kafka.Connections;
+using ClusterLog.Kafka.Data;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
@@ -213,14 +214,15 @@ internal sealed class ShareFetch(
             }
 
             var output = new PoolingArrayBufferWriter<byte>();
-            var (end, bytes, storedBytes, isCorrupt) = LeaseExporter.Write(
-                received, body.MaxRecords - _records, _bytesMax - _bytes, isFirst: _records == 0, output);
+            var codecs = FetchCodecs.Of(request, target.Partition.Topic, allowsZstd: true);
+            var (end, bytes, plainBytes, storedBytes, isCorrupt) = LeaseExporter.Write(
+                received, body.MaxRecords - _records, _bytesMax - _bytes, isFirst: _records == 0, codecs, output);
             if (isCorrupt)
             {
                 Report(key, KafkaError.CorruptMessage, "A stored batch cannot be decoded.");
             }
 
-            if (bytes == 0 || !request.TryHold(output, bytes))
+            if (bytes == 0 || !request.TryHold(output, plainBytes))
             {
                 output.Dispose();
                 return (isCorrupt ? end : 0, isCorrupt);
@@ -242,9 +244,9 @@ internal sealed class ShareFetch(
             ];
             session.Report(key, KafkaError.None);
             results.LockMs = received.LeaseMs;
-            request.Connection.FetchExpansion = (int)Math.Max(1, bytes / storedBytes);
+            request.Connection.FetchExpansion = (int)Math.Max(1, plainBytes / storedBytes);
             _records += result.Acquired.Sum(static range => (int)(range.Last - range.First + 1));
-            (_bytes, _partitions, _hasLastAttempt) = (_bytes + bytes, _partitions + 1, isLastAttempt);
+            (_bytes, _partitions, _hasLastAttempt) = (_bytes + plainBytes, _partitions + 1, isLastAttempt);
             return (end, false);
         }
     }

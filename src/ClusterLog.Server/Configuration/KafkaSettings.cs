@@ -11,5 +11,8 @@ internal static class KafkaSettings
             o => o.Kafka.Advertised, (o, v) => o.Kafka.Advertised = v) with { DefaultText = "Kafka.Listen" },
         Setting.Flag("Kafka.AutoCreateTopics", "Create a topic when a Kafka client first uses it.",
             o => o.Kafka.AutoCreateTopics, (o, v) => o.Kafka.AutoCreateTopics = v),
+        Setting.Flag("Kafka.CompressFetches",
+            "Send compressed batches to Kafka consumers. Turn it off if a consumer lacks a codec.",
+            o => o.Kafka.CompressFetches, (o, v) => o.Kafka.CompressFetches = v),
     ];
 }

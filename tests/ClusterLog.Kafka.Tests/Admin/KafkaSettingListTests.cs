@@ -69,7 +69,8 @@ public sealed class KafkaSettingListTests
         var sections = File.ReadAllText(Path.Combine(RepositoryRoot.Path, "docs/reference/kafka-settings.md"))
             .Split("\n## ")
             .ToDictionary(section => section.Split('\n')[0], section => section.Split('\n'));
-        var settings = KafkaTopicSettings.All.ToLookup(setting => setting.Descriptor is not null);
+        var settings = KafkaTopicSettings.All.ToLookup(
+            setting => setting.Descriptor is not null || setting.Name == KafkaTopicSettings.Compression);
 
         Assert.Equal(
             settings[true].Select(one => $"{one.Name}={TopicConfigs.DefaultOf(one, 3, new BrokerOptions())}").Order(),

@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
 using ClusterLog.Client;
-using ClusterLog.Kafka.Connections;
-using ClusterLog.Kafka.Data;
 using ClusterLog.Kafka.Records;
 using ClusterLog.Protocol;
 using static ClusterLog.Kafka.Tests.Data.KafkaTopics;
@@ -23,20 +21,20 @@ public sealed class StoredFetchTests(SingleBroker cluster)
     {
         var topic = await CreateAsync(cluster, codec, batches: 3);
 
-        var batches = await FetchAsync(RawClient.Fetch(topic, offset: BatchRecords + 5), version);
+        var batches = await FetchAsync(cluster, RawClient.Fetch(topic, offset: BatchRecords + 5), version);
 
         Assert.Equal(
             [(BatchRecords, BatchRecords, expected), (2 * BatchRecords, BatchRecords, expected)], Describe(batches));
     }
 
     [Fact]
-    public async Task Fetch_OfZstdBeforeVersion10_IsUncompressed()
+    public async Task Fetch_OfZstdBeforeVersion10_IsLz4()
     {
         var topic = await CreateAsync(cluster, "zstd", batches: 1);
 
-        var batches = await FetchAsync(RawClient.Fetch(topic), version: 9);
+        var batches = await FetchAsync(cluster, RawClient.Fetch(topic), version: 9);
 
-        Assert.Equal([(0, BatchRecords, CompressionType.None)], Describe(batches));
+        Assert.Equal([(0, BatchRecords, CompressionType.Lz4)], Describe(batches));
     }
 
     [Theory]
@@ -50,7 +48,7 @@ public sealed class StoredFetchTests(SingleBroker cluster)
     {
         var topic = await CreateAsync(cluster, codec, batches: 1);
 
-        var batches = await FetchAsync(RawClient.Fetch(topic), software: software);
+        var batches = await FetchAsync(cluster, RawClient.Fetch(topic), software: software);
 
         Assert.Equal([(0, BatchRecords, expected)], Describe(batches));
     }
@@ -65,9 +63,10 @@ public sealed class StoredFetchTests(SingleBroker cluster)
         await FillAsync(cluster, topic, "none", batches: 1, from: BatchRecords + 1);
         var count = (2 * BatchRecords) + 1;
 
-        var all = await FetchAsync(RawClient.Fetch(topic));
-        var oneByteShort = await FetchAsync(RawClient.Fetch(topic) with { MaxBytes = all.Sum(one => one.Length) - 1 });
-        var oneByte = await FetchAsync(RawClient.Fetch(topic) with { MaxBytes = 1 });
+        var all = await FetchAsync(cluster, RawClient.Fetch(topic));
+        var oneByteShort = await FetchAsync(
+            cluster, RawClient.Fetch(topic) with { MaxBytes = all.Sum(one => one.Length) - 1 });
+        var oneByte = await FetchAsync(cluster, RawClient.Fetch(topic) with { MaxBytes = 1 });
 
         Assert.Equal([0, BatchRecords, BatchRecords + 1], Describe(all).Select(batch => batch.Offset));
         Assert.Equal((2, 1), (oneByteShort.Count, oneByte.Count));
@@ -83,20 +82,4 @@ public sealed class StoredFetchTests(SingleBroker cluster)
             var header = KafkaBatchHeader.Read(batch);
             return (BinaryPrimitives.ReadInt64BigEndian(batch.Span), header.Count, header.Compression);
         });
-
-    private async Task<List<ReadOnlyMemory<byte>>> FetchAsync(
-        FetchRequest request, short version = 12, string software = "apache-kafka-java")
-    {
-        using var client = cluster.Connect();
-        await client.AskAsync<ApiVersionsResponse>(new ApiVersionsRequest(software, "1"));
-        var response = await client.AskAsync<FetchResponse>(request, version);
-        List<ReadOnlyMemory<byte>> batches = [];
-        var records = response.Topics[0].Partitions[0].Records.Encoded;
-        for (var rest = records; !rest.IsEmpty; rest = rest[batches[^1].Length..])
-        {
-            batches.Add(rest[..(12 + BinaryPrimitives.ReadInt32BigEndian(rest.Span[8..]))]);
-        }
-
-        return batches;
-    }
 }

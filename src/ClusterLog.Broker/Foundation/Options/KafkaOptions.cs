@@ -8,4 +8,10 @@ internal sealed class KafkaOptions : ListenerOptions
 
     /// <summary>Whether a metadata request creates the unknown topics that it names.</summary>
     public bool AutoCreateTopics { get; set; }
+
+    /// <summary>
+    /// Whether consumers may receive compressed batches; default true. False overrides every topic's compression.type,
+    /// for consumers that lack a codec.
+    /// </summary>
+    public bool CompressFetches { get; set; } = true;
 }

@@ -2,7 +2,8 @@ namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>
 /// A topic setting as Kafka defines it. It is honored if it has a <see cref="Descriptor"/>. Otherwise it is a hint:
-/// validated, stored in <see cref="TopicConfig.KafkaValues"/> and reported back, without any effect.
+/// validated, stored in <see cref="TopicConfig.KafkaValues"/> and reported back, without any effect. The exception is
+/// <see cref="KafkaTopicSettings.Compression"/>, which is stored like a hint and applied to Kafka fetches.
 /// </summary>
 /// <param name="Name">Kafka's name.</param>
 /// <param name="Values">What Kafka accepts.</param>

@@ -8,6 +8,7 @@ internal static class KafkaTopicSettings
 {
     public const string MinInSyncReplicas = "min.insync.replicas";
     public const string MaxMessageBytes = "max.message.bytes";
+    public const string Compression = "compression.type";
     public const string LocalRetentionMs = "local.retention.ms";
     public const string LocalRetentionBytes = "local.retention.bytes";
     public const string FlushMessages = "flush.messages";
@@ -78,8 +79,8 @@ internal static class KafkaTopicSettings
             "How long a record can wait for compaction."),
         new("min.cleanable.dirty.ratio", Ratio, "0.5", "log.cleaner.min.cleanable.ratio",
             "The share of uncompacted bytes at which compaction starts."),
-        new("compression.type", Choice("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"), "producer",
-            "compression.type", KeepsCodec),
+        new(Compression, Choice("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"), "producer",
+            Compression, "The codec in which Kafka consumers receive compressed batches. It does not change storage."),
         new("compression.gzip.level", IntOr(-1, min: 1, max: 9), "-1", "compression.gzip.level", KeepsCodec),
         new("compression.lz4.level", Int(min: 1, max: 17), "9", "compression.lz4.level", KeepsCodec),
         new("compression.zstd.level", Int(min: -131_072, max: 22), "3", "compression.zstd.level", KeepsCodec),

@@ -1,0 +1,64 @@
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Kafka.Connections;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Kafka.Data;
+
+/// <summary>
+/// Chooses the codec in which one client receives one topic's batches. A consumer stops at a batch whose codec it
+/// lacks, and release 0.2.0 sent everything uncompressed, so consumers may run without their optional codecs.
+/// </summary>
+/// <param name="topicCodec">The codec that replaces the producers', or null to keep theirs.</param>
+/// <param name="allowsZstd">Whether the request's version allows zstd.</param>
+internal readonly struct FetchCodecs(KafkaConnection client, CompressionType? topicCodec, bool allowsZstd)
+{
+    public static FetchCodecs Of(KafkaRequest request, string topic, bool allowsZstd)
+    {
+        var services = request.Services;
+        var topicCodec = services.Options.Kafka.CompressFetches
+            ? CodecOf(services.Metadata.Snapshot.Topics.GetValueOrDefault(topic))
+            : CompressionType.None;
+        return new(request.Connection, topicCodec, allowsZstd);
+    }
+
+    /// <summary>Whether a Kafka producer's batch in this codec can be sent as it is stored.</summary>
+    public bool AllowsAsStored(CompressionType stored) =>
+        stored == CompressionType.None || (stored == (topicCodec ?? stored) && CanDecompress(stored));
+
+    /// <summary>The codec for a batch that is transcoded. An uncompressed batch stays so.</summary>
+    public CompressionType ForTranscoded(CompressionType stored)
+    {
+        var wanted = stored == CompressionType.None ? stored : topicCodec ?? stored;
+
+        // Every build of librdkafka has snappy and lz4. Its requests do not show whether it has gzip and zstd.
+        var mayBeMissing = client.IsLibrdkafka
+            && topicCodec is null
+            && wanted is CompressionType.Gzip or CompressionType.Zstd;
+        if (CanDecompress(wanted) && !mayBeMissing)
+        {
+            return wanted;
+        }
+
+        return client.HasAllCodecs ? CompressionType.Lz4 : CompressionType.None;
+    }
+
+    private static CompressionType? CodecOf(TopicInfo? topic) =>
+        topic?.Config.KafkaValues.Find(KafkaTopicSettings.Compression) switch
+        {
+            "uncompressed" => CompressionType.None,
+            "gzip" => CompressionType.Gzip,
+            "snappy" => CompressionType.Snappy,
+            "lz4" => CompressionType.Lz4,
+            "zstd" => CompressionType.Zstd,
+            _ => null,
+        };
+
+    // In KafkaJS and kafka-python, snappy, lz4 and zstd are optional packages. Kafka has no Brotli.
+    private bool CanDecompress(CompressionType codec) => codec switch
+    {
+        CompressionType.None or CompressionType.Gzip => true,
+        CompressionType.Snappy or CompressionType.Lz4 => client.HasAllCodecs,
+        CompressionType.Zstd => client.HasAllCodecs && allowsZstd,
+        _ => false,
+    };
+}
