@@ -23,9 +23,12 @@ internal static partial class Crc32C
     // One CRC instruction waits three cycles for the one before it, and a new one can start in each: three runs of
     // bytes at once keep the unit busy. Runs of a page make the cost of joining them vanish, and the processor fetches each ahead.
     private const int LaneBytes = 4096;
-    private const int LaneWords = LaneBytes / sizeof(ulong);
 
-    private static readonly uint[] LaneShift = CreateLaneShift();
+    // For what is left, and for small batches.
+    private const int ShortLaneBytes = 256;
+
+    private static readonly uint[] LaneShift = CreateLaneShift(LaneBytes);
+    private static readonly uint[] ShortLaneShift = CreateLaneShift(ShortLaneBytes);
 
     /// <summary>The checksum of these bytes.</summary>
     public static uint Compute(ReadOnlySpan<byte> bytes) => Append(0, bytes);
@@ -49,8 +52,14 @@ internal static partial class Crc32C
         var crc = ~checksum;
         while (BitConverter.IsLittleEndian && bytes.Length >= 3 * LaneBytes)
         {
-            crc = UpdateLanes(crc, bytes);
+            crc = UpdateLanes(crc, bytes[..(3 * LaneBytes)], LaneShift);
             bytes = bytes[(3 * LaneBytes)..];
+        }
+
+        while (BitConverter.IsLittleEndian && bytes.Length >= 3 * ShortLaneBytes)
+        {
+            crc = UpdateLanes(crc, bytes[..(3 * ShortLaneBytes)], ShortLaneShift);
+            bytes = bytes[(3 * ShortLaneBytes)..];
         }
 
         return ~UpdateByWords(crc, bytes);
@@ -74,15 +83,15 @@ internal static partial class Crc32C
 
     // Every byte that is stored comes here several times, from a process's first moment on.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static uint UpdateLanes(uint crc, ReadOnlySpan<byte> bytes)
+    private static uint UpdateLanes(uint crc, ReadOnlySpan<byte> bytes, uint[] shift)
     {
-        // Of a length that the compiler knows, so that the loop checks no bounds.
+        // Of equal length, so that the loop checks no bounds.
         var words = MemoryMarshal.Cast<byte, ulong>(bytes);
-        var first = words[..LaneWords];
-        var second = words.Slice(LaneWords, LaneWords);
-        var third = words.Slice(2 * LaneWords, LaneWords);
+        var first = words[..(words.Length / 3)];
+        var second = words.Slice(first.Length, first.Length);
+        var third = words.Slice(2 * first.Length, first.Length);
         uint crc2 = 0, crc3 = 0;
-        for (var i = 0; i < LaneWords; i++)
+        for (var i = 0; i < first.Length; i++)
         {
             crc = BitOperations.Crc32C(crc, first[i]);
             crc2 = BitOperations.Crc32C(crc2, second[i]);
@@ -91,24 +100,21 @@ internal static partial class Crc32C
 
         // A CRC without its inversions is linear: that of two runs is that of the first, followed by as many zeros as
         // the second has bytes, xor that of the second.
-        return ShiftLane(ShiftLane(crc) ^ crc2) ^ crc3;
+        return ShiftLane(ShiftLane(crc, shift) ^ crc2, shift) ^ crc3;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static uint ShiftLane(uint crc) =>
-        LaneShift[(byte)crc]
-        ^ LaneShift[256 + (byte)(crc >> 8)]
-        ^ LaneShift[512 + (byte)(crc >> 16)]
-        ^ LaneShift[768 + (crc >> 24)];
+    private static uint ShiftLane(uint crc, uint[] shift) =>
+        shift[(byte)crc] ^ shift[256 + (byte)(crc >> 8)] ^ shift[512 + (byte)(crc >> 16)] ^ shift[768 + (crc >> 24)];
 
     /// <summary>For each byte of a register and each value: the register after a lane of zeros.</summary>
-    private static uint[] CreateLaneShift()
+    private static uint[] CreateLaneShift(int laneBytes)
     {
         var table = new uint[4 * 256];
         for (var i = 0; i < table.Length; i++)
         {
             var crc = (uint)(i & 0xFF) << (8 * (i >> 8));
-            for (var zeros = 0; zeros < LaneBytes; zeros += sizeof(ulong))
+            for (var zeros = 0; zeros < laneBytes; zeros += sizeof(ulong))
             {
                 crc = BitOperations.Crc32C(crc, 0UL);
             }
