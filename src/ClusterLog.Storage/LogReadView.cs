@@ -71,7 +71,7 @@ internal sealed class LogReadView
                 : Read(
                     segments,
                     start,
-                    segments.Items[start].PointAtOffset(offset),
+                    PointAt(segments.Items[start], offset),
                     entry => entry.Offset > offset,
                     upTo,
                     bytesMax,
@@ -129,6 +129,12 @@ internal sealed class LogReadView
         }
 
         return [];
+    }
+
+    private IndexPoint PointAt(SegmentSnapshot segment, long offset)
+    {
+        var point = segment.PointAtOffset(offset);
+        return _progress.LastRead?.Improve(segment, offset, point) ?? point;
     }
 
     // Where a segment was compacted since this view was taken, the read begins anew with the list as it is now: entries
@@ -212,6 +218,7 @@ internal sealed class LogReadView
             {
                 // It is left unread. Whoever reads so much comes back for what follows.
                 file.ReadSoon(at, ChunkFor(bytesMax));
+                _progress.LastRead = new(segment, new IndexPoint(expected, into[^1].NextOffset, 0, at));
                 return false;
             }
 

@@ -44,6 +44,33 @@ public sealed class ReadingTests
     }
 
     [Fact]
+    public void ReadFromOffset_WhereTheLastReadStopped_DoesNotReadFromTheIndexPointAgain()
+    {
+        const int FetchBytes = 64 << 10;
+        var machine = new Machine(6, static options => options.WalFileBytes = options.SegmentBytesMax = 4 << 20);
+        var log = machine.Engine.OpenLog(new GroupId(1));
+        LogEntry[] entries =
+            [.. Enumerable.Range(0, 100).Select(static i => Entries.Make((ulong)i + 1, 1, i, bytes: 20 << 10))];
+        log.Append(entries);
+        machine.Engine.Submit(Submissions.Of(machine.Completion, 1, entries));
+        log.CommitTo(log.LastIndex);
+        machine.RunAll();
+
+        for (var offset = 0; offset < 30; offset += 3)
+        {
+            machine.Disk.BytesRead = 0;
+            Entries.AssertSame(entries[offset..(offset + 3)], Read(offset));
+            Assert.Equal(FetchBytes, machine.Disk.BytesRead);
+        }
+
+        // Other readers, before and behind that place.
+        Entries.AssertSame(entries[29..32], Read(29));
+        Entries.AssertSame(entries[33..36], Read(33));
+
+        IReadOnlyList<LogEntry> Read(long offset) => log.ColdView().ReadFromOffset(offset, log.LastIndex, FetchBytes);
+    }
+
+    [Fact]
     public void ReadFromOffset_TheNextEntryDoesNotFit_LeavesItOnTheDisk()
     {
         var machine = new Machine(6, static options => (options.WalFileBytes, options.SegmentBytesMax) = (4 << 20, 4 << 20));

@@ -53,6 +53,9 @@ internal sealed class GroupProgress
     /// <summary>Where in the WAL the entries are that segments need not copy.</summary>
     public WalRuns Runs { get; } = new();
 
+    /// <summary>Where the last read from segments stopped. A hint, written by any reader.</summary>
+    public ReadStop? LastRead { get; set; }
+
     /// <summary>In which steps the log can be cut. Written by the owner.</summary>
     public LogPace Pace
     {

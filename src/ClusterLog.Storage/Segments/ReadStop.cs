@@ -1,0 +1,14 @@
+namespace ClusterLog.Storage.Segments;
+
+/// <summary>
+/// Where the last read of a log stopped. A consumer asks for that place next, and from the nearest index point its read
+/// would pass over, and verify, up to <see cref="SegmentBuilder.IndexIntervalBytes"/> again. Immutable.
+/// </summary>
+internal sealed class ReadStop(SegmentSnapshot stoppedIn, IndexPoint next)
+{
+    /// <summary>The later of an index point and this place, where this one is not behind the offset.</summary>
+    public IndexPoint Improve(SegmentSnapshot segment, long offset, IndexPoint point) =>
+        ReferenceEquals(segment, stoppedIn) && next.BaseOffset <= offset && next.Position > point.Position
+            ? next
+            : point;
+}
