@@ -6,12 +6,24 @@ namespace ClusterLog.Raft.Elections;
 /// </summary>
 internal sealed class Priorities
 {
-    private readonly Dictionary<int, int> _values = [];
+    // Usually one entry, for which a dictionary would take 200 bytes in every replica.
+    private (int Broker, int Priority)[] _values = [];
 
     /// <summary>True while nobody is preferred to anybody.</summary>
-    public bool AreEqual => _values.Count == 0;
+    public bool AreEqual => _values.Length == 0;
 
-    public int Of(ReplicaId replica) => _values.GetValueOrDefault(replica.Value);
+    public int Of(ReplicaId replica)
+    {
+        foreach (var (broker, priority) in _values)
+        {
+            if (broker == replica.Value)
+            {
+                return priority;
+            }
+        }
+
+        return 0;
+    }
 
     /// <summary>Returns false when nothing has changed.</summary>
     public bool Set(ReplicaId replica, int priority)
@@ -21,15 +33,8 @@ internal sealed class Priorities
             return false;
         }
 
-        if (priority == 0)
-        {
-            _values.Remove(replica.Value);
-        }
-        else
-        {
-            _values[replica.Value] = priority;
-        }
-
+        var others = Array.FindAll(_values, value => value.Broker != replica.Value);
+        _values = priority == 0 ? others : [.. others, (replica.Value, priority)];
         return true;
     }
 }
