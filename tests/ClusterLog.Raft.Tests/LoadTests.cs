@@ -63,4 +63,46 @@ public sealed class LoadTests
 
         Assert.NotEqual(RaftRole.Leader, _cluster.Core(1).Role);
     }
+
+    [Fact]
+    public void Vote_SplitWhileTheThirdVoterIsDown_IsRepeatedWithinAFewTicks()
+    {
+        _cluster.Crash(1);
+        int[] rivals = [2, 3];
+        Array.ForEach(rivals, id => _cluster.Core(id).PeerDown(new ReplicaId(1)));
+        var term = _cluster.Core(2).Term;
+        Array.ForEach(rivals, id => _cluster.Core(id).Campaign());
+        _cluster.Settle();
+        Assert.All(rivals, id => Assert.Equal(term.Next, _cluster.Core(id).Term));
+        Assert.Null(_cluster.Leader);
+
+        _cluster.Tick(2, ticks: 3);
+        _cluster.Settle();
+
+        Assert.Equal(RaftRole.Leader, _cluster.Core(2).Role);
+    }
+
+    [Fact]
+    public void Heartbeats_ToABrokerThatIsDown_AreLeftOutUntilItIsBack()
+    {
+        var absent = new ReplicaId(3);
+        var heartbeats = 0;
+        _cluster.Network.Loses = message =>
+        {
+            heartbeats += message is HeartbeatRequest && message.To == absent ? 1 : 0;
+            return false;
+        };
+        _cluster.Crash(3);
+        _cluster.Core(1).PeerDown(absent);
+        var entry = _cluster.Propose(1);
+        _cluster.TickAll(ElectionTicks);
+        Assert.Equal(0, heartbeats);
+
+        _cluster.Restart(3);
+        _cluster.Core(1).PeerUp(absent);
+        _cluster.TickAll(ElectionTicks);
+
+        Assert.NotEqual(0, heartbeats);
+        Assert.Equal(entry.Index, _cluster.Core(3).Commit);
+    }
 }

@@ -11,12 +11,14 @@ public sealed class RetentionTests : IDisposable
 
     private readonly HandCluster _cluster;
     private TimeSpan _flushInterval;
+    private int _flushBytes = 1;
     private int _sequence;
 
     public RetentionTests() => _cluster = new()
     {
         Checkpoints = new() { EntriesMax = 1000 },
-        Configure = options => options.SegmentFlushInterval = _flushInterval,
+        Configure = options =>
+            (options.SegmentFlushInterval, options.SegmentFlushBytes) = (_flushInterval, _flushBytes),
     };
 
     public void Dispose() => _cluster.Dispose();
@@ -174,6 +176,21 @@ public sealed class RetentionTests : IDisposable
         Assert.Equal(600, _cluster[leader].Partition(info).StartOffset);
 
         void Follow(PartitionInfo changed) => Assert.All(All, id => _cluster[id].Partition(info).Follow(changed));
+    }
+
+    [Fact]
+    public void Size_OfRecordsThatReachSegmentsAfterTheLook_IsStillEnforced()
+    {
+        (_flushInterval, _flushBytes) = (TimeSpan.FromSeconds(5), 1 << 20);
+        var info = Info(TopicConfig.Default);
+        var leader = StartThree(info);
+        Produce(leader, info, 100);
+
+        var limited = info with { Config = new TopicConfig { RetentionBytes = 10_000 } };
+        Array.ForEach(All, id => _cluster[id].Partition(info).Follow(limited));
+        _cluster.Tick(200);
+
+        Assert.InRange(_cluster[leader].Partition(info).StartOffset, 50, 95);
     }
 
     [Fact]

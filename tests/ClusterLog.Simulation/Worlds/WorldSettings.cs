@@ -68,6 +68,8 @@ internal sealed class WorldSettings
             ReplicasPerTickMax = random.Next(2, 6),
             ElectionsPerTickMax = 1,
             ElectionsMax = random.Next(1, 3),
+            MaintainedPerSecondMax = 4,
+            AgedFlushesPerSecondMax = 1,
         };
     }
 

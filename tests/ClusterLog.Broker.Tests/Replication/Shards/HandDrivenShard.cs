@@ -21,10 +21,17 @@ internal sealed class HandDrivenShard : IAsyncDisposable
     private int _ticks;
     private ulong _groups;
 
-    public HandDrivenShard(ShardPacing? pacing = null)
+    public HandDrivenShard(ShardPacing? pacing = null, TimeSpan? flushInterval = null)
     {
+        var options = new StorageOptions
+        {
+            DataDirectory = _folder.FullName,
+            WalFileBytes = 1 << 20,
+            WalSpareFilesMax = 0,
+        };
+        options.SegmentFlushInterval = flushInterval ?? options.SegmentFlushInterval;
         _storage = StorageEngine.Open(
-            new StorageOptions { DataDirectory = _folder.FullName, WalFileBytes = 1 << 20, WalSpareFilesMax = 0 },
+            options,
             new DirectoryIdentity("test", "1=127.0.0.1:1", 1, 1),
             TimeProvider.System,
             NullLoggerFactory.Instance);

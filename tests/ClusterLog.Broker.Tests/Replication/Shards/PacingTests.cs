@@ -149,6 +149,41 @@ public sealed class PacingTests
         Assert.Equal((ElectionTicks / 2, true), (queued, inbox.HasLongWork));
     }
 
+    [Fact]
+    public async Task PreferredLeader_WhoseVoteIsSlow_DoesNotBeginAgain()
+    {
+        await using var shard = new HandDrivenShard();
+        var replica = shard.Add(1, [Self, Leader, Other])[0];
+        shard.Tick(2);
+        Step(shard, replica, new PreVoteResponse(Other, Self, new Term(1), Granted: true));
+
+        shard.Tick(ElectionTicks - 1);
+
+        Assert.Equal((RaftRole.Candidate, new Term(1)), (replica.Role, replica.Term));
+    }
+
+    [Theory]
+    [InlineData(100, 2)]
+    [InlineData(2, 100)]
+    public async Task Flushes_DueByAgeBeyondALimit_TakeTurnsAndAllHappen(int visitsMax, int flushesMax)
+    {
+        var pacing = new ShardPacing { MaintainedPerSecondMax = visitsMax, AgedFlushesPerSecondMax = flushesMax };
+        await using var shard = new HandDrivenShard(pacing, flushInterval: TimeSpan.Zero);
+        var replicas = shard.Add(5, [Leader, Self, Other]);
+        var (term, first) = (new Term(1), new LogIndex(1));
+        foreach (var replica in replicas)
+        {
+            LogEntry[] entries = [new(first, term, EntryKind.Barrier, 0, 0, 0, default)];
+            Step(shard, replica, new AppendRequest(Leader, Self, term, LogIndex.Zero, Term.Zero, first, entries));
+        }
+
+        foreach (var waiting in new[] { 3, 1, 0 })
+        {
+            shard.Run(new TickWork(maintains: true));
+            Assert.Equal(waiting, replicas.Count(static replica => replica.Log.NeedsMaintenance));
+        }
+    }
+
     private static Replica[] FollowQuietly(HandDrivenShard shard, int count)
     {
         var replicas = shard.Add(count, [Leader, Self, Other]);
