@@ -72,7 +72,9 @@ class Version(against.Version):
         """Creates the load's topic and connects its client. The topic is deleted afterwards."""
         load = LOADS[name]
         client, servers = ("native", self.bootstrap) if load.native else (client, self.kafka_address(1))
-        retention = ["--config", "retention.time=1s"] if load.action == "produce" and not load.rate else []
+        # Only loads that would fill the disk get retention. On 100 partitions it would take a third of the CPU time.
+        fills_disk = load.action == "produce" and load.shape in (PLAIN, ZSTD)
+        retention = ["--config", "retention.time=1s"] if fills_disk else []
         self.cli("topic", "create", name, "--partitions", str(load.shape.partitions), *retention)
         if load.action == "consume":
             with topic_loads.connect(client, "produce", servers, name, load.shape, folder) as producer:
