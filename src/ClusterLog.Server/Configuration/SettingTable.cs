@@ -173,7 +173,7 @@ internal static partial class SettingTable
             "Committed bytes per partition that trigger a segment flush; 8 times this for records kept in the WAL.",
             o => o.Storage.SegmentFlushBytes, (o, v) => o.Storage.SegmentFlushBytes = v),
         Setting.Time("Storage.SegmentFlushInterval", null,
-            "Maximum delay before committed entries are flushed to a segment.",
+            "Age at which committed entries are flushed to a segment, for up to 128 partitions per second and shard.",
             o => o.Storage.SegmentFlushInterval, (o, v) => o.Storage.SegmentFlushInterval = v),
         Setting.Bytes("Storage.TailBytesMax", "Memory for caching the newest records of all partitions.",
             o => o.Storage.TailBytesMax, (o, v) => o.Storage.TailBytesMax = v),
