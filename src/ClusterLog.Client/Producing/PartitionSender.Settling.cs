@@ -268,12 +268,14 @@ internal sealed partial class PartitionSender
     private ClusterLogException TransactionFailed(bool wasSent)
     {
         var failure = _identities.Transaction!.Failure!;
-        return new(failure.Code, $"The transaction cannot commit. {failure.Message}", failure) { IsOutcomeUnknown = false };
+        var message = $"The transaction cannot commit. {failure.Message}";
+        return new(failure.Code, message, failure) { IsOutcomeUnknown = false };
     }
 
     private ClusterLogException TopicRecreated(bool wasSent) => new(
         ErrorCode.TopicRecreated,
-        $"Records for {_partition} were not delivered: the topic was deleted and created again. Later records go to the new topic.")
+        $"Records for {_partition} were not delivered: the topic was deleted and created again. "
+        + "Later records go to the new topic.")
     {
         IsOutcomeUnknown = wasSent,
     };
