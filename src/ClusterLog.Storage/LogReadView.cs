@@ -159,7 +159,11 @@ internal sealed class LogReadView
         }
     }
 
-    private readonly record struct Seen(LogIndex Index, EntryKind Kind, long Offset, long MaxTimestamp);
+    private readonly record struct Seen(LogIndex Index, EntryKind Kind, long Offset, long MaxTimestamp)
+    {
+        public static Seen Of(in RecordHeader header) =>
+            new(header.Index, header.Kind, header.BaseOffset + header.OffsetCount, header.MaxTimestamp);
+    }
 
     private List<LogEntry> Read(
         SegmentList segments,
@@ -237,8 +241,7 @@ internal sealed class LogReadView
                 return false;
             }
 
-            var seen = new Seen(header.Index, header.Kind, header.BaseOffset + header.OffsetCount, header.MaxTimestamp);
-            if (into.Count == 0 && (header.Index <= _start || !starts(seen)))
+            if (into.Count == 0 && (header.Index <= _start || !starts(Seen.Of(header))))
             {
                 continue;
             }
