@@ -48,10 +48,7 @@ internal sealed class KafkaProtocol : IClientProtocol
 
     private Task<ApiVersionsResponse> ListVersionsAsync(KafkaRequest request, ApiVersionsRequest body)
     {
-        request.Connection.IsLibrdkafka = body.SoftwareName.Contains("rdkafka", StringComparison.Ordinal)
-            || body.SoftwareName.StartsWith("confluent-kafka", StringComparison.Ordinal);
-        request.Connection.HasAllCodecs =
-            request.Connection.IsLibrdkafka || body.SoftwareName is "apache-kafka-java" or "kgo" or "sarama";
+        request.Connection.Software = ClientSoftware.Of(body.SoftwareName);
         var response = ApiVersionsResponse.Of(KafkaError.None, Apis.Values.OrderBy(static api => api.Versions.Key));
         return Task.FromResult(KafkaFeatures.AddTo(response, _services.Metadata.Snapshot));
     }

@@ -181,7 +181,7 @@ internal sealed partial class RaftCore
         {
             Wake();
             Leader = ReplicaId.None;
-            _electionTimeout = _electionElapsed + _random.Next(1, PeerDownTicksMax + 1) + (Rank() * PeerDownTicksMax);
+            _electionTimeout = _electionElapsed + NextShortTimeout();
         }
     }
 
@@ -199,7 +199,7 @@ internal sealed partial class RaftCore
         Wake();
         AskForSignOfLife();
         (_suspect, Leader) = (Leader, ReplicaId.None);
-        _electionTimeout = _electionElapsed + _random.Next(1, PeerDownTicksMax + 1) + (Rank() * PeerDownTicksMax);
+        _electionTimeout = _electionElapsed + NextShortTimeout();
     }
 
     /// <summary>

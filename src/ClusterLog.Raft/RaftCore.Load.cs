@@ -49,8 +49,11 @@ internal sealed partial class RaftCore
         }
 
         BecomeFollower(Term, ReplicaId.None);
-        _electionTimeout = _random.Next(1, PeerDownTicksMax + 1) + (Rank() * PeerDownTicksMax);
+        _electionTimeout = NextShortTimeout();
     }
+
+    /// <summary>A random election timeout of a few ticks, shorter for replicas that are preferred as leader.</summary>
+    private int NextShortTimeout() => _random.Next(1, PeerDownTicksMax + 1) + (Rank() * PeerDownTicksMax);
 
     private bool IsMajorityDown()
     {

@@ -32,7 +32,7 @@ internal sealed partial class RaftCore
     public bool IsStorageStalled => _ticksWithoutDurable >= _options.ElectionTicks;
 
     private RaftOutput Output =>
-        _output ??= Spares is not null && Spares.Outputs.TryPop(out var spare) ? spare : new RaftOutput();
+        _output ??= Spares?.Outputs.Take() ?? new RaftOutput();
 
     private bool IsHardStateChanged => Term != _writtenTerm || _vote != _writtenVote
         || ConfigurationIndex != _writtenConfigurationIndex;
@@ -99,7 +99,7 @@ internal sealed partial class RaftCore
         }
         else
         {
-            Spares.Add(output);
+            Spares.Outputs.Add(output);
         }
     }
 

@@ -13,15 +13,6 @@ internal sealed class SpareMessages
 
     public Spares<AppendResponse> Responses { get; } = new(CountMax);
 
-    /// <summary>Empty outputs, so that a core holds one only while it has work. For the cores' thread alone.</summary>
-    public Stack<RaftOutput> Outputs { get; } = new();
-
-    /// <summary>Keeps an emptied output for the next core, up to a limit.</summary>
-    public void Add(RaftOutput output)
-    {
-        if (Outputs.Count < CountMax)
-        {
-            Outputs.Push(output);
-        }
-    }
+    /// <summary>Empty outputs, so that a core holds one only while it has work.</summary>
+    public Spares<RaftOutput> Outputs { get; } = new(CountMax);
 }

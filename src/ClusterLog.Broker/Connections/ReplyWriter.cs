@@ -96,6 +96,12 @@ internal sealed class ReplyWriter
                 }
 
                 _written.Add(reply);
+                while (_replies.Reader.TryPeek(out var next) && reply.TryInclude(next))
+                {
+                    _replies.Reader.TryRead(out _);
+                    _written.Add(next);
+                }
+
                 reply.Write(_output, scratch);
                 if (_output.UnflushedBytes >= FlushBytes && !await FlushAsync())
                 {

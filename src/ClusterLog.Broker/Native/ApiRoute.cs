@@ -6,7 +6,8 @@ using ClusterLog.Protocol.Serialization;
 namespace ClusterLog.Broker.Native;
 
 /// <summary>Decodes a request's body and starts to serve it. The frame's memory is valid only until it returns.</summary>
-internal delegate void RequestStarter(ref WireReader reader, ClientRequest request);
+/// <returns>False if the connection must end.</returns>
+internal delegate bool RequestStarter(ref WireReader reader, ClientRequest request);
 
 /// <summary>One row of the <see cref="ApiTable"/>.</summary>
 internal sealed record ApiRoute(ApiKey Api, RequestStarter Start)
@@ -23,6 +24,8 @@ internal sealed record ApiRoute(ApiKey Api, RequestStarter Start)
             {
                 request.FailMalformed(reader.Oversized is { } value ? RequestFailures.Describe(value) : reader.Error);
             }
+
+            return true;
         });
 
     /// <summary>The handler may wait or throw. The connection awaits it through the request's place in its window.</summary>

@@ -7,7 +7,6 @@ using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.Services.Groups;
-using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
@@ -27,7 +26,8 @@ internal sealed class ApiTable
             ApiRoute.Inline<HandshakeRequest>(new HandshakeHandler(services).Handle),
             ApiRoute.Async<AuthenticateRequest>(LoginHandler.HandleAsync),
             .. Discovery(new(services)),
-            .. Records(new(services), new(services), new(services), new(services)),
+            .. ProduceRoutes.Of(new(services)),
+            .. Records(new(services), new(services), new(services)),
             .. Groups(new(services)),
             .. Subscriptions(new(services), new(services)),
             .. CatalogRoutes.Of(new(services), new(services), new(services)),
@@ -71,13 +71,8 @@ internal sealed class ApiTable
         }),
     ];
 
-    private static ApiRoute[] Records(ProduceService produce, FetchService fetch, OffsetService offsets, KeyService keys) =>
+    private static ApiRoute[] Records(FetchService fetch, OffsetService offsets, KeyService keys) =>
     [
-        ApiRoute.Pooled<InitProducerRequest>((request, body) => request.Succeed(new InitProducerResponse(
-            produce.InitProducer(request, body.ProducerName).Value, ProducerEpoch: 0))),
-        ApiRoute.Inline<ProduceRequest>((request, body) =>
-            produce.Produce(
-                request, new(body.Topic, body.Partition, body.TopicId), body.Batch, body.Acks, body.TimeoutMs, body.Backlog, body.IsTransactional)),
         new(ApiKey.Fetch, (ref reader, request) =>
         {
             FetchScratch.Clear();
@@ -90,6 +85,8 @@ internal sealed class ApiTable
             {
                 request.FailMalformed(reader.Error);
             }
+
+            return true;
         }),
         ApiRoute.Async<ListOffsetsRequest>(async (request, body) => request.Succeed(new ListOffsetsResponse(
             await offsets.ListAsync(request, body.Partitions)))),

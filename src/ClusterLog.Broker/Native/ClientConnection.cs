@@ -2,6 +2,7 @@ using System.Buffers;
 using ClusterLog.Broker.Connections;
 using ClusterLog.Broker.Services;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 using Microsoft.AspNetCore.Connections;
 
@@ -13,6 +14,9 @@ internal sealed class ClientConnection(ConnectionContext transport, RequestDispa
 {
     /// <summary>Requests of this connection whose replies have been written.</summary>
     public Spares<ClientRequest> SpareRequests { get; } = new(services.Options.Limits.RequestsInFlightPerConnectionMax);
+
+    /// <summary>The results that go into the reply that is written next. For the reply writer alone.</summary>
+    public List<StoredBatch> IncludedResults { get; } = [];
 
     protected override bool SendsLargeFrames => Caller.KnowsLargeRecords;
 

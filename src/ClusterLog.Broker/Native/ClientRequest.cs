@@ -15,7 +15,7 @@ namespace ClusterLog.Broker.Native;
 /// </summary>
 internal sealed class ClientRequest : ServiceRequest
 {
-    private SuccessReply<ProduceResponse>? _produced;
+    private ProduceReply? _produced;
     private SuccessReply<FetchResponse>? _fetched;
     private long _windowBytes;
     private bool _isToBeReused;
@@ -34,7 +34,9 @@ internal sealed class ClientRequest : ServiceRequest
 
     public uint CorrelationId => Header.CorrelationId;
 
-    public override string ApiName => ApiRegistry.Find(Header.Api)?.Name ?? "unknown";
+    // Metrics and logs count a batch as Produce, however it was framed.
+    public override string ApiName =>
+        ApiRegistry.Find(Header.Api == ApiKey.ProduceMany ? ApiKey.Produce : Header.Api)?.Name ?? "unknown";
 
     public override bool ReadsForBackup => Header.Api == ApiKey.ExportRecords;
 
@@ -88,10 +90,23 @@ internal sealed class ClientRequest : ServiceRequest
         }
     }
 
-    public override void Complete(in ProduceResult result) =>
-        SucceedWith(ref _produced, new(result.BaseOffset, result.Duplicate) { Backlog = result.Backlog, Offsets = result.Offsets });
+    public override void Complete(in ProduceResult result)
+    {
+        _produced ??= new(this);
+        _produced.Response = new(result.BaseOffset, result.Duplicate)
+        {
+            Backlog = result.Backlog,
+            Offsets = result.Offsets,
+        };
+        SucceedWith(_produced);
+    }
 
-    public override void Complete(IReadOnlyList<FetchedPartition> partitions) => SucceedWith(ref _fetched, new(partitions));
+    public override void Complete(IReadOnlyList<FetchedPartition> partitions)
+    {
+        _fetched ??= new(this, default);
+        _fetched.Response = new(partitions);
+        SucceedWith(_fetched);
+    }
 
     public void Succeed<TResponse>(TResponse response)
         where TResponse : IWireFields<TResponse> => SucceedWith(new SuccessReply<TResponse>(this, response));
@@ -126,19 +141,11 @@ internal sealed class ClientRequest : ServiceRequest
 
     protected override void LogFault(Exception exception) => Services.Logger.RequestFaulted(ApiName, CorrelationId, Connection.Name, exception);
 
-    private void SucceedWith<TResponse>(ref SuccessReply<TResponse>? reused, TResponse response)
-        where TResponse : IWireFields<TResponse>
-    {
-        reused ??= new(this, response);
-        reused.Response = response;
-        SucceedWith(reused);
-    }
-
     private void Begin(in RequestHeader header, long startedAt)
     {
         (Header, StartedAt, IsShelved) = (header, startedAt, false);
         _windowBytes = 0;
-        _isToBeReused = header.Api is ApiKey.Produce or ApiKey.Fetch;
+        _isToBeReused = header.Api is ApiKey.Produce or ApiKey.ProduceMany or ApiKey.Fetch;
         Span = RequestTracing.Start(header, Connection.Services.Options.BrokerId);
     }
 

@@ -14,6 +14,8 @@ internal abstract class Reply(ClientRequest request) : IReply
 
     public bool IsLarge => Request.HoldsLargeResponse;
 
+    public virtual bool TryInclude(IReply other) => false;
+
     public abstract void Write(IBufferWriter<byte> output, FrameBuffer scratch);
 
     public void Leave(RequestWindow window)

@@ -103,27 +103,27 @@ internal sealed class RequestDispatcher : IClientProtocol
 
     private bool StartWithinQuota(ref WireReader reader, ClientRequest request, long bytes)
     {
-        var frameBytesMax = _services.Options.Limits.FrameBytesMax;
-        if (bytes > frameBytesMax && !CarriesLargeRecords(request.Header.Api))
+        var (api, frameBytesMax) = (request.Header.Api, _services.Options.Limits.FrameBytesMax);
+        if (bytes > frameBytesMax && !CarriesLargeRecords(api))
         {
             request.Fail(ErrorCode.FrameTooLarge, $"A frame has at most {frameBytesMax} bytes; found {bytes}.");
-            return true;
+            return api != ApiKey.ProduceMany;
         }
 
-        if (ApiQuotas.ClassOf(request.Header.Api) is { } kind)
+        if (ApiQuotas.ClassOf(api) is { } kind)
         {
             if (!request.Caller.Quota.TryConnect(request))
             {
                 return false;
             }
 
-            if (!request.Caller.Quota.TryAdmit(request, kind, bytes))
+            // ProduceMany admits each batch by itself.
+            if (api != ApiKey.ProduceMany && !request.Caller.Quota.TryAdmit(request, kind, bytes))
             {
                 return true;
             }
         }
 
-        _apis.Routes[request.Header.Api].Start(ref reader, request);
-        return true;
+        return _apis.Routes[api].Start(ref reader, request);
     }
 }

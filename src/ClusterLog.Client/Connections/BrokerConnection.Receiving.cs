@@ -1,6 +1,7 @@
 using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Protocol.Text;
 
@@ -50,6 +51,47 @@ internal sealed partial class BrokerConnection
                 $"Broker {Address} sent a frame with an invalid response header. {reader.Error}");
         }
 
+        var request = TakeInFlight(header);
+        if (isLent && request.KeepsFrame)
+        {
+            reader = new WireReader(frame.ToArray());
+            _ = ResponseFrame.TryReadHeader(ref reader, out _);
+        }
+
+        RecordDuration(request, header.Error);
+        IReadOnlyList<StoredBatch> others = [];
+        var isReadable = request is PendingProduce produce
+            ? produce.Complete(ref reader, header, Address, handoff, out others)
+            : request.Complete(ref reader, header, Address, handoff);
+        if (!isReadable)
+        {
+            throw Malformed(request);
+        }
+
+        CompleteOthers(others, handoff);
+    }
+
+    private void CompleteOthers(IReadOnlyList<StoredBatch> others, Handoff handoff)
+    {
+        for (var i = 0; i < others.Count; i++)
+        {
+            var request = TakeInFlight(new(others[i].CorrelationId, ErrorCode.None));
+            if (request is not PendingProduce produce)
+            {
+                request.Fail(Malformed(request));
+                throw Malformed(request);
+            }
+
+            RecordDuration(produce, ErrorCode.None);
+            produce.Complete(others[i], handoff);
+        }
+    }
+
+    private ClusterLogException Malformed(PendingRequest request) =>
+        new(ErrorCode.RequestTimedOut, $"Broker {Address} sent a malformed {request.Api} response.");
+
+    private PendingRequest TakeInFlight(in ResponseHeader header)
+    {
         PendingRequest? request;
         bool wasFull;
         lock (_gate)
@@ -74,18 +116,7 @@ internal sealed partial class BrokerConnection
             _canWrite.Give();
         }
 
-        if (isLent && request.KeepsFrame)
-        {
-            reader = new WireReader(frame.ToArray());
-            _ = ResponseFrame.TryReadHeader(ref reader, out _);
-        }
-
-        RecordDuration(request, header.Error);
-        if (!request.Complete(ref reader, header, Address, handoff))
-        {
-            throw new ClusterLogException(
-                ErrorCode.RequestTimedOut, $"Broker {Address} sent a malformed {request.Api} response.");
-        }
+        return request;
     }
 
     private void RecordDuration(PendingRequest request, ErrorCode error)

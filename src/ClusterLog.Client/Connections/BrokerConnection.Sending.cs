@@ -17,7 +17,9 @@ internal sealed partial class BrokerConnection
 
     private readonly Queue<PendingRequest> _waiting = [];
     private readonly LoopSignal _canWrite = new();
+    private readonly List<PartitionBatch> _sharedBatches = [];
     private uint _nextCorrelationId;
+    private bool _takesProduceMany;
     private bool _takesTraces;
 
     /// <summary>Whether the request window is full.</summary>
@@ -143,7 +145,7 @@ internal sealed partial class BrokerConnection
             cancellationToken.ThrowIfCancellationRequested();
             while (TryTakeWaiting(out var request, out var correlationId))
             {
-                request.WriteTo(output, scratch, correlationId);
+                Write(request, scratch, correlationId);
                 if (output.UnflushedBytes >= WriteBytesMax)
                 {
                     _canWrite.Give();
@@ -153,6 +155,44 @@ internal sealed partial class BrokerConnection
 
             await output.FlushAsync(cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Writes a request, and with a small batch those that wait behind it and can share its frame.</summary>
+    private void Write(PendingRequest request, FrameBuffer scratch, uint correlationId)
+    {
+        if (request is not PendingProduce first || !_takesProduceMany || !TryTakeSharing(first))
+        {
+            request.WriteTo(_transport.Output, scratch, correlationId);
+            return;
+        }
+
+        var one = first.Request;
+        var many = new ProduceManyRequest(
+            one.Topic, one.TopicId, one.Acks, one.TimeoutMs, one.Backlog, one.IsTransactional, _sharedBatches);
+        RequestFrame.Write(_transport.Output, scratch, correlationId, many);
+        _sharedBatches.Clear();
+    }
+
+    private bool TryTakeSharing(PendingProduce first)
+    {
+        var room = Handshake.FrameBytesMax - ProtocolLimits.ProduceOverheadBytesMax - first.SharedBytesMax;
+        lock (_gate)
+        {
+            while (_sharedBatches.Count < ProduceManyRequest.BatchesMax && _waiting.TryPeek(out var waiting)
+                && waiting is PendingProduce next && first.CanShareFrameWith(next)
+                && (room -= next.SharedBytesMax) >= 0)
+            {
+                if (_sharedBatches.Count == 0)
+                {
+                    _sharedBatches.Add(new(first.Request.Partition, first.Request.Batch));
+                }
+
+                _sharedBatches.Add(new(next.Request.Partition, next.Request.Batch));
+                _inFlight.Add(++_nextCorrelationId, _waiting.Dequeue());
+            }
+        }
+
+        return _sharedBatches.Count > 0;
     }
 
     private bool TryTakeWaiting(out PendingRequest request, out uint correlationId)

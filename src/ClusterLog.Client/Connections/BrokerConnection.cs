@@ -180,6 +180,7 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
         };
         _handshake = await SendAsync<HandshakeRequest, HandshakeResponse>(
             hello, _options.ConnectTimeout, cancellationToken).ConfigureAwait(false);
+        _takesProduceMany = Serves<ProduceManyRequest>();
         _takesTraces = _handshake.Apis.Any(static range =>
             range is { Api: ApiKey.Traced, VersionMin: <= ApiRegistry.TracedVersion, VersionMax: >= ApiRegistry.TracedVersion });
     }

@@ -19,6 +19,7 @@ internal sealed class SenderLoop : IAsyncDisposable
 
     // Both checks visit every sender, so their intervals grow to keep them at about a hundredth of a core.
     private static readonly TimeSpan ExpiryIntervalPerSender = TimeSpan.FromMicroseconds(200);
+    private static readonly TimeSpan LeaderlessPausePerSender = TimeSpan.FromMicroseconds(200);
     private static readonly TimeSpan StallIntervalPerSender = TimeSpan.FromMicroseconds(40);
 
     private readonly ConcurrentQueue<PartitionSender> _dirty = new();
@@ -54,7 +55,7 @@ internal sealed class SenderLoop : IAsyncDisposable
     public TurnWrites Writes { get; } = new();
 
     /// <summary>The least pause of a partition without a leader, unless it gets one.</summary>
-    public TimeSpan LeaderlessPauseMin => Scale(TimeSpan.Zero, ExpiryIntervalPerSender);
+    public TimeSpan LeaderlessPauseMin => Scale(TimeSpan.Zero, LeaderlessPausePerSender);
 
     /// <summary>Makes a partition's sender known. Any thread, before it is first woken.</summary>
     public void Add(PartitionSender sender) => _added.Enqueue(sender);

@@ -33,11 +33,8 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
 
     public SequenceGaps Gaps { get; } = new();
 
-    /// <summary>Whether the client has named itself as librdkafka, or as a library that is built on it.</summary>
-    public bool IsLibrdkafka { get; set; }
-
-    /// <summary>Whether the client has named a library that includes snappy, lz4 and zstd. All include gzip.</summary>
-    public bool HasAllCodecs { get; set; }
+    /// <summary>The library that the client has named in its ApiVersions request.</summary>
+    public ClientSoftware Software { get; set; }
 
     /// <summary>How many times larger the last fetched batches were once transcoded.</summary>
     public int FetchExpansion { get; set; } = 1;

@@ -10,7 +10,7 @@ namespace ClusterLog.Kafka.Data;
 /// </summary>
 /// <param name="topicCodec">The codec that replaces the producers', or null to keep theirs.</param>
 /// <param name="allowsZstd">Whether the request's version allows zstd.</param>
-internal readonly struct FetchCodecs(KafkaConnection client, CompressionType? topicCodec, bool allowsZstd)
+internal readonly struct FetchCodecs(ClientSoftware client, CompressionType? topicCodec, bool allowsZstd)
 {
     public static FetchCodecs Of(KafkaRequest request, string topic, bool allowsZstd)
     {
@@ -18,28 +18,20 @@ internal readonly struct FetchCodecs(KafkaConnection client, CompressionType? to
         var topicCodec = services.Options.Kafka.CompressFetches
             ? CodecOf(services.Metadata.Snapshot.Topics.GetValueOrDefault(topic))
             : CompressionType.None;
-        return new(request.Connection, topicCodec, allowsZstd);
+        return new(request.Connection.Software, topicCodec, allowsZstd);
     }
 
     /// <summary>Whether a Kafka producer's batch in this codec can be sent as it is stored.</summary>
     public bool AllowsAsStored(CompressionType stored) =>
-        stored == CompressionType.None || (stored == (topicCodec ?? stored) && CanDecompress(stored));
+        stored == CompressionType.None || (stored == (topicCodec ?? stored) && Allows(stored, client.ShipsAllCodecs));
 
     /// <summary>The codec for a batch that is transcoded. An uncompressed batch stays so.</summary>
     public CompressionType ForTranscoded(CompressionType stored)
     {
         var wanted = stored == CompressionType.None ? stored : topicCodec ?? stored;
-
-        // Every build of librdkafka has snappy and lz4. Its requests do not show whether it has gzip and zstd.
-        var mayBeMissing = client.IsLibrdkafka
-            && topicCodec is null
-            && wanted is CompressionType.Gzip or CompressionType.Zstd;
-        if (CanDecompress(wanted) && !mayBeMissing)
-        {
-            return wanted;
-        }
-
-        return client.HasAllCodecs ? CompressionType.Lz4 : CompressionType.None;
+        return Allows(wanted, trustsPackages: false) ? wanted
+            : client.AlwaysHas(CompressionType.Lz4) ? CompressionType.Lz4
+            : CompressionType.None;
     }
 
     private static CompressionType? CodecOf(TopicInfo? topic) =>
@@ -53,12 +45,11 @@ internal readonly struct FetchCodecs(KafkaConnection client, CompressionType? to
             _ => null,
         };
 
-    // In KafkaJS and kafka-python, snappy, lz4 and zstd are optional packages. Kafka has no Brotli.
-    private bool CanDecompress(CompressionType codec) => codec switch
+    // A topic that names its codec says that its librdkafka consumers were built with it.
+    private bool Allows(CompressionType codec, bool trustsPackages) => codec switch
     {
-        CompressionType.None or CompressionType.Gzip => true,
-        CompressionType.Snappy or CompressionType.Lz4 => client.HasAllCodecs,
-        CompressionType.Zstd => client.HasAllCodecs && allowsZstd,
-        _ => false,
+        CompressionType.Zstd when !allowsZstd => false,
+        CompressionType.Gzip or CompressionType.Zstd when client.IsLibrdkafka => trustsPackages || topicCodec == codec,
+        _ => client.AlwaysHas(codec),
     };
 }

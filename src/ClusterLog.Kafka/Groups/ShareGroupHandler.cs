@@ -19,7 +19,7 @@ internal sealed class ShareGroupHandler(ShareGroupService groups)
         if (assignment is null)
         {
             // librdkafka shows the message of no other error, and the message says why a topic cannot be consumed.
-            var hidesMessage = error == KafkaError.InvalidRequest && request.Connection.IsLibrdkafka;
+            var hidesMessage = error == KafkaError.InvalidRequest && request.Connection.Software.IsLibrdkafka;
             error = hidesMessage ? KafkaError.TopicAuthorizationFailed : error;
             return new(request.ThrottleMs, error, message, body.MemberId, body.MemberEpoch, IntervalMs: 0, null);
         }

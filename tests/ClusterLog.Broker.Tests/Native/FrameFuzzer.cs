@@ -79,12 +79,17 @@ internal sealed class FrameFuzzer(ClientConnectionHandler broker, FrameMutator m
             var buffer = read.Buffer;
             while (FrameReader.TryReadFrame(ref buffer, int.MaxValue, out var frame) == FrameStatus.Complete)
             {
-                count++;
                 var reply = RawReply.Parse(frame.ToArray());
-                var left = missing.GetValueOrDefault(reply.Id);
-                Assert.True(left > 0, $"Request {reply.Id} was answered once too often, with {reply.Error}.");
-                missing[reply.Id] = left - 1;
-                saysWhy |= reply is { Id: 0, Error: ErrorCode.FrameTooLarge or ErrorCode.MalformedRequest };
+                foreach (var id in IdsAnsweredBy(reply))
+                {
+                    count++;
+                    var left = missing.GetValueOrDefault(id);
+                    Assert.True(left > 0, $"Request {id} was answered once too often, with {reply.Error}.");
+                    missing[id] = left - 1;
+                }
+
+                saysWhy |= reply.Id == expected.Answered[^1]
+                    && reply.Error is ErrorCode.FrameTooLarge or ErrorCode.MalformedRequest;
                 Count(reply, expected);
             }
 
@@ -96,6 +101,15 @@ internal sealed class FrameFuzzer(ClientConnectionHandler broker, FrameMutator m
                 return;
             }
         }
+    }
+
+    private static IEnumerable<uint> IdsAnsweredBy(RawReply reply)
+    {
+        var reader = new WireReader(reply.Payload);
+        return reply.Error == ErrorCode.None && ResponseFrame.TryReadHeader(ref reader, out var header)
+            && ResponseFrame.TryReadBody(ref reader, header, out ProduceResponse response)
+                ? response.Others.Select(other => other.CorrelationId).Append(reply.Id)
+                : [reply.Id];
     }
 
     private void Count(RawReply reply, Expectation expected)
@@ -133,6 +147,18 @@ internal sealed class FrameFuzzer(ClientConnectionHandler broker, FrameMutator m
             expected.Answered.Add(header.CorrelationId);
             var ids = header.Api == ApiKey.Produce ? expected.Produces : expected.Others;
             ids.Add(header.CorrelationId);
+            if (header is { Api: ApiKey.ProduceMany, Version: 1 })
+            {
+                if (!RequestFrame.TryReadBody(ref reader, header, out ProduceManyRequest many)
+                    || many.Batches.Count is 0 or > ProduceManyRequest.BatchesMax)
+                {
+                    return expected with { Closes = true };
+                }
+
+                var more = Enumerable.Range(1, many.Batches.Count - 1).Select(i => header.CorrelationId + (uint)i);
+                expected.Answered.AddRange(more);
+                expected.Others.UnionWith(more);
+            }
         }
     }
 

@@ -85,10 +85,10 @@ internal sealed partial class FakeConnection : IAsyncDisposable
         switch (header.Api)
         {
             case ApiKey.Produce:
-                var produce = Body<ProduceRequest>(ref reader, header);
-                _cluster.ProducedBatches.Enqueue(produce.Batch.ToArray());
-                _produces.Writer.TryWrite((header.CorrelationId, produce));
-                _cluster.SignalChange();
+                Accept(header.CorrelationId, Body<ProduceRequest>(ref reader, header));
+                return Task.CompletedTask;
+            case ApiKey.ProduceMany:
+                Accept(header.CorrelationId, Body<ProduceManyRequest>(ref reader, header));
                 return Task.CompletedTask;
             case ApiKey.Fetch:
                 _longPolls.Add(GuardLongPollAsync(AnswerFetchAsync(header.CorrelationId, Body<FetchRequest>(ref reader, header))));
@@ -114,6 +114,26 @@ internal sealed partial class FakeConnection : IAsyncDisposable
                 _longPolls.Add(GuardLongPollAsync(answering));
                 return Task.CompletedTask;
         }
+    }
+
+    private void Accept(uint id, ProduceManyRequest many)
+    {
+        foreach (var (partition, batch) in many.Batches)
+        {
+            Accept(id++, new ProduceRequest(many.Topic, partition, many.Acks, many.TimeoutMs, batch)
+            {
+                Backlog = many.Backlog,
+                TopicId = many.TopicId,
+                IsTransactional = many.IsTransactional,
+            });
+        }
+    }
+
+    private void Accept(uint id, ProduceRequest produce)
+    {
+        _cluster.ProducedBatches.Enqueue(produce.Batch.ToArray());
+        _produces.Writer.TryWrite((id, produce));
+        _cluster.SignalChange();
     }
 
     private static T Body<T>(ref WireReader reader, in RequestHeader header)

@@ -38,6 +38,8 @@ public sealed class NativeAccessTests(AccessCluster cluster) : IClassFixture<Acc
         },
         Of(_ => new InitProducerRequest("p"), "Write Topic b-shop") with { IsForAnyTenant = true },
         Of(n => RawFrames.Produce(n, 0, RawFrames.Batch("x")), "Write Topic b-shop"),
+        Of(n => new ProduceManyRequest(n, default, Acks.All, 0, false, false, [new(0, new(RawFrames.Batch("x")))]),
+            "Write Topic b-shop"),
         Of(n => RawFrames.Fetch(n, 0, 0), "Read Topic b-shop", inner: FetchError),
         Of(_ => RawFrames.Fetch("__audit", 0, 0), Describe + ", Read Topic __audit", UnknownTopic, "audit", FetchError),
         Of(n => new ListOffsetsRequest([new(n, 0, -1)]), "Describe Topic b-shop",

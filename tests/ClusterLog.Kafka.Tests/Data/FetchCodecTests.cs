@@ -58,7 +58,21 @@ public sealed class FetchCodecTests(SingleBroker cluster)
 
         await SetCompressionAsync(cluster, topic, "producer");
 
-        Assert.Equal([Zstd, Gzip, None, Snappy], await CodecsAsync(cluster, topic, Librdkafka));
+        Assert.Equal([Zstd, Gzip, None, Snappy], await CodecsAsync(cluster, topic, Java));
+    }
+
+    [Theory]
+    [InlineData(Librdkafka, Lz4, Lz4)]
+    [InlineData("rust-rdkafka", Lz4, Lz4)]
+    [InlineData("node-rdkafka", Lz4, Lz4)]
+    [InlineData("confluent-kafka-python", Zstd, Gzip)]
+    [InlineData("confluent-kafka-dotnet", Zstd, Gzip)]
+    public async Task Fetch_ByLibrdkafka_GetsZstdAndGzipOnlyIfItsPackagesIncludeThem(
+        string software, CompressionType zstd, CompressionType gzip)
+    {
+        var topic = await CreateMixedAsync(cluster);
+
+        Assert.Equal([zstd, gzip, None, Snappy], await CodecsAsync(cluster, topic, software));
     }
 
     [Fact]

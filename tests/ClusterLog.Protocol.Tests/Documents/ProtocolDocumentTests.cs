@@ -32,7 +32,8 @@ public partial class ProtocolDocumentTests
     public void WorkedExample_OfResponses_IsWhatTheCodecWrites()
     {
         var shaken = new HandshakeResponse(
-            1, "demo", "0.1.0", ProtocolLimits.FrameBytesMax, ProtocolLimits.RecordBytesMax, ApiRegistry.Ranges);
+            1, "demo", "0.1.0", ProtocolLimits.FrameBytesMax, ProtocolLimits.RecordBytesMax,
+            [.. ApiRegistry.Ranges.Take(7)]);
         Hold("handshake-response", Response(1, shaken));
         Hold("produce-response", Response(2, new ProduceResponse(0, false)));
         Hold(

@@ -42,6 +42,18 @@ internal static partial class GoldenMessages
             new DescribeTopicResponse(Topic, 1, []) { Config = [new("durability", "disk"), new("retention.time", "7d")] },
             "DescribeTopicResponse.Config"),
         new GoldenRequest<ProduceRequest>("ProduceRequest", 6, new(Topic, 3, Acks.All, 30000, Batch("Batch.One"))),
+        new GoldenRequest<ProduceManyRequest>(
+            "ProduceManyRequest",
+            6,
+            new(Topic, default, Acks.All, 30000, false, false, [
+                new(3, Batch("Batch.One")),
+                new(4, Batch("Batch.One")),
+            ])),
+        Response(
+            ApiKey.ProduceMany,
+            7,
+            new ProduceResponse(42, false) { Others = [new(6, 1L << 32)] },
+            "ProduceResponse.Duplicate.Backlog.Offsets.Others"),
         Response(ApiKey.Produce, 6, new ProduceResponse(1L << 32, false)),
         Response(ApiKey.Produce, 7, new ProduceResponse(42, true), "ProduceResponse.Duplicate"),
         new GoldenRequest<ProduceRequest>(

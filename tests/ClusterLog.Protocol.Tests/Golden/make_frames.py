@@ -107,6 +107,8 @@ FRAMES = {
     "DescribeTopicResponse": [5, 0, TOPIC, 3, [[0, 1, 5, [1, 2, 3], 0, 2**40], [1, 0, 0, [3], -1, -1]]],
     "DescribeTopicResponse.Config": [14, 0, TOPIC, 1, [], {"durability": "disk", "retention.time": "7d"}],
     "ProduceRequest": [5, 1, 6, TOPIC, 3, 2, 30000, ONE],
+    "ProduceManyRequest": [168, 1, 6, TOPIC, bytes(16), 2, 30000, False, False, [[3, ONE], [4, ONE]]],
+    "ProduceResponse.Duplicate.Backlog.Offsets.Others": [7, 0, 42, False, None, [], [[6, 2**32]]],
     "ProduceResponse": [6, 0, 2**32, False],
     "ProduceResponse.Duplicate": [7, 0, 42, True],
     "ProduceRequest.Backlog": [5, 1, 22, TOPIC, 3, 2, 30000, ONE, True],

@@ -42,6 +42,7 @@ namespace ClusterLog.Broker.Foundation.Features;
 ///        policies and exchange types; a queue altered with its entries (metadata command 135); new SNS attributes
 /// 25     Kafka's topic settings; share groups; the range assignor, and groups that change their protocol
 /// 26     batches stored in Kafka's record format; the limit of replicas per broker
+/// 27     bundles of Raft messages between peers
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -134,6 +135,9 @@ internal static class FeatureLevel
     /// <summary>Enables batches stored in Kafka's record format, and the replica limit per broker.</summary>
     public const int KafkaBatches = 26;
 
+    /// <summary>Enables peer frames with many Raft messages, and the replicated state for operators' tools.</summary>
+    public const int Operations = 27;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, KafkaBatches);
+    public static FeatureLevels Spoken { get; } = new(First, Operations);
 }

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
 using ClusterLog.Protocol.Threads;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Payloads;
@@ -155,6 +156,8 @@ internal sealed partial class PeerConnection
 
         switch (content)
         {
+            case PeerBundle bundle:
+                return isJoined ? "the peer sent a bundle in parts" : HandleEach(bundle);
             case SnapshotPart part:
                 return _joiner.Add(part);
             case InstallSnapshotRequest install:
@@ -180,6 +183,25 @@ internal sealed partial class PeerConnection
             default:
                 return $"the peer sent an invalid frame: {error ?? "a second Hello"}";
         }
+    }
+
+    private string? HandleEach(PeerBundle bundle)
+    {
+        var reader = new WireReader(bundle.Messages);
+        while (!reader.End)
+        {
+            if (!PeerBundle.TryRead(ref reader, out var message, out var type))
+            {
+                return "the peer sent a bundle with an invalid message";
+            }
+
+            if (Handle(_assembler.Detach(message, type), isJoined: false) is { } fault)
+            {
+                return fault;
+            }
+        }
+
+        return null;
     }
 
     private static bool HoldsData(AppendRequest append)

@@ -53,12 +53,12 @@ internal sealed partial class PeerConnection
                 frames = _outbound.Take(frames);
                 for (var next = 0; next < frames.Count;)
                 {
-                    var (first, room) = (next, 0L);
-                    var (messages, written) = Write(writer, frames, ref next, ref room);
+                    var room = 0L;
+                    var (count, messages, written) = Write(writer, frames, ref next, ref room);
                     var result = await output.FlushAsync();
                     frames.LetGoBefore(next);
                     _outbound.Release(room);
-                    _counters.CountSent(next - first, messages, written);
+                    _counters.CountSent(count, messages, written);
                     if (result.IsCompleted || result.IsCanceled)
                     {
                         return;
@@ -78,19 +78,24 @@ internal sealed partial class PeerConnection
     }
 
     /// <summary>Encodes frames; the output borrows their payloads until it is flushed.</summary>
-    private (int Messages, long Bytes) Write(
+    private (int Frames, int Messages, long Bytes) Write(
         PeerFrameWriter writer, OutboundFrames frames, ref int next, ref long room)
     {
-        var messages = 0;
-        long written = 0;
-        while (next < frames.Count && written < FlushBytes)
+        var (count, messages, written) = (0, 0, 0L);
+        var (output, bundles) = (_context.Transport.Output, Hello.Levels.Highest >= FeatureLevel.Operations);
+        for (; next < frames.Count && written < FlushBytes; count++)
         {
-            var frame = frames[next++];
-            written += writer.Write(_context.Transport.Output, frame.Group, frame.Content);
-            room += frame.SizeBytes;
-            messages += frame.Content is RaftMessage ? 1 : 0;
+            var sharing = bundles ? Math.Max(1, PeerBundle.CountFitting(frames, next)) : 1;
+            written += sharing > 1
+                ? writer.WriteBundle(output, frames, next, sharing)
+                : writer.Write(output, frames[next].Group, frames[next].Content);
+            for (var end = next + sharing; next < end; next++)
+            {
+                room += frames[next].SizeBytes;
+                messages += frames[next].Content is RaftMessage ? 1 : 0;
+            }
         }
 
-        return (messages, written);
+        return (count, messages, written);
     }
 }

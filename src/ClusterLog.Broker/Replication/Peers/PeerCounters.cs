@@ -24,7 +24,7 @@ internal sealed class PeerCounters
 
     public long FramesSent => Volatile.Read(ref _framesSent);
 
-    /// <summary>The Raft messages among <see cref="FramesSent"/>; none while all groups are quiet.</summary>
+    /// <summary>The Raft messages in <see cref="FramesSent"/>; none while all groups are quiet.</summary>
     public long MessagesSent => Volatile.Read(ref _messagesSent);
 
     public long BytesSent => Volatile.Read(ref _bytesSent);

@@ -82,7 +82,7 @@ internal sealed class PeerFrameAssembler
             return FrameStatus.Complete;
         }
 
-        if (inPlace && length <= InPlaceBytesMax)
+        if (inPlace && length <= (type == PeerFrameType.Bundle ? PeerBundle.BytesMax : InPlaceBytesMax))
         {
             return FrameStatus.NeedMoreData;
         }
@@ -93,6 +93,19 @@ internal sealed class PeerFrameAssembler
         (_isFilling, _filled) = (true, 0);
         buffer = buffer.Slice(_prefixBytes);
         return Fill(ref buffer, out frame);
+    }
+
+    /// <summary>Gives a message of a bundle the memory that it would have had as a frame of its own.</summary>
+    public ReadOnlySequence<byte> Detach(in ReadOnlySequence<byte> message, PeerFrameType type)
+    {
+        if (type != PeerFrameType.AppendRequest || message.Length < RaftMessageReader.SlicedBytesMin)
+        {
+            return message;
+        }
+
+        var own = _payloads?.Rent((int)message.Length, isForFollower: true) ?? new byte[message.Length];
+        message.CopyTo(own.Span);
+        return new(own);
     }
 
     private FrameStatus Fill(ref ReadOnlySequence<byte> buffer, out ReadOnlySequence<byte> frame)

@@ -69,7 +69,7 @@ internal static class PeerFrameReader
         PeerFrameType.Hello => 6,
         PeerFrameType.Refused => 2,
         PeerFrameType.Ping => 1,
-        PeerFrameType.Leaders => 2,
+        PeerFrameType.Leaders or PeerFrameType.Bundle => 2,
         PeerFrameType.Request => 3,
         PeerFrameType.Response => 4,
         PeerFrameType.Join => 12,
@@ -155,6 +155,7 @@ internal static class PeerFrameReader
             reader.ReadInt32(), reader.ReadString(), reader.ReadString(), reader.ReadInt32(), reader.ReadUInt64()),
         PeerFrameType.Refused => new PeerRefused(reader.ReadString()),
         PeerFrameType.Leaders => new PeerLeaders(ReadLeaders(ref reader)),
+        PeerFrameType.Bundle => new PeerBundle(reader.ReadBinary()),
         PeerFrameType.Join => ReadJoin(ref reader),
         PeerFrameType.FenceQuery => new PeerFenceQuery(reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt64()),
         PeerFrameType.Joined => new PeerJoined(

@@ -19,6 +19,7 @@ namespace ClusterLog.Broker.Replication.Peers;
 ///  8 FenceQuery       [8, brokerId, clusterId, directoryId]          instead of Hello; answered by Refused
 ///  9 SnapshotPart     [9, totalBytes, position, bytes bin]           the state of the next InstallSnapshot without one
 /// 10 FramePart        [10, totalBytes, position, bytes bin]          of a large frame, without length and checksums
+/// 11 Bundle           [11, messages bin]                            Raft messages, each a bin of its frame's array
 /// 16 PreVoteRequest   [16, raft.., lastIndex, lastTerm]
 /// 17 PreVoteResponse  [17, raft.., granted]
 /// 18 VoteRequest      [18, raft.., lastIndex, lastTerm, isTransfer]
@@ -49,6 +50,7 @@ internal enum PeerFrameType : byte
     FenceQuery = 8,
     SnapshotPart = 9,
     FramePart = 10,
+    Bundle = 11,
     PreVoteRequest = 16,
     PreVoteResponse = 17,
     VoteRequest = 18,

@@ -1,5 +1,4 @@
 using System.Buffers;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
@@ -22,6 +21,7 @@ internal sealed class PeerFrameWriter : IDisposable
     private const int InlinePayloadBytesMax = 512;
 
     private readonly FrameBuffer _frame = new();
+    private readonly ArrayBufferWriter<byte> _bundled = new();
     private readonly bool _addsChecksums;
 
     /// <param name="addsChecksums">Frames have the checksums of <see cref="PeerFrameChecksum"/>.</param>
@@ -42,6 +42,31 @@ internal sealed class PeerFrameWriter : IDisposable
 
     /// <summary>Writes one frame with its length; returns the bytes written.</summary>
     public long Write(IBufferWriter<byte> output, GroupId group, object content)
+    {
+        Encode(group, content);
+        return WriteEncoded(output);
+    }
+
+    /// <summary>Writes Raft messages as one <see cref="PeerBundle"/>; returns the bytes written.</summary>
+    public long WriteBundle(IBufferWriter<byte> output, OutboundFrames frames, int first, int count)
+    {
+        _bundled.ResetWrittenCount();
+        for (var i = first; i < first + count; i++)
+        {
+            Encode(frames[i].Group, frames[i].Content);
+            var writer = new WireWriter(_bundled);
+            writer.WriteBinaryHeader((int)_frame.Length);
+            writer.Flush();
+            _frame.CopyTo(_bundled);
+        }
+
+        Encode(default, new PeerBundle(new(_bundled.WrittenMemory)));
+        return WriteEncoded(output);
+    }
+
+    public void Dispose() => _frame.Dispose();
+
+    private void Encode(GroupId group, object content)
     {
         _frame.Reset();
         var writer = new WireWriter(_frame);
@@ -68,6 +93,10 @@ internal sealed class PeerFrameWriter : IDisposable
         }
 
         writer.Flush();
+    }
+
+    private long WriteEncoded(IBufferWriter<byte> output)
+    {
         if (!_addsChecksums)
         {
             FrameWriter.Write(output, _frame);
@@ -79,8 +108,6 @@ internal sealed class PeerFrameWriter : IDisposable
         _frame.CopyTo(output);
         return PeerFrameChecksum.PrefixBytes + _frame.Length;
     }
-
-    public void Dispose() => _frame.Dispose();
 
     private static long SizeBound(AppendRequest append)
     {
@@ -149,6 +176,11 @@ internal sealed class PeerFrameWriter : IDisposable
             case PeerPing:
                 WriteHeader(ref writer, 1, PeerFrameType.Ping);
                 break;
+            case PeerBundle bundle:
+                // Copied, because its buffer is reused before the output is flushed.
+                WriteHeader(ref writer, 2, PeerFrameType.Bundle);
+                writer.WriteBinary(bundle.Messages.FirstSpan);
+                break;
             case PeerLeaders leaders:
                 WriteLeaders(ref writer, leaders.Leaders);
                 break;
@@ -164,7 +196,7 @@ internal sealed class PeerFrameWriter : IDisposable
                 WriteBody(ref writer, response.Body);
                 break;
             case PeerHello hello:
-                WriteHello(ref writer, hello);
+                HandshakeFrameWriter.WriteHello(ref writer, hello);
                 break;
             case PeerRefused refused:
                 WriteHeader(ref writer, refused.IsFinal ? 3 : 2, PeerFrameType.Refused);
@@ -176,7 +208,7 @@ internal sealed class PeerFrameWriter : IDisposable
 
                 break;
             case PeerJoin join:
-                WriteJoin(ref writer, join);
+                HandshakeFrameWriter.WriteJoin(ref writer, join);
                 break;
             case PeerFenceQuery query:
                 WriteHeader(ref writer, 4, PeerFrameType.FenceQuery);
@@ -213,59 +245,7 @@ internal sealed class PeerFrameWriter : IDisposable
         }
     }
 
-    private static void WriteHello(ref WireWriter writer, PeerHello hello)
-    {
-        var hasProof = !hello.Proof.IsEmpty;
-        var hasLevels = hello.Levels != FeatureLevels.Unannounced || hello.HasChecksums || hasProof;
-        var isNamed = hasLevels || hello.ClusterId != 0 || hello.DirectoryId != 0;
-        WriteHeader(ref writer, hasProof ? 14 : hello.HasChecksums ? 13 : hasLevels ? 12 : isNamed ? 8 : 6, PeerFrameType.Hello);
-        writer.Write(hello.ProtocolVersion);
-        writer.Write(hello.ClusterName);
-        writer.Write(hello.FounderIds);
-        writer.Write(hello.BrokerId);
-        writer.Write(hello.Incarnation);
-        if (isNamed)
-        {
-            writer.Write(hello.ClusterId);
-            writer.Write(hello.DirectoryId);
-        }
-
-        if (hasLevels)
-        {
-            writer.Write(hello.Levels.Lowest);
-            writer.Write(hello.Levels.Highest);
-            writer.Write(hello.ClusterLevel);
-            writer.Write(hello.ClusterLevelSince.Value);
-        }
-
-        if (hello.HasChecksums || hasProof)
-        {
-            writer.Write(hello.HasChecksums);
-        }
-
-        if (hasProof)
-        {
-            writer.WriteBinary(hello.Proof.Span);
-        }
-    }
-
-    private static void WriteJoin(ref WireWriter writer, PeerJoin join)
-    {
-        WriteHeader(ref writer, 12, PeerFrameType.Join);
-        writer.Write(join.ProtocolVersion);
-        writer.Write(join.ClusterName);
-        writer.WriteBinary(join.Proof.Span);
-        writer.Write(join.Broker.BrokerId);
-        writer.Write(join.Broker.ClientHost);
-        writer.Write(join.Broker.ClientPort);
-        writer.Write(join.Broker.PeerAddress);
-        writer.Write(join.Broker.HttpAddress);
-        writer.Write(join.Broker.Version);
-        writer.Write(join.Broker.DirectoryId);
-        writer.Write(join.Broker.Rack);
-    }
-
-    private static void WriteHeader(ref WireWriter writer, int count, PeerFrameType type)
+    public static void WriteHeader(ref WireWriter writer, int count, PeerFrameType type)
     {
         writer.WriteArrayHeader(count);
         writer.Write((byte)type);

@@ -49,4 +49,8 @@ internal readonly partial record struct ProduceResponse(long BaseOffset, bool Du
     /// </summary>
     [WireOptional]
     public IReadOnlyList<long> Offsets { get; init; } = [];
+
+    /// <summary>Only for ProduceMany: further batches, of any such request, that this frame answers.</summary>
+    [WireOptional]
+    public IReadOnlyList<StoredBatch> Others { get; init; } = [];
 }

@@ -367,7 +367,7 @@ public sealed class PeerFaultTests : IAsyncLifetime
     }
 
     /// <summary>Waits for what follows soon from what has happened; a hang ends with the test's time.</summary>
-    private static async Task EventuallyAsync(Func<bool> condition)
+    internal static async Task EventuallyAsync(Func<bool> condition)
     {
         while (!condition())
         {

@@ -91,7 +91,7 @@ public sealed class PeerMeshTests : IAsyncLifetime
         }
 
         // A write is counted once it is over, which the peer may be faster than.
-        while (nodes[0].Mesh.Counters.FramesSent < 2000)
+        while (nodes[0].Mesh.Counters.MessagesSent < 2000)
         {
             await Task.Delay(1, TestContext.Current.CancellationToken);
         }
