@@ -70,12 +70,30 @@ export async function confirmByName(page, action, name) {
   await submit(dialog, { Name: name }, action);
 }
 
-/** With SCREENSHOTS set to a directory, saves the page there in both themes. */
+export const PHONE = { width: 390, height: 844 };
+
+/**
+ * Asserts that the page does not scroll sideways on a phone. With SCREENSHOTS set to a directory, also saves the page
+ * there: at desktop width in both themes, and at phone width.
+ */
 export async function screenshot(page, name) {
-  for (const colorScheme of process.env.SCREENSHOTS ? ['dark', 'light'] : []) {
+  const folder = process.env.SCREENSHOTS;
+  const save = (suffix, fullPage) =>
+    page.screenshot({ path: `${folder}/${name}-${suffix}.png`, animations: 'disabled', fullPage });
+  for (const colorScheme of folder ? ['dark', 'light'] : []) {
     await page.emulateMedia({ colorScheme });
-    await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}-${colorScheme}.png`, animations: 'disabled' });
+    await save(colorScheme, false);
   }
+
+  const desktop = page.viewportSize();
+  await page.setViewportSize(PHONE);
+  const measure = () => page.evaluate(() => document.documentElement.scrollWidth);
+  await expect.poll(measure, { message: `${name} fits a phone`, timeout: 10_000 }).toBeLessThanOrEqual(PHONE.width);
+  if (folder) {
+    await save('phone', true);
+  }
+
+  await page.setViewportSize(desktop);
 }
 
 export const row = (page, text) => page.getByRole('row').filter({ hasText: text });
