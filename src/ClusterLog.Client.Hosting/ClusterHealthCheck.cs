@@ -1,18 +1,21 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 
 namespace ClusterLog.Client.Hosting;
 
 /// <summary>Checks the hosted handlers and the cluster. The health check service reports exceptions and timeouts as failures.</summary>
-internal sealed class ClusterHealthCheck(ClusterLogClient client, IEnumerable<IHostedService> services) : IHealthCheck
+internal sealed class ClusterHealthCheck(IServiceProvider services, string? key) : IHealthCheck
 {
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
-        if (services.OfType<HandlerService>().FirstOrDefault(static service => service.Failure is not null) is { } failed)
+        var handlers = services.GetServices<IHostedService>().OfType<HandlerService>();
+        if (handlers.FirstOrDefault(service => service.Key == key && service.Failure is not null) is { } failed)
         {
             return new HealthCheckResult(context.Registration.FailureStatus, $"The {failed.Name} has failed.", failed.Failure);
         }
 
+        var client = ClusterLogServices.Resolve<ClusterLogClient>(services, key);
         var brokers = await client.Admin.ListBrokersAsync(cancellationToken).ConfigureAwait(false);
         if (!brokers.Any(static broker => broker.IsController))
         {

@@ -1,4 +1,5 @@
 using ClusterLog.Client.Abstractions;
+using ClusterLog.Client.Hosting.Transactions;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -12,7 +13,11 @@ public sealed class ClusterLogBuilder
     private readonly IServiceCollection _services;
     private readonly IConfigurationSection _section;
 
-    internal ClusterLogBuilder(IServiceCollection services, IConfigurationSection section) => (_services, _section) = (services, section);
+    internal ClusterLogBuilder(IServiceCollection services, IConfigurationSection section, string? key) =>
+        (_services, _section, Key) = (services, section, key);
+
+    /// <summary>The service key of the client; null if it has none.</summary>
+    internal string? Key { get; }
 
     /// <summary>
     /// Adds a hosted consumer that joins a consumer group. Its options are bound from <c>Consumers:{group}</c>.
@@ -39,6 +44,7 @@ public sealed class ClusterLogBuilder
         // Binding writes in place, so it gets copies: the caller may share its options between consumers.
         return Add<THandler>(provider => new ConsumerService<THandler>(
             provider,
+            Key,
             StrictBinder.Bind(section, options with { }, "Handler"),
             StrictBinder.Bind(section.GetSection("Handler"), (handling?.Invoke(provider) ?? new HandlerOptions()) with { })));
     }
@@ -52,7 +58,10 @@ public sealed class ClusterLogBuilder
         ArgumentException.ThrowIfNullOrEmpty(subscription);
         var section = _section.GetSection($"Workers:{subscription}");
         return Add<THandler>(provider => new WorkerService<THandler>(
-            provider, subscription, StrictBinder.Bind(section, (options ?? new WorkerOptions()) with { IsForHandlers = true })));
+            provider,
+            Key,
+            subscription,
+            StrictBinder.Bind(section, (options ?? new WorkerOptions()) with { IsForHandlers = true })));
     }
 
     /// <summary>Registers an <see cref="ITypedProducer{TKey, TValue}"/> that sends through the shared producer.</summary>
@@ -60,8 +69,27 @@ public sealed class ClusterLogBuilder
     /// <param name="values">Serializes values. Default: <see cref="Serializers.Default"/>.</param>
     public ClusterLogBuilder AddProducer<TKey, TValue>(ISerializer<TKey>? keys = null, ISerializer<TValue>? values = null)
     {
-        _services.TryAddSingleton<ITypedProducer<TKey, TValue>>(provider =>
-            provider.GetRequiredService<Producer>().As(keys ?? Serializers.Default<TKey>(), values ?? Serializers.Default<TValue>()));
+        _services.TryAddKeyedSingleton<ITypedProducer<TKey, TValue>>(Key, (provider, _) =>
+            ClusterLogServices.Resolve<Producer>(provider, Key)
+                .As(keys ?? Serializers.Default<TKey>(), values ?? Serializers.Default<TValue>()));
+        return this;
+    }
+
+    /// <summary>
+    /// Registers an <see cref="ITransactionalProducer"/> for concurrent callers, such as ASP.NET Core requests. Each
+    /// transaction borrows a producer from a pool. The options are bound from <c>Transactions</c>.
+    /// </summary>
+    /// <param name="idPrefix">Transactional ids are <c>{idPrefix}-{instance}-{number}</c>.</param>
+    public ClusterLogBuilder AddTransactions(string idPrefix, TransactionPoolOptions? options = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(idPrefix);
+        var section = _section.GetSection("Transactions");
+        options ??= new TransactionPoolOptions();
+        var producer = StrictBinder.Bind(section.GetSection("Producer"), options.Producer.Copy());
+        var bound = StrictBinder.Bind(section, options with { Producer = producer }, "Producer");
+        bound.Validate(idPrefix);
+        _services.TryAddKeyedSingleton<ITransactionalProducer>(Key, (provider, _) =>
+            new TransactionPool(ClusterLogServices.Resolve<ClusterLogClient>(provider, Key), idPrefix, bound));
         return this;
     }
 

@@ -9,6 +9,7 @@ namespace ClusterLog.Client.Hosting;
 public static class ClusterLogHosting
 {
     private static readonly TimeSpan HealthTimeoutDefault = TimeSpan.FromSeconds(5);
+    private static readonly string[] Subsections = ["Producer", "Consumers", "Workers", "Transactions", "Clients"];
 
     /// <summary>Registers the client and a producer, configured from the host's <c>ClusterLog</c> section.</summary>
     public static ClusterLogBuilder AddClusterLog(this IHostApplicationBuilder builder)
@@ -24,10 +25,7 @@ public static class ClusterLogHosting
     public static ClusterLogBuilder AddClusterLogHosting(this IServiceCollection services, IConfigurationSection section)
     {
         ArgumentNullException.ThrowIfNull(section);
-        services.AddClusterLog(
-            client => StrictBinder.Bind(section, client, "Producer", "Consumers", "Workers"),
-            producer => StrictBinder.Bind(section.GetSection("Producer"), producer));
-        return new ClusterLogBuilder(services, section);
+        return Add(services, section, key: null);
     }
 
     /// <summary>
@@ -44,6 +42,29 @@ public static class ClusterLogHosting
         TimeSpan? timeout = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return builder.AddCheck<ClusterHealthCheck>(name, failureStatus, tags, timeout ?? HealthTimeoutDefault);
+        return builder.Add(HealthCheck(name, key: null, failureStatus, tags, timeout));
     }
+
+    internal static ClusterLogBuilder Add(IServiceCollection services, IConfigurationSection section, string? key)
+    {
+        ClusterLogServices.Add(
+            services,
+            key,
+            client => StrictBinder.Bind(section, client, Subsections),
+            producer => StrictBinder.Bind(section.GetSection("Producer"), producer));
+        return new ClusterLogBuilder(services, section, key);
+    }
+
+    internal static HealthCheckRegistration HealthCheck(
+        string name,
+        string? key,
+        HealthStatus? failureStatus = null,
+        IEnumerable<string>? tags = null,
+        TimeSpan? timeout = null) =>
+        new(
+            name,
+            services => new ClusterHealthCheck(services, key),
+            failureStatus,
+            tags,
+            timeout ?? HealthTimeoutDefault);
 }

@@ -3,8 +3,9 @@ using Microsoft.Extensions.DependencyInjection;
 namespace ClusterLog.Client.Hosting;
 
 /// <summary>Keeps one member in a consumer group while the host runs.</summary>
-internal sealed class ConsumerService<THandler>(IServiceProvider services, GroupConsumerOptions options, HandlerOptions handling)
-    : HandlerService(services, typeof(THandler), $"consumer '{options.Group}'")
+internal sealed class ConsumerService<THandler>(
+    IServiceProvider services, string? key, GroupConsumerOptions options, HandlerOptions handling)
+    : HandlerService(services, key, typeof(THandler), $"consumer '{options.Group}'")
     where THandler : IRecordHandler
 {
     protected override async Task ProcessAsync(CancellationToken stoppingToken)

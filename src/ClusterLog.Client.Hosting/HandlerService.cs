@@ -2,20 +2,22 @@ using ClusterLog.Client.Abstractions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace ClusterLog.Client.Hosting;
 
 /// <summary>The startup checks and shutdown sequence that hosted consumers and workers share.</summary>
-internal abstract class HandlerService(IServiceProvider services, Type handlerType, string name) : BackgroundService, IHostedLifecycleService
+internal abstract class HandlerService(IServiceProvider services, string? key, Type handlerType, string name)
+    : BackgroundService, IHostedLifecycleService
 {
     private Task? _stopping;
 
     public string Name => name;
 
+    public string? Key => key;
+
     public Exception? Failure => ExecuteTask?.Exception?.InnerException;
 
-    protected IClusterLogClient Client => services.GetRequiredService<IClusterLogClient>();
+    protected IClusterLogClient Client => ClusterLogServices.Resolve<IClusterLogClient>(services, key);
 
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
@@ -60,7 +62,7 @@ internal abstract class HandlerService(IServiceProvider services, Type handlerTy
             catch (ClusterLogException error) when (error.IsTransient && error is not HandlerFailedException)
             {
                 // Running consumers and workers survive outages by themselves, but their first request times out.
-                var client = services.GetRequiredService<IOptions<ClusterLogClientOptions>>().Value;
+                var client = ClusterLogServices.OptionsOf<ClusterLogClientOptions>(services, key);
                 HostingLog.Retrying(services.GetRequiredService<ILogger<HandlerService>>(), Name, error.Message);
                 await Task.Delay(client.RetryBackoffMax, client.TimeProvider, stoppingToken).ConfigureAwait(false);
             }

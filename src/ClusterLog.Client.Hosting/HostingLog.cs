@@ -6,4 +6,17 @@ internal static partial class HostingLog
 {
     [LoggerMessage(2500, LogLevel.Warning, "The {Service} cannot reach the cluster and will retry: {Reason}")]
     public static partial void Retrying(ILogger logger, string service, string reason);
+
+    [LoggerMessage(
+        2510,
+        LogLevel.Warning,
+        "The transaction of '{Id}' did not end within {Timeout}; aborting it unless its commit has been sent")]
+    public static partial void TransactionAbandoned(ILogger logger, string id, TimeSpan timeout);
+
+    [LoggerMessage(
+        2511,
+        LogLevel.Warning,
+        "Another producer took over transactional id '{Id}'; continuing as '{Replacement}'. "
+        + "Check that no two instances have the same InstanceName")]
+    public static partial void ProducerFenced(ILogger logger, string id, string replacement);
 }

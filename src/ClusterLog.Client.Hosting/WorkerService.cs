@@ -3,8 +3,9 @@ using Microsoft.Extensions.DependencyInjection;
 namespace ClusterLog.Client.Hosting;
 
 /// <summary>Processes a subscription while the host runs.</summary>
-internal sealed class WorkerService<THandler>(IServiceProvider services, string subscription, WorkerOptions options)
-    : HandlerService(services, typeof(THandler), $"worker '{subscription}'")
+internal sealed class WorkerService<THandler>(
+    IServiceProvider services, string? key, string subscription, WorkerOptions options)
+    : HandlerService(services, key, typeof(THandler), $"worker '{subscription}'")
     where THandler : IWorkHandler
 {
     protected override Task ProcessAsync(CancellationToken stoppingToken) => Client.WorkAsync(subscription, HandleAsync, options, stoppingToken);

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Abstractions;
 using ClusterLog.Client.Producing;
 using ClusterLog.Client.Transactions;
 
@@ -7,7 +8,7 @@ namespace ClusterLog.Client;
 /// Records, queue acks and group offsets that take effect together or not at all. If any of them fails, the transaction cannot commit.
 /// Made by <see cref="TransactionalProducer.BeginTransactionAsync"/>. Disposing it without a commit aborts it. Thread safe.
 /// </summary>
-public sealed class Transaction : IAsyncDisposable
+public sealed class Transaction : ITransaction, IFailableTransaction
 {
     private readonly Lock _gate = new();
     private readonly List<Task> _waitingForRoom = [];
@@ -111,6 +112,8 @@ public sealed class Transaction : IAsyncDisposable
 
     /// <summary>Aborts the transaction, unless its commit has been sent.</summary>
     public ValueTask DisposeAsync() => new(EndAsync());
+
+    void IFailableTransaction.Fail(Exception error) => _ending.Cancel(error);
 
     /// <summary>Delivers the buffered records. False if the transaction has failed.</summary>
     internal async Task<bool> TryFlushAsync(CancellationToken cancellationToken)

@@ -21,13 +21,14 @@ internal sealed class TransactionEnding(Producer producer, TransactionSession se
     }
 
     /// <summary>Prevents the commit, unless it has been sent.</summary>
-    public void Cancel()
+    public void Cancel(Exception? reason = null)
     {
         lock (_gate)
         {
             if (!_isCommitSent)
             {
-                enlistment.Fail(new ClusterLogException(ErrorCode.TransactionNotOpen, "The application aborted the transaction."));
+                enlistment.Fail(reason ?? new ClusterLogException(
+                    ErrorCode.TransactionNotOpen, "The application aborted the transaction."));
             }
         }
     }

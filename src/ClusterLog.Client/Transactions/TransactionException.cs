@@ -8,6 +8,13 @@ namespace ClusterLog.Client;
 /// </summary>
 public sealed class TransactionException : ClusterLogException
 {
+    /// <summary>Creates the exception that a mock of a transaction throws.</summary>
+    /// <param name="cause">Gives the error code, and says whether the failure is transient.</param>
+    public TransactionException(TransactionOutcome outcome, ClusterLogException cause)
+        : this("mock", outcome, cause ?? throw new ArgumentNullException(nameof(cause)))
+    {
+    }
+
     internal TransactionException(string id, TransactionOutcome outcome, ClusterLogException? cause)
         : base(outcome == TransactionOutcome.Fenced ? ErrorCode.ProducerFenced : cause!.Code, Describe(id, outcome, cause), cause)
     {

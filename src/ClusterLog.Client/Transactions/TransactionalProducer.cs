@@ -1,3 +1,4 @@
+using ClusterLog.Client.Abstractions;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Producing;
 using ClusterLog.Client.Transactions;
@@ -8,7 +9,7 @@ namespace ClusterLog.Client;
 /// Runs transactions sequentially under one transactional id. Its first transaction fences the id's previous producer.
 /// Created by <see cref="ClusterLogClient.CreateTransactionalProducer"/>. Does not support concurrent calls.
 /// </summary>
-public sealed class TransactionalProducer : IAsyncDisposable
+public sealed class TransactionalProducer : ITransactionalProducer, IAsyncDisposable
 {
     private readonly TransactionSession _session;
     private Producer? _producer;
@@ -118,6 +119,9 @@ public sealed class TransactionalProducer : IAsyncDisposable
             await _producer!.DisposeAsync().ConfigureAwait(false);
         }
     }
+
+    async Task<ITransaction> ITransactionalProducer.BeginTransactionAsync(CancellationToken cancellationToken) =>
+        await BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
 
     private async Task FinishLastAsync(CancellationToken cancellationToken)
     {
