@@ -22,6 +22,9 @@ public class VisibilityTests
         from file in SourceFile.All
         where !PublicProjects.Contains(file.Project) && Path.GetFileName(file.Path) != "Program.cs"
 
+        // Public too, but these tests do not load it, which would bring in all of Aspire.
+        where file.Project != "ClusterLog.Aspire.Hosting"
+
         // Razor components are always public, and so must be their base classes and parameter types.
         where !file.Path.StartsWith("src/ClusterLog.Web/Ui/", StringComparison.Ordinal)
         from type in file.Nodes<BaseTypeDeclarationSyntax>()

@@ -31,7 +31,7 @@ public class NamespaceTests
     public void Namespace_IsTheFolder() => Report.None(
         "The namespace of a file is its folder:",
         from file in SourceFile.All
-        where !IsClientApi(file) && file.Path != CompilerPolyfill
+        where !IsClientApi(file) && !IsAspireApi(file) && file.Path != CompilerPolyfill
         let expected = string.Join('.', file.Path.Split('/')[1..^1])
         from declared in file.Nodes<BaseNamespaceDeclarationSyntax>()
         where declared.Name.ToString() != expected && !IsSubjectFolder(expected, declared.Name.ToString())
@@ -79,6 +79,10 @@ public class NamespaceTests
     private static bool IsClientApi(SourceFile file) => file.Project == "ClusterLog.Client"
         && file.Nodes<BaseNamespaceDeclarationSyntax>().SelectMany(declared => declared.Members)
             .Any(type => type.Modifiers.Any(SyntaxKind.PublicKeyword));
+
+    /// <summary>App hosts import this namespace implicitly, so Aspire's integrations put their API there.</summary>
+    private static bool IsAspireApi(SourceFile file) => file.Project == "ClusterLog.Aspire.Hosting"
+        && file.Nodes<BaseNamespaceDeclarationSyntax>().All(declared => declared.Name.ToString() == "Aspire.Hosting");
 
     private static bool IsSubjectFolder(string folder, string declared) =>
         GroupedBySubject.Contains(declared) && folder.StartsWith(declared + ".", StringComparison.Ordinal);

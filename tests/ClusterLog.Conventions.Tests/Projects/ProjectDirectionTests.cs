@@ -57,7 +57,9 @@ public class ProjectDirectionTests
         var listed = Regex.Matches(solution, "\"([^\"]+\\.csproj)\"").Select(m => m.Groups[1].Value.Replace('\\', '/'));
 
         // Only CI builds the applications of other frameworks, so that `dotnet test` does not wait for them.
+        // An Aspire app host has packages for one platform, which a locked restore of the solution cannot have.
         var expected = ProjectFile.All.Select(p => p.Path)
+            .Where(path => !path.EndsWith(".AppHost.csproj", StringComparison.Ordinal))
             .Where(path => !path.StartsWith("tests/interop/", StringComparison.Ordinal));
         Assert.Equal(expected.Order(), listed.Order());
     }
