@@ -13,6 +13,9 @@ internal static class QueueNames
     /// <summary>Ends the virtual host in a stored name.</summary>
     public const string HostSeparator = Marker + ".";
 
+    /// <summary>Follows the name of an AMQP stream in the name of a consumer's subscription.</summary>
+    public const string ReaderMarker = Marker + "reader-";
+
     private const string Marker = "._";
     private const int HashBytes = 10;
 
@@ -29,6 +32,10 @@ internal static class QueueNames
 
     /// <summary>Whether the text has the form of <see cref="PrefixOf"/>.</summary>
     public static bool IsPrefix(string text) => text.Split(HostSeparator, 2) is [_, ""];
+
+    /// <summary>Whether a subscription belongs to a consumer of the AMQP stream with this topic.</summary>
+    public static bool IsReader(string subscription, string topic) =>
+        subscription.StartsWith(topic + ReaderMarker, StringComparison.Ordinal);
 
     /// <summary>False if the text has no stored name that differs from its given name.</summary>
     public static bool MayBeIn(string text) => text.Contains(Marker, StringComparison.Ordinal);

@@ -14,7 +14,7 @@ internal static class Inventory
     [
         .. from queue in await call.Admin.Queues.ListAsync(call.Aborted)
            where call.Covers(queue.VirtualHost) && !queue.Name.StartsWith(Queue.ReplyTo, StringComparison.Ordinal)
-           where !StreamReaders.IsReader(queue.StoredName, queue.Topic)
+           where !QueueNames.IsReader(queue.StoredName, queue.Topic)
            select queue,
     ];
 

@@ -83,7 +83,6 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
                 throw AmqpException.Precondition($"{host.Describe("queue", name)} {(ifEmpty && count > 0 ? "not empty" : "in use")}");
             }
 
-            await Streams.DeleteAsync(queue, cancellationToken);
             await host.Admin.Queues.DeleteAsync(queue.Subscription, cancellationToken);
             return count;
         }

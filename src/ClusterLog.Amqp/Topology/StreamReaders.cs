@@ -16,8 +16,6 @@ internal sealed class StreamReaders(VirtualHost host)
     /// <summary>The consumer argument with the start position, and the header with a delivery's offset.</summary>
     public const string Offset = "x-stream-offset";
 
-    private const string Marker = "._reader-";
-
     private static readonly string[] ConsumerArguments = [Offset, "x-stream-filter", "x-stream-match-unfiltered"];
 
     private static readonly ArgumentRule Position = new(
@@ -25,10 +23,6 @@ internal sealed class StreamReaders(VirtualHost host)
         static value => value.Integer is not null
             || value.Text is "first" or "last" or "next"
             || StreamAge.Parse(value.Text) is not null);
-
-    /// <summary>Whether a subscription belongs to a consumer of a stream.</summary>
-    public static bool IsReader(string subscription, string topic) =>
-        subscription.StartsWith(topic + Marker, StringComparison.Ordinal);
 
     /// <summary>Fails for a method that would remove messages from a stream.</summary>
     public Queue RequireNoStream(Queue queue, string method) => queue.Definition.IsStream
@@ -46,7 +40,8 @@ internal sealed class StreamReaders(VirtualHost host)
                 : queue;
         }
 
-        var reader = queue.Subscription + Marker + RandomNumberGenerator.GetHexString(12, lowercase: true);
+        var reader = queue.Subscription + QueueNames.ReaderMarker
+            + RandomNumberGenerator.GetHexString(12, lowercase: true);
         var settings = queue.Definition.ToSettings();
         settings[SubscriptionSetting.AutoDelete] = "true";
         settings[SubscriptionSetting.DeadLetterTopic] = "none";
@@ -67,25 +62,9 @@ internal sealed class StreamReaders(VirtualHost host)
     public int CountConsumers(Queue queue) =>
         queue.Definition.IsStream ? List(queue).Count : host.Broker.Catalog.CountConsumers(queue.Subscription);
 
-    /// <summary>Cancels a stream's consumers, whose subscriptions would keep its topic from being deleted.</summary>
-    public async Task DeleteAsync(Queue queue, CancellationToken cancellationToken)
-    {
-        foreach (var reader in queue.Definition.IsStream ? List(queue) : [])
-        {
-            try
-            {
-                await host.Admin.Queues.DeleteAsync(reader, cancellationToken);
-            }
-            catch (ClusterLogException error) when (error.Code == ErrorCode.UnknownSubscription)
-            {
-                // Its consumer has just ended.
-            }
-        }
-    }
-
     private List<string> List(Queue stream)
     {
-        var prefix = stream.Subscription + Marker;
+        var prefix = stream.Subscription + QueueNames.ReaderMarker;
         return
         [
             .. host.Broker.Catalog.From(new(Attachment.Kind, AclResourceType.Subscription, prefix))

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using ClusterLog.Cli.Connection;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
@@ -27,7 +28,7 @@ internal sealed class CommandContext
         _host = host;
         Format = parse.GetValue(GlobalOptions.Output);
         _clientOptions = host.ClientOptions ?? ReadClientOptions(host, parse);
-        (Names.IsVerbatim, Names.IsJson) = (false, Format == OutputFormat.Json);
+        (Names.IsVerbatim, Names.IsJson) = (NamesNoQueues(parse.CommandResult), Format == OutputFormat.Json);
         // Tables and warnings are written synchronously; the names of queues are read once, for at most 5 s.
 #pragma warning disable RS0030
         Names.Recorded = new(() => Task.Run(ListNamesAsync).GetAwaiter().GetResult());
@@ -77,6 +78,11 @@ internal sealed class CommandContext
 
     /// <summary>A client for libraries that need the real one. The caller disposes it.</summary>
     public ClusterLogClient CreateClient() => new(_clientOptions);
+
+    // A tenant can own a virtual host. The names of its users and groups then look like stored names of queues.
+    private static bool NamesNoQueues(CommandResult command) =>
+        ((command.Parent as CommandResult)?.Command.Name, command.Command.Name)
+            is ("user" or "role" or "quota" or "access-key" or "tenant", _) or ("group" or "transaction", "list");
 
     private static ClusterLogClientOptions ReadClientOptions(CliHost host, ParseResult parse)
     {

@@ -15,6 +15,14 @@ internal sealed record TopicJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Guid Id { get; init; }
 
+    /// <summary>The size of one replica of each partition; left out if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? LocalBytes { get; init; }
+
+    /// <summary>The bytes in the object store; left out if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? TieredBytes { get; init; }
+
     /// <summary>Takes over what the client told.</summary>
     public static TopicJson From(TopicDescription topic) => new(
         topic.Name,
@@ -32,6 +40,8 @@ internal sealed record TopicJson(
         new Dictionary<string, string>(topic.Config))
     {
         Id = topic.Id,
+        LocalBytes = topic.LocalBytes,
+        TieredBytes = topic.TieredBytes,
     };
 }
 

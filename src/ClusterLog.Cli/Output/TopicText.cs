@@ -36,6 +36,12 @@ internal static class TopicText
             text.Append("Id: ").Append(topic.Id).Append('\n');
         }
 
+        if (topic is { LocalBytes: { } local, TieredBytes: { } tiered })
+        {
+            text.Append("Size: ").Append(HumanFormat.Bytes(local)).Append(" local, ")
+                .Append(HumanFormat.Bytes(tiered)).Append(" tiered\n");
+        }
+
         text.Append('\n');
         var table = new TextTable(">PARTITION", "LEADER", ">TERM", "REPLICAS", ">EARLIEST", ">LATEST", ">RECORDS");
         foreach (var partition in topic.Partitions)

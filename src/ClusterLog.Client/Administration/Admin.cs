@@ -141,6 +141,21 @@ public sealed partial class Admin
     }
 
     /// <summary>
+    /// Returns the topics with their record counts and sizes. Leaders answer without confirming their leadership, so
+    /// the figures can be slightly stale. They stay null if the leaders do not answer within 5 seconds.
+    /// </summary>
+    /// <param name="topics">Some or all of the result of <see cref="ListTopicsAsync"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task<IReadOnlyList<TopicSummary>> MeasureTopicsAsync(
+        IReadOnlyList<TopicSummary> topics, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(topics);
+        return topics.Count == 0
+            ? Task.FromResult(topics)
+            : TopicMeter.MeasureAsync(_access, topics, cancellationToken);
+    }
+
+    /// <summary>
     /// Resolves a position to an offset in each partition of a topic, ordered by partition. The offset is null if the
     /// partition has no record at or after the given time, or the given offset is outside its range.
     /// </summary>

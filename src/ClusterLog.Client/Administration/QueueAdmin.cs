@@ -40,6 +40,10 @@ public sealed class QueueAdmin
     public Task<IReadOnlyList<QueueSummary>> ListAsync(CancellationToken cancellationToken = default) =>
         QueueCollector.CollectAsync(_admin, cancellationToken);
 
+    /// <summary>Gets one item of <see cref="ListAsync"/>.</summary>
+    internal Task<QueueSummary> DescribeAsync(string name, CancellationToken cancellationToken) =>
+        QueueCollector.DescribeAsync(_admin, name, cancellationToken);
+
     /// <summary>Lists the given names of the queues whose stored names have a hash, by stored name.</summary>
     internal Task<IReadOnlyDictionary<string, QueueName>> ListNamesAsync(CancellationToken cancellationToken) =>
         QueueCollector.CollectNamesAsync(_admin.Catalog, cancellationToken);

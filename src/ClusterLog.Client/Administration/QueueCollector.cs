@@ -11,11 +11,20 @@ internal static class QueueCollector
     private const string AmqpKind = "amqp.queue";
     private const string BindingKind = BindingDefinition.Kind;
 
+    private static readonly string[] Kinds =
+        [QueueNameEntry.Kind, QueueNameEntry.SqsKind, AmqpKind, Attachment.Kind, BindingKind];
+
+    public static async Task<QueueSummary> DescribeAsync(Admin admin, string name, CancellationToken cancellationToken)
+    {
+        var queue = await admin.DescribeSubscriptionAsync(name, cancellationToken).ConfigureAwait(false);
+        var entries = await ListAsync(admin.Catalog, Kinds, cancellationToken).ConfigureAwait(false);
+        return Summarize(queue, [.. entries[name]]);
+    }
+
     public static async Task<IReadOnlyList<QueueSummary>> CollectAsync(Admin admin, CancellationToken cancellationToken)
     {
         var subscriptions = await admin.ListSubscriptionsAsync(cancellationToken).ConfigureAwait(false);
-        string[] kinds = [QueueNameEntry.Kind, QueueNameEntry.SqsKind, AmqpKind, Attachment.Kind, BindingKind];
-        var entries = await ListAsync(admin.Catalog, kinds, cancellationToken).ConfigureAwait(false);
+        var entries = await ListAsync(admin.Catalog, Kinds, cancellationToken).ConfigureAwait(false);
         var pushes = await admin.Push.ListAsync(cancellationToken).ConfigureAwait(false);
         var helpers = subscriptions.Select(static one => RedriveSubscription.NameOf(one.Name))
             .Concat(pushes.Where(IsSnsEndpoint).Select(static push => push.Subscription))

@@ -47,7 +47,8 @@ internal sealed class OffsetLookup
     }
 
     /// <summary>
-    /// Asks each leader once and leaves out the partitions without an answer. <see cref="Latest"/> also counts records.
+    /// Asks each leader once and leaves out the partitions without an answer. <see cref="Latest"/> also counts records
+    /// and bytes.
     /// </summary>
     public async Task<IReadOnlyDictionary<int, ListedOffset>> FindAvailableAsync(
         string topic, IReadOnlyCollection<int> partitions, long timestamp, CancellationToken cancellationToken)
@@ -59,6 +60,7 @@ internal sealed class OffsetLookup
             var positions = partitions.Select(partition => new ListOffsetsPartition(topic, partition, timestamp)
             {
                 CountFrom = timestamp == Latest ? 0 : null,
+                WithSize = timestamp == Latest,
             });
             found = await FindEachAsync(positions, cancellationToken).ConfigureAwait(false);
         }

@@ -22,6 +22,7 @@ internal sealed partial class NameTranslator(Func<string, QueueName?> lookUp)
     /// <inheritdoc cref="QueueName.Resolve"/>
     public string Resolve(string name, string? virtualHost)
     {
+        (name, virtualHost) = QueueName.Split(name, virtualHost);
         if (BufferSuffix().Match(name) is { Success: true } suffix)
         {
             return Resolve(name[..suffix.Index], virtualHost) + suffix.Value;
@@ -38,7 +39,28 @@ internal sealed partial class NameTranslator(Func<string, QueueName?> lookUp)
 
     /// <summary>Resolves the topic of a new subscription. Without a virtual host, a pattern stays a pattern.</summary>
     public string ResolveTopics(string topics, string? virtualHost) =>
-        virtualHost is null && TopicName.IsPattern(topics) ? topics : Resolve(topics, virtualHost);
+        QueueName.Split(topics, virtualHost).VirtualHost is null && TopicName.IsPattern(topics)
+            ? topics
+            : Resolve(topics, virtualHost);
+
+    /// <summary>
+    /// Resolves the dead-letter topic of a new subscription if it is a known queue. The subscription would create any
+    /// other topic, and nothing would record the name behind its hash.
+    /// </summary>
+    public Dictionary<string, string> ResolveIfKnown(IReadOnlyDictionary<string, string> settings, string? virtualHost)
+    {
+        var result = new Dictionary<string, string>(settings);
+        if (result.GetValueOrDefault(SubscriptionSetting.DeadLetterTopic) is { Length: > 0 } given
+            && !TopicName.IsValid(given)
+            && QueueName.Fits(QueueName.Split(given, virtualHost))
+            && Resolve(given, virtualHost) is var stored
+            && (QueueNames.Parse(stored) ?? LookUp(stored)) is not null)
+        {
+            result[SubscriptionSetting.DeadLetterTopic] = stored;
+        }
+
+        return result;
+    }
 
     /// <summary>Resolves the dead-letter topic among the settings of a subscription.</summary>
     public Dictionary<string, string> Resolve(IReadOnlyDictionary<string, string> settings, string? virtualHost) =>
@@ -52,13 +74,24 @@ internal sealed partial class NameTranslator(Func<string, QueueName?> lookUp)
     /// <exception cref="ArgumentException">No rule can match exactly the queues that were meant.</exception>
     public AclEntry Resolve(AclEntry acl, string? virtualHost)
     {
-        var isAll = acl is { ResourceName: SecurityNames.Any, IsPrefix: false };
-        if (acl.ResourceType is not (AclResourceType.Topic or AclResourceType.Subscription)
-            || (virtualHost is null && acl.ResourceName.Contains('*', StringComparison.Ordinal)))
+        if (acl.ResourceType is not (AclResourceType.Topic or AclResourceType.Subscription))
         {
             return acl;
         }
 
+        // A listing shows "ord* (vhost eu)".
+        if (virtualHost is null && !acl.IsPrefix && QueueName.Split(acl.ResourceName, null) is (var name, { } shown))
+        {
+            var isPrefix = name is [_, .., '*'];
+            return Resolve(acl with { ResourceName = isPrefix ? name[..^1] : name, IsPrefix = isPrefix }, shown);
+        }
+
+        if (virtualHost is null && acl.ResourceName.Contains('*', StringComparison.Ordinal))
+        {
+            return acl;
+        }
+
+        var isAll = acl is { ResourceName: SecurityNames.Any, IsPrefix: false };
         if ((!isAll && !acl.IsPrefix) || BufferSuffix().IsMatch(acl.ResourceName))
         {
             return acl with { ResourceName = Resolve(acl.ResourceName, virtualHost) };
@@ -105,8 +138,13 @@ internal sealed partial class NameTranslator(Func<string, QueueName?> lookUp)
     /// <summary>Replaces the stored names in text for people. Control characters in given names are escaped.</summary>
     public string Show(string text) => QueueNames.MayBeIn(text) ? Word().Replace(text, Show) : text;
 
-    // A terminal's color code is matched first, because its "m" is not part of the next word.
-    [GeneratedRegex(@"\e\[[0-9;]*m|(?<name>[\w.-]+)(?<tail>/[0-9]+(@[0-9]+)?|[*']|(?=  ))?", RegexOptions.ECMAScript)]
+    // A terminal's color code is matched first, because its "m" is not part of the next word. Next come names
+    // that are no queue's: those of a tenant that owns a virtual host also start with "host._.".
+    [GeneratedRegex(
+        @"\e\[[0-9;]*m"
+        + @"|(?:[Uu]ser|[Rr]ole|[Gg]roup|[Tt]ransactional ?[Ii]d)(?::| +'?)[\w.-]+"
+        + @"|(?<name>[\w.-]+)(?<tail>/[0-9]+(@[0-9]+)?|[*']|(?=  ))?",
+        RegexOptions.ECMAScript)]
     private static partial Regex Word();
 
     [GeneratedRegex(@"\._[0-9a-f]{20}")]

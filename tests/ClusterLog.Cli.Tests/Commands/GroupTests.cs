@@ -27,11 +27,12 @@ public sealed class GroupTests
     ];
 
     [Fact]
-    public async Task Describe_AKafkaOnlyName_NeedsAnyName()
+    public async Task Describe_AKafkaOnlyName_WorksIfTheGroupExists()
     {
         using var runner = new CommandRunner { Cluster = NewCluster(hasMembers: false).WithGroup("app:billing") };
-        Assert.Equal(2, await runner.RunAsync("group", "describe", "app:billing"));
-        Assert.Equal(0, await runner.RunAsync("group", "describe", "app:billing", "--any-name"));
+        Assert.Equal(2, await runner.RunAsync("group", "describe", "app:missing"));
+        Assert.Equal(1, await runner.RunAsync("group", "describe", "app:missing", "--any-name"));
+        Assert.Equal(0, await runner.RunAsync("group", "describe", "app:billing"));
         Assert.Contains("app:billing", runner.Output, StringComparison.Ordinal);
     }
 

@@ -79,6 +79,42 @@ public sealed class QueueNameTests : BackupTestBase
     }
 
     [Fact]
+    public async Task Commands_NameAsAListingShowsIt_TakeIt()
+    {
+        await RunAsync("queue create jobs --vhost eu");
+        await RunAsync("queue create é/ü:#1 --vhost /prod");
+        await RunAsync("queue create __x --vhost /");
+        await RunAsync("queue create a:b");
+        var shown = FirstColumn(await RunAsync("subscription list"));
+        Assert.Equivalent((string[])["__x (vhost /)", "a:b", "jobs (vhost eu)", "é/ü:#1 (vhost /prod)"], shown, true);
+        foreach (var name in shown)
+        {
+            await RunAsync("produce NAME", input: "a\n", name: name);
+            Assert.Contains("\nSize: ", await RunAsync("topic describe NAME", name: name), StringComparison.Ordinal);
+            await RunAsync("subscription create copy --topic NAME --config dead.letter.topic=t", name: name);
+            await RunAsync("subscription delete copy --yes");
+            await RunAsync("subscription create copy --topic t --config dead.letter.topic=NAME", name: name);
+            await RunAsync("subscription delete copy --yes");
+            await RunAsync("acl add ann --producer --topic NAME", name: name);
+            Assert.Contains(name, await RunAsync("acl list"), StringComparison.Ordinal);
+            await RunAsync("acl remove ann --producer --topic NAME", name: name);
+            var purged = await RunAsync("queue purge NAME --yes", name: name);
+            Assert.StartsWith("Purged 1 ", purged, StringComparison.Ordinal);
+        }
+
+        // A tenant that owns a virtual host has such users and groups.
+        await RunAsync("user create eu._.app --no-password");
+        await RunAsync("acl add eu._.app --consumer --topic t --group eu._.readers");
+        await RunAsync("group reset eu._.readers --topic t --to earliest --create");
+        Assert.Contains("eu._.app", FirstColumn(await RunAsync("user list")));
+        Assert.Contains("eu._.readers", FirstColumn(await RunAsync("group list")));
+        Assert.DoesNotContain("(vhost", await RunAsync("acl list"), StringComparison.Ordinal);
+
+        static string[] FirstColumn(string table) =>
+            [.. table.TrimEnd().Split('\n').Skip(1).Select(static line => line.Split("  ")[0])];
+    }
+
+    [Fact]
     public async Task RouteCommands_CreateListAndDelete()
     {
         const string Binding = "NAME .. --vhost eu --routing-key a.# --argument x=1";
@@ -116,7 +152,8 @@ public sealed class QueueNameTests : BackupTestBase
             ' ', (await RunAsync(line)).Split('\n', 2)[1].Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries));
     }
 
-    private async Task<string> RunAsync(string line, int exitCode = ExitCode.Success, string input = "")
+    private async Task<string> RunAsync(
+        string line, int exitCode = ExitCode.Success, string input = "", string name = Name)
     {
         using var output = new MemoryStream();
         using var error = new StringWriter();
@@ -124,12 +161,12 @@ public sealed class QueueNameTests : BackupTestBase
         var host = new CliHost
         {
             Console = new CliConsole { Input = typed, Output = output, Error = error },
-            Variable = name => name == "CLUSTERLOG_BOOTSTRAP" ? Cluster.Bootstrap[0] : null,
+            Variable = key => key == "CLUSTERLOG_BOOTSTRAP" ? Cluster.Bootstrap[0] : null,
         };
         var code = await new CommandLine(host).RunAsync([.. line.Split(' ').Select(Expand)], Token);
         Assert.True(code == exitCode, $"`{line}` exited with {code}: {error}");
         return code == ExitCode.Success ? Encoding.UTF8.GetString(output.ToArray()) : error.ToString();
 
-        static string Expand(string word) => word == "NAME" ? Name : word;
+        string Expand(string word) => word.Replace("NAME", name, StringComparison.Ordinal);
     }
 }

@@ -25,6 +25,12 @@ public class WireArrayTests
         HoldAppended(new ListOffsetsPartition("t", 1, 2), plain => plain with { TopicId = id, CountFrom = 0 });
         HoldAppended(new ListOffsetsPartition("t", 1, 2), plain => plain with { CountFrom = 3 });
         HoldAppended(new ListedOffset("t", 1, ErrorCode.None, 2, 3), plain => plain with { Records = 0 });
+        HoldAppended(
+            new ListOffsetsPartition("t", 1, -1),
+            plain => plain with { CountFrom = 0, WithSize = true, AllowsStale = true });
+        HoldAppended(
+            new ListedOffset("t", 1, ErrorCode.None, 2, 3),
+            plain => plain with { Records = 4, LocalBytes = 5, TieredBytes = 0 });
         HoldAppended(new StatusFollower(1, true, false, 2, 3), plain => plain with { IsRefilling = true });
         HoldAppended(new StatusHealth(false, ["r"], 2), plain => plain with { HasNoBackupSchedule = true });
         HoldAppended(

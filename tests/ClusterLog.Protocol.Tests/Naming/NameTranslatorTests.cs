@@ -28,6 +28,7 @@ public class NameTranslatorTests
     [InlineData("eu._.*", "* (vhost eu)")]
     [InlineData("eu._.ord*", "ord* (vhost eu)")]
     [InlineData("eu._.jobs._dlx-0a1b2c3d", "jobs._dlx-0a1b2c3d (vhost eu)")]
+    [InlineData("User:eu._.app Read Group  eu._.g", "User:eu._.app Read Group  eu._.g")]
     [InlineData("jobs._dlx-0a1b2c3d", "jobs._dlx-0a1b2c3d")]
     [InlineData("a-b._0123456789abcdef0123", "a-b._0123456789abcdef0123")]
     public void Show_NameThatWasNotResolved_IsParsedOrKept(string text, string expected) =>
@@ -40,6 +41,9 @@ public class NameTranslatorTests
     [InlineData("jobs", "eu", "eu._.jobs")]
     [InlineData("eu._.*", null, "eu._.*")]
     [InlineData("jobs._dlx-*", "eu", "eu._.jobs._dlx-*")]
+    [InlineData("* (vhost eu)", null, "eu._.*")]
+    [InlineData("ord* (vhost eu)", null, "eu._.ord*")]
+    [InlineData("jobs._dlx-0a1b2c3d (vhost eu)", null, "eu._.jobs._dlx-0a1b2c3d")]
     [InlineData("*", "/", null)]
     [InlineData("orders:*", null, null)]
     public void Resolve_Acl_MatchesWhatWasMeantOrFails(string name, string? host, string? expected)
@@ -88,6 +92,20 @@ public class NameTranslatorTests
         }
 
         string Draw() => string.Concat(random.GetItems(parts, random.Next(1, 5)));
+    }
+
+    [Fact]
+    public void Resolve_RandomNamesAsShown_FindsTheirQueues()
+    {
+        var random = new Random(2);
+        string[] parts = [".", "_", "._.", "/", " ", "é", "a", "(", ")", "*"];
+        for (var i = 0; i < 2_000; i++)
+        {
+            var name = new QueueName(Draw([.. parts, " (vhost ", " (vhost a)"]), i % 2 == 0 ? "/" : Draw(parts));
+            Assert.Equal((name, name.ToStoredName()), (name, _names.Resolve($"{name}", null)));
+        }
+
+        string Draw(string[] from) => string.Concat(random.GetItems(from, random.Next(1, 5)));
     }
 
     [Theory]

@@ -7,7 +7,10 @@ using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Services.Fetching;
 
-/// <summary>Finds offsets: the earliest, the latest, and the first record at or after a time. Linearizable.</summary>
+/// <summary>
+/// Finds offsets: the earliest, the latest, and the first record at or after a time. Linearizable, unless the caller
+/// allows a stale answer.
+/// </summary>
 internal sealed class OffsetService(ClientServices services)
 {
     private const long Latest = -1;
@@ -54,6 +57,11 @@ internal sealed class OffsetService(ClientServices services)
             return Answer(wanted, services.Metadata.UnknownPartition(wanted.Topic, wanted.Partition, wanted.TopicId).Code, NoneFound, NoneFound);
         }
 
+        if (wanted is { AllowsStale: true, Timestamp: Latest })
+        {
+            return await ReadStaleAsync(partition, wanted, request.ReadsUncommitted);
+        }
+
         // Also before a search: a deposed leader's "no such record" would make the caller skip or trim newer ones.
         var isUncommitted = request.ReadsUncommitted;
         var (code, latest) = await LeaderRead.ReadLatestAsync(services, partition, isUncommitted);
@@ -63,17 +71,37 @@ internal sealed class OffsetService(ClientServices services)
         if (wanted.CountFrom is { } from && found is { Error: ErrorCode.None, Offset: not NoneFound })
         {
             var first = wanted.Timestamp == Latest ? from : Math.Max(from, found.Offset);
-            return found with { Records = await CountAsync(partition, first, latest) };
+            return await services.Shards.AskAsync(partition.Group, shard =>
+                FindLed(shard, partition) is { } led ? Measure(led, wanted, found, first, latest) : found);
         }
 
         return findsNewest ? await SearchNewestAsync(request, partition, found) : found;
     }
 
-    private Task<long?> CountAsync(PartitionInfo info, long first, long end) => services.Shards.AskAsync(
-        info.Group,
-        shard => shard.Find(info.Group) is { IsReadyToServe: true, Machine: Partition partition }
-            ? partition.Records.Count(Math.Max(first, partition.FirstOffset), end)
-            : (long?)null);
+    private Task<ListedOffset> ReadStaleAsync(PartitionInfo info, ListOffsetsPartition wanted, bool isUncommitted) =>
+        services.Shards.AskAsync(info.Group, shard =>
+        {
+            if (FindLed(shard, info) is not { } led)
+            {
+                return Answer(wanted, ErrorCode.NotLeader, NoneFound, NoneFound);
+            }
+
+            var end = LatestOffsetWork.EndOf(led, isUncommitted);
+            var found = Answer(wanted, ErrorCode.None, end, NoneFound);
+            return wanted.CountFrom is { } from ? Measure(led, wanted, found, from, end) : found;
+        });
+
+    private static Partition? FindLed(Shard shard, PartitionInfo info) =>
+        shard.Find(info.Group) is { IsReadyToServe: true, Machine: Partition partition } ? partition : null;
+
+    /// <summary>Adds the record count, and the size if it is wanted. On the shard's thread; does no I/O.</summary>
+    private static ListedOffset Measure(
+        Partition partition, ListOffsetsPartition wanted, ListedOffset found, long first, long end) => found with
+        {
+            Records = partition.Records.Count(Math.Max(first, partition.FirstOffset), end),
+            LocalBytes = wanted.WithSize ? partition.Replica.Log.DiskBytes : null,
+            TieredBytes = wanted.WithSize ? partition.Remote?.BytesWithin(0, long.MaxValue) ?? 0 : null,
+        };
 
     /// <summary>A binary search over timestamps, with at most 64 index lookups.</summary>
     private async Task<ListedOffset> SearchNewestAsync(

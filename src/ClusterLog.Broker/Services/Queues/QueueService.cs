@@ -67,7 +67,16 @@ internal sealed class QueueService(ClientServices services)
         var snapshot = services.Metadata.Snapshot;
         AuthorizeDeletion(request, snapshot, name);
         request.AuditChange($"subscription:{name}", "delete the subscription and its topic");
-        await _catalog.CommitAsync(request, new DeleteQueueCommand(name, Find(snapshot, name).Id, IfIdle: false), timeoutMs);
+        var queue = Find(snapshot, name);
+
+        // The consumers of an AMQP stream have subscriptions of their own, which would keep its topic.
+        var readers = QueueRules.OwnsTopic(snapshot, queue)
+            ? snapshot.Topics[queue.Topic].Subscriptions.Where(one => QueueNames.IsReader(one.Name, queue.Topic))
+            : [];
+        foreach (var one in readers.Append(queue))
+        {
+            await _catalog.CommitAsync(request, new DeleteQueueCommand(one.Name, one.Id, IfIdle: false), timeoutMs);
+        }
     }
 
     /// <summary>Only a change is committed: a heartbeat stays in this broker's memory.</summary>

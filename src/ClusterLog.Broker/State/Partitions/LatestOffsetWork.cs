@@ -18,6 +18,10 @@ internal sealed class LatestOffsetWork(PartitionInfo address, bool isUncommitted
     /// <summary>The offset after the last record, or why it cannot be told.</summary>
     public Task<(ErrorCode Code, long Offset)> Answer => _answer.Task;
 
+    /// <summary>The offset after the last record that a reader gets. Call on the partition's shard.</summary>
+    public static long EndOf(Partition partition, bool isUncommitted) =>
+        isUncommitted ? partition.HighWatermark : Math.Max(partition.StableOffset, partition.FirstOffset);
+
     public void Run(Shard shard)
     {
         if (shard.Find(address.Group) is not { Leads: true } replica)
@@ -34,7 +38,7 @@ internal sealed class LatestOffsetWork(PartitionInfo address, bool isUncommitted
     public void Abandon() => Fail(ErrorCode.ShuttingDown, $"{address} has stopped on this broker.");
 
     protected override void OnCompleted() =>
-        _answer.TrySetResult((ErrorCode.None, isUncommitted ? _partition!.HighWatermark : Math.Max(_partition!.StableOffset, _partition.FirstOffset)));
+        _answer.TrySetResult((ErrorCode.None, EndOf(_partition!, isUncommitted)));
 
     protected override void OnFailed(ErrorCode code, string message) => _answer.TrySetResult((code, -1));
 }

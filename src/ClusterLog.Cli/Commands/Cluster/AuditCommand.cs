@@ -47,16 +47,25 @@ internal static class AuditCommand
                 From = parse.GetValue(from) ?? (follows ? StartPosition.Latest : StartPosition.Earliest),
                 UntilEnd = !follows,
             };
-            return RunAsync(new CommandContext(host, parse), options, Matches, parse.GetValue(last) ?? LastDefault, cancellationToken);
+            var context = new CommandContext(host, parse);
+            var prefix = WithStoredName(context, parse.GetValue(resource) ?? "");
+            return RunAsync(context, options, Matches, parse.GetValue(last) ?? LastDefault, cancellationToken);
 
             bool Matches(AuditLine line) =>
                 (parse.GetValue(principal) is not { } user || line.Principal == user || line.Principal == $"User:{user}")
                 && line.Action.Equals(parse.GetValue(action) ?? line.Action, StringComparison.OrdinalIgnoreCase)
-                && line.Resource.StartsWith(parse.GetValue(resource) ?? "", StringComparison.Ordinal)
+                && line.Resource.StartsWith(prefix, StringComparison.Ordinal)
                 && line.Outcome == (parse.GetValue(outcome) ?? line.Outcome);
         });
         return command;
     }
+
+    /// <summary>Events hold the stored names of queues, and are shown with the given ones.</summary>
+    private static string WithStoredName(CommandContext context, string resource) =>
+        resource.Split(':', 2) is [("topic" or "subscription") and var kind, var name]
+        && QueueName.Fits(QueueName.Split(name, null))
+            ? $"{kind}:{context.Names.Translator.Resolve(name, null)}"
+            : resource;
 
     private static async Task<int> RunAsync(
         CommandContext context, ConsumeOptions options, Func<AuditLine, bool> matches, int last, CancellationToken cancellationToken)

@@ -9,17 +9,16 @@ internal static class GroupArgument
     /// <summary>The name of a group, and the option that lifts the naming rule.</summary>
     public static (Argument<string> Name, Option<bool> AnyName) Create(CliHost host)
     {
-        var argument = new Argument<string>("GROUP") { Description = "Group name", HelpName = "GROUP" };
-        var anyName = new Option<bool>("--any-name") { Description = "Accept a name that only Kafka clients can use, such as app:billing" };
+        var argument = new NameArgument { Description = "Group name", HelpName = "GROUP" };
         argument.Validators.Add(result =>
         {
-            if (result.GetResult(anyName) is not { Implicit: false } || result.Tokens is [{ Value: "" }])
+            if (result.Tokens is [{ Value: "" }])
             {
                 NameRule.For("group")(result);
             }
         });
         argument.CompletionSources.Add(context => Complete(host, context));
-        return (argument, anyName);
+        return (argument, argument.AnyName);
     }
 
     /// <summary>The same as an option, for a command that works without a group too.</summary>
@@ -36,4 +35,13 @@ internal static class GroupArgument
         context,
         static async (cluster, cancellationToken) =>
             (await cluster.ListGroupsAsync(cancellationToken)).Select(static group => group.Name));
+
+    /// <summary>Takes a name that only Kafka clients can use if <see cref="GivenNameCheck"/> finds the group.</summary>
+    internal sealed class NameArgument() : Argument<string>("GROUP")
+    {
+        public Option<bool> AnyName { get; } = new("--any-name")
+        {
+            Description = "Accept a name that only Kafka clients can use, such as app:billing, if no group has it",
+        };
+    }
 }

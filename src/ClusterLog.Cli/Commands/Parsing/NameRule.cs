@@ -13,9 +13,12 @@ internal static class NameRule
     {
         if (result.Tokens.Count == 1 && !TopicName.IsValid(result.Tokens[0].Value))
         {
-            result.AddError(
-                $"A {kind}'s name is 1 to {ProtocolLimits.TopicNameLengthMax} letters, digits, '.', '_' or '-', "
-                + $"and not '.' or '..'; found '{PrintableText.Shorten(result.Tokens[0].Value)}'.");
+            result.AddError(Describe(kind, result.Tokens[0].Value));
         }
     };
+
+    /// <summary>The error for a name that breaks the rule.</summary>
+    public static string Describe(string kind, string name) =>
+        $"A {kind}'s name is 1 to {ProtocolLimits.TopicNameLengthMax} letters, digits, '.', '_' or '-', "
+        + $"and not '.' or '..'; found '{PrintableText.Shorten(name)}'.";
 }

@@ -27,17 +27,18 @@ internal static class SubscriptionCreateCommand
         };
         command.Details = SubscriptionConfigOption.Settings
             + ". The dead-letter topic (default: NAME.dead) is created if it does not exist.";
-        command.SetAction((parse, cancellationToken) => RunAsync(
-            new CommandContext(host, parse),
-            parse.GetRequiredValue(subscription),
-            parse.GetRequiredValue(topic),
-            new SubscriptionOptions
+        command.SetAction((parse, cancellationToken) =>
+        {
+            var context = new CommandContext(host, parse);
+            var virtualHost = VirtualHostOption.Of(parse.CommandResult);
+            var options = new SubscriptionOptions
             {
                 From = parse.GetValue(from) ?? StartPosition.Earliest,
-                Settings = parse.GetValue(config) ?? [],
-            },
-            parse.GetValue(ifNotExists),
-            cancellationToken));
+                Settings = context.Names.Translator.ResolveIfKnown(parse.GetValue(config) ?? [], virtualHost),
+            };
+            var (name, source) = (parse.GetRequiredValue(subscription), parse.GetRequiredValue(topic));
+            return RunAsync(context, name, source, options, parse.GetValue(ifNotExists), cancellationToken);
+        });
         return command;
     }
 

@@ -32,7 +32,8 @@ internal static class TopicListCommand
         else if (topics.Length == 0)
         {
             // On standard error: to a script that counts lines, no topics are no lines.
-            await context.Console.Error.WriteLineAsync("No topics yet. Create one: clusterlog topic create NAME");
+            await context.Console.Error.WriteLineAsync(
+                "No topics yet, or you have no access to any. Create one: clusterlog topic create NAME");
         }
         else
         {

@@ -23,6 +23,17 @@ public sealed record PartitionDescription(
     /// </summary>
     public long? Records => CountedRecords ?? LatestOffset?.Value - EarliestOffset?.Value;
 
+    /// <summary>
+    /// The size of the leader's log in bytes, without indexes. Deleted records count until their segment is removed.
+    /// Null if the leader did not answer or is too old to report it.
+    /// </summary>
+    public long? LocalBytes { get; init; }
+
+    /// <summary>
+    /// The bytes in the object store, including those that are also still local. Null like <see cref="LocalBytes"/>.
+    /// </summary>
+    public long? TieredBytes { get; init; }
+
     /// <summary>The records as the leader counted them; null if the leader is too old to count.</summary>
     internal long? CountedRecords { get; init; }
 }

@@ -43,6 +43,8 @@ internal sealed class TopicDescriber(ClusterAccess access)
                         ?? (isNew ? partition.LatestOffset : -1)))
                 {
                     CountedRecords = latest.GetValueOrDefault(partition.Partition)?.Records,
+                    LocalBytes = latest.GetValueOrDefault(partition.Partition)?.LocalBytes,
+                    TieredBytes = latest.GetValueOrDefault(partition.Partition)?.TieredBytes,
                 }),
             ])
         {

@@ -1,3 +1,5 @@
+using ClusterLog.Client.Managing;
+
 namespace ClusterLog.Client;
 
 /// <summary>A topic with its partitions.</summary>
@@ -14,4 +16,10 @@ public sealed record TopicDescription(string Name, int ReplicaCount, IReadOnlyLi
 
     /// <summary>The unique id. A topic created again under this name has another. Empty if brokers are too old to send ids.</summary>
     public Guid Id { get; init; }
+
+    /// <summary>The sum of <see cref="PartitionDescription.LocalBytes"/>; null if a part is not known.</summary>
+    public long? LocalBytes => TopicMeter.Total(Partitions, static one => one.LocalBytes);
+
+    /// <summary>The sum of <see cref="PartitionDescription.TieredBytes"/>; null if a part is not known.</summary>
+    public long? TieredBytes => TopicMeter.Total(Partitions, static one => one.TieredBytes);
 }

@@ -17,6 +17,16 @@ internal sealed partial record ListOffsetsPartition(string Topic, int Partition,
     /// Also <see href="docs/glossary.md#what-counts-as-a-record">count the records</see> from this offset to the end,
     /// or from the record found by time if that is later.
     /// </summary>
-    [WireOptional]
+    [WireOptional(IfNull = NullField.OmitRest)]
     public long? CountFrom { get; init; }
+
+    /// <summary>With <c>countFrom</c>: also report the partition's size.</summary>
+    [WireOptional]
+    public bool WithSize { get; init; }
+
+    /// <summary>
+    /// With <c>countFrom</c> and timestamp -1: skip the leadership check, so that an idle partition stays idle.
+    /// </summary>
+    [WireOptional]
+    public bool AllowsStale { get; init; }
 }

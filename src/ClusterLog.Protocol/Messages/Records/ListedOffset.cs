@@ -12,6 +12,14 @@ internal sealed partial record ListedOffset(string Topic, int Partition, ErrorCo
     /// <summary>
     /// The count for <c>countFrom</c>, without transaction markers and aborted records. Brokers up to 0.2.0 omit it.
     /// </summary>
-    [WireOptional]
+    [WireOptional(IfNull = NullField.OmitRest)]
     public long? Records { get; init; }
+
+    /// <summary>For <c>withSize</c>: the bytes of the leader's log.</summary>
+    [WireOptional(IfNull = NullField.OmitRest)]
+    public long? LocalBytes { get; init; }
+
+    /// <summary>For <c>withSize</c>: the bytes in the object store.</summary>
+    [WireOptional]
+    public long? TieredBytes { get; init; }
 }
