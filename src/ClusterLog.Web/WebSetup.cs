@@ -3,6 +3,7 @@ using ClusterLog.Web.Api;
 using ClusterLog.Web.Safety;
 using ClusterLog.Web.Sessions;
 using ClusterLog.Web.Ui;
+using ClusterLog.Web.Ui.Layout;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.DataProtection.XmlEncryption;
@@ -36,9 +37,15 @@ internal static class WebSetup
 
     public static void Map(WebApplication application)
     {
+        var hasConsole = application.Services.GetRequiredService<WebOptions>().HasConsole;
+        if (hasConsole)
+        {
+            application.UseMiddleware<UnknownAddresses>();
+        }
+
         application.UseMiddleware<ProblemResponses>().UseMiddleware<ConnectionLimit>().UseMiddleware<BrowserGuard>().UseMiddleware<CallerAuthentication>();
         ApiSetup.Map(application);
-        if (application.Services.GetRequiredService<WebOptions>().HasConsole)
+        if (hasConsole)
         {
             application.UseAntiforgery();
             LoginEndpoints.Map(application);

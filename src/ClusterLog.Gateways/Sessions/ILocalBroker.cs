@@ -114,6 +114,9 @@ internal interface ILocalBroker
     /// <summary>What the ACLs say; true unless they are enforced. Not audited.</summary>
     bool Allows(GatewayCaller caller, AclResourceType type, string name, AclOperation operation);
 
+    /// <summary>Whether <see cref="Allows"/> is true for at least one name, which need not exist.</summary>
+    bool AllowsAny(GatewayCaller caller, AclResourceType type, AclOperation operation);
+
     /// <summary>Audits a denial of <paramref name="action"/> and fails with AccessDenied, unless the ACLs allow it.</summary>
     void Authorize(GatewayCaller caller, string action, AclResourceType type, string name, AclOperation operation);
 }

@@ -195,6 +195,10 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
         Services.Options.Authorization.Mode != AuthorizationMode.Enforce
         || (Services.Metadata.HasCaughtUp && AccessOf(caller, "").Allows(type, name, operation));
 
+    public bool AllowsAny(GatewayCaller caller, AclResourceType type, AclOperation operation) =>
+        Services.Options.Authorization.Mode != AuthorizationMode.Enforce
+        || Security.AllowsAny(caller.Session.User, caller.Address.ToString(), type, operation);
+
     public void Authorize(GatewayCaller caller, string action, AclResourceType type, string name, AclOperation operation)
     {
         if (Services.Options.Authorization.Mode != AuthorizationMode.Off && AccessOf(caller, action).Refuse(type, name, operation) is { } refusal)

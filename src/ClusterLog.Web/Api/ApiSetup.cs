@@ -37,6 +37,7 @@ internal static class ApiSetup
         TopicRoutes.Map(api);
         RecordRoutes.Map(api);
         SubscriptionRoutes.Map(api);
+        QueueAdminRoutes.Map(api);
         QueueRoutes.Map(api);
         DeadLetterRoutes.Map(api);
         RoutingRoutes.Map(api);

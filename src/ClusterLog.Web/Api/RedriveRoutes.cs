@@ -38,6 +38,7 @@ internal static class RedriveRoutes
         }
 
         var offsets = Require.Items(body.Offsets, "offsets").ToHashSet();
+        var topic = call.Names.Resolve(body.Topic);
         SortedSet<long> missing = [.. offsets];
         options = options with { Where = IsNamed, RecordsMax = body.Limit ?? offsets.Count };
         var result = await call.Admin.RedriveAsync(subscription, options, call.Aborted);
@@ -53,7 +54,7 @@ internal static class RedriveRoutes
 
         bool IsNamed(ConsumedRecord letter)
         {
-            var isNamed = (body.Topic is null || letter.Topic == body.Topic) && offsets.Contains(letter.Offset.Value);
+            var isNamed = (topic is null || letter.Topic == topic) && offsets.Contains(letter.Offset.Value);
             if (isNamed)
             {
                 missing.Remove(letter.Offset.Value);

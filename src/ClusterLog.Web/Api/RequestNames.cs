@@ -24,14 +24,22 @@ internal sealed record RequestNames(NameTranslator Translator, string? VirtualHo
 
     private static readonly string[] PathParameters = ["topic", "subscription"];
 
+    /// <summary>Names that are not translated, but can also be "." or "..".</summary>
+    private static readonly string[] PlainParameters = ["group", "user", "role"];
+
     /// <summary>The routes that have queue names only in their body.</summary>
-    private static readonly string[] BodyRoutes = ["createSubscription", "resetGroup", "addAcls", "removeAcls"];
+    private static readonly string[] BodyRoutes =
+        ["createQueue", "createSubscription", "resetGroup", "addAcls", "removeAcls"];
 
     /// <summary>The query parameters that a route takes for its queue names.</summary>
-    public static string[] QueryParametersOf(string? pattern, string? operationId) =>
-        PathParameters.Any(name => pattern?.Contains($"{{{name}}}", StringComparison.Ordinal) == true)
-            ? [VirtualHostParameter, NameParameter]
-            : BodyRoutes.Contains(operationId) ? [VirtualHostParameter] : [];
+    public static string[] QueryParametersOf(string? pattern, string? operationId)
+    {
+        var hasQueue = PathParameters.Any(IsInPath);
+        string[] host = hasQueue || BodyRoutes.Contains(operationId) ? [VirtualHostParameter] : [];
+        return hasQueue || PlainParameters.Any(IsInPath) ? [.. host, NameParameter] : host;
+
+        bool IsInPath(string name) => pattern?.Contains($"{{{name}}}", StringComparison.Ordinal) == true;
+    }
 
     /// <summary>Replaces the given name among the route values by its stored name.</summary>
     public static RequestNames Resolve(HttpRequest request, NameTranslator translator)
@@ -43,6 +51,14 @@ internal sealed record RequestNames(NameTranslator Translator, string? VirtualHo
             {
                 request.RouteValues[parameter] = names.Resolve(NameIn(segment, request.Query[NameParameter]));
             }
+        }
+
+        var plain = Array.FindAll(PlainParameters, request.RouteValues.ContainsKey);
+        if (plain.Length > 0 && !PathParameters.Any(request.RouteValues.ContainsKey))
+        {
+            var parameter = Array.Find(plain, one => request.RouteValues[one] is "-") ?? plain[0];
+            var segment = (string)request.RouteValues[parameter]!;
+            request.RouteValues[parameter] = NameIn(segment, request.Query[NameParameter]);
         }
 
         return names;
@@ -64,7 +80,7 @@ internal sealed record RequestNames(NameTranslator Translator, string? VirtualHo
                 In = ParameterLocation.Query,
                 Schema = new OpenApiSchema { Type = JsonSchemaType.String },
                 Description = name == NameParameter
-                    ? "The queue's name, if the path has '-' in its place."
+                    ? "The name, if the path has '-' in its place."
                     : "The AMQP virtual host of the queues in the path and the body.",
             });
         }

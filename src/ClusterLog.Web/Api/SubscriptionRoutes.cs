@@ -13,8 +13,6 @@ internal static class SubscriptionRoutes
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/queues", ListQueuesAsync).WithTags("Queues")
-            .Named("listQueues", "List the queues of all protocols under the names that their users gave them");
         var all = api.MapGroup("/subscriptions").WithTags("Subscriptions");
         all.MapList("", static call => call.Admin.ListSubscriptionsAsync(call.Aborted), static one => one.Name).Named("listSubscriptions", "List subscriptions");
         all.MapPost("", CreateAsync).Named("createSubscription", "Create a subscription");
@@ -49,17 +47,13 @@ internal static class SubscriptionRoutes
             .Named("traceRecord", "List one record's leases and failures");
     }
 
-    private static async Task<Page<QueueSummary>> ListQueuesAsync(
-        ApiCall call, int? limit, string? cursor, string? vhost)
-    {
-        var queues = await call.Admin.Queues.ListAsync(call.Aborted);
-        return new PageQuery(limit, cursor).Of(
-            queues.Where(queue => vhost is null || queue.VirtualHost == vhost), static queue => queue.StoredName);
-    }
-
     private static async Task<Created> CreateAsync(ApiCall call, NewSubscription body)
     {
-        var options = new SubscriptionOptions { From = call.Position(body.From?.Text ?? "earliest"), Settings = Require.Settings(body.Settings) };
+        var options = new SubscriptionOptions
+        {
+            From = call.Position(body.From?.Text ?? "earliest"),
+            Settings = call.Names.Translator.ResolveIfKnown(Require.Settings(body.Settings), call.Names.VirtualHost),
+        };
         var topic = call.Names.ResolveTopics(body.Topic);
         await call.Admin.CreateSubscriptionAsync(body.Name, topic, options, call.Aborted);
         return TypedResults.Created($"{ApiSetup.Root}/subscriptions/{Uri.EscapeDataString(body.Name)}");

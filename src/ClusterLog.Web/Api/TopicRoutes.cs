@@ -13,10 +13,10 @@ internal static class TopicRoutes
     public static void Map(IEndpointRouteBuilder api)
     {
         var topics = api.MapGroup("/topics").WithTags("Topics");
-        topics.MapList("", static call => call.Admin.ListTopicsAsync(call.Aborted), static one => one.Name).Named("listTopics", "List topics");
+        topics.MapGet("", ListAsync).Named("listTopics", "List topics with their record counts and sizes");
         topics.MapPost("", CreateAsync).Named("createTopic", "Create a topic");
         topics.MapGet("/{topic}", static (ApiCall call, string topic) => call.Admin.DescribeTopicAsync(topic, call.Aborted))
-            .Named("describeTopic", "Get a topic's settings, leaders and offsets");
+            .Named("describeTopic", "Get a topic's settings, leaders, offsets and size");
         topics.MapDelete("/{topic}", static (ApiCall call, string topic) => call.Admin.DeleteTopicAsync(topic, call.Aborted).NoContentAsync())
             .Named("deleteTopic", "Delete a topic");
         topics.MapPatch("/{topic}/config", static (ApiCall call, string topic, Dictionary<string, ScalarText> body) =>
@@ -36,6 +36,13 @@ internal static class TopicRoutes
         topics.MapDelete("/{topic}/partitions/{partition}/move", static (ApiCall call, string topic, int partition) =>
                 call.Admin.CancelMoveAsync(new(topic, partition), call.Aborted).NoContentAsync())
             .Named("cancelMove", "Cancel a move");
+    }
+
+    private static async Task<Page<TopicSummary>> ListAsync(ApiCall call, int? limit, string? cursor)
+    {
+        var topics = await call.Admin.ListTopicsAsync(call.Aborted);
+        var page = new PageQuery(limit, cursor).Of(topics, static one => one.Name);
+        return page with { Items = await call.Admin.MeasureTopicsAsync(page.Items, call.Aborted) };
     }
 
     private static async Task<Created<TopicDescription>> CreateAsync(ApiCall call, HttpResponse response, NewTopic body)

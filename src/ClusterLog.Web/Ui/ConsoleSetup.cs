@@ -1,4 +1,4 @@
-using ClusterLog.Protocol;
+using ClusterLog.Protocol.Naming;
 using ClusterLog.Web.Ui.Cluster;
 using ClusterLog.Web.Ui.Controls;
 using ClusterLog.Web.Ui.Layout;
@@ -54,16 +54,16 @@ internal static class ConsoleSetup
             // Compressing secrets together with text that others wrote would leak them through message sizes.
             server.DisableWebSocketCompression = true;
             server.ContentSecurityFrameAncestorsPolicy = null;
-        });
+        }).Add(UnknownAddresses.SuppressRoute);
     }
 
     /// <summary>An address can have a queue's given name and <c>vhost</c>. Pages use stored names.</summary>
     private static Task RedirectToStoredNameAsync(HttpContext context, RequestDelegate next)
     {
-        var request = context.Request;
+        var (request, names) = (context.Request, new NameTranslator(static _ => null));
         if (!Array.Exists(QueuePages, path => request.Path.StartsWithSegments(path))
             || request.Query["name"] is not [{ Length: > 0 } name]
-            || (QueueName.Resolve(name, request.Query["vhost"]) is var stored && stored == name))
+            || (names.Resolve(name, request.Query["vhost"]) is var stored && stored == name))
         {
             return next(context);
         }

@@ -51,6 +51,7 @@ public sealed partial class ConsoleAccessTests(AccessCluster cluster) : IClassFi
         Of("/quotas", Describe) with { Lists = AccessScene.Creator },
         Of("/tenants", Describe) with { Lists = "b-shop" },
         Of("/audit", Describe),
+        Of("/{*Address}", "") with { OpenBecause = "It says only that the page does not exist." },
         new("/login", "", GetLoginPageAsync) { OpenBecause = "It is the login." },
     ]);
 

@@ -42,6 +42,11 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
         Of("tail", "GET topics/$/tail?from=earliest", "Read Topic b-shop"),
         Of("getByKey", "GET topics/$/latest?key=k", "Read Topic b-shop", "409"),
         List("listQueues", "queues", "Describe Subscription b-shop"),
+        Of("createQueue", "POST queues {'name':'$-new'}",
+            "Create Subscription b-shop-new, Read Topic b-shop-new, Create Topic b-shop-new"),
+        Of("describeQueue", "GET queues/$", "Describe Subscription b-shop"),
+        Of("purgeQueue", "DELETE queues/$/records", Change),
+        Of("deleteQueue", "DELETE queues/$", "Delete Subscription b-shop, Delete Topic b-shop"),
         List("listSubscriptions", "subscriptions", "Describe Subscription b-shop"),
         Of("createSubscription", "POST subscriptions {'name':'$-new','topic':'$'}",
             "Create Subscription b-shop-new, Read Topic b-shop, Write Topic b-shop-new.dead, "

@@ -118,7 +118,7 @@ public sealed class RouteTests(SecureCluster secure)
         "createExchange" => "{'name':'x','type':'fanout'}",
         "createBinding" or "deleteBinding" => "{'source':'vault','destination':'vault'}",
         "createSnsSubscription" => "{'topic':'vault','queue':'vault'}",
-        "createTopic" or "createSnsTopic" or "createTenant" => "{'name':'x'}",
+        "createTopic" or "createQueue" or "createSnsTopic" or "createTenant" => "{'name':'x'}",
         "configureTopic" or "configureSubscription" => "{'overflow':'hold'}",
         "resizeTopic" => "{'partitions':2}",
         "trimTopic" => "{'before':'latest'}",

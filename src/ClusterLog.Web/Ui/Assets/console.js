@@ -15,6 +15,16 @@
     localStorage.setItem('theme', root.dataset.theme);
   }
 
+  // On a phone the navigation is behind a button, and closes when a link is followed.
+  function toggleMenu(event) {
+    const menu = document.getElementById('menu');
+    if (event.target.closest('#menu')) {
+      menu.ariaExpanded = String(menu.ariaExpanded !== 'true');
+    } else if (event.target.closest('aside a')) {
+      menu.ariaExpanded = 'false';
+    }
+  }
+
   function handleShortcut(event) {
     if (event.ctrlKey || event.metaKey || event.altKey || event.target.closest('input, textarea, select, dialog, [role=dialog]')) {
       return;
@@ -74,6 +84,7 @@
   };
 
   document.addEventListener('click', (event) => event.target.closest('#theme') && switchTheme());
+  document.addEventListener('click', toggleMenu);
   document.addEventListener('keydown', handleShortcut);
   document.addEventListener('visibilitychange', reportVisibility);
   document.addEventListener('DOMContentLoaded', () => window.Blazor?.start({

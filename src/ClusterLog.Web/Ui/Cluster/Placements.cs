@@ -4,13 +4,14 @@ using ClusterLog.Protocol;
 namespace ClusterLog.Web.Ui.Cluster;
 
 /// <summary>The partitions to list, and the brokers that hold each.</summary>
-internal sealed class Placements(Dictionary<TopicPartition, IReadOnlyList<int>> replicas, int partitions)
+internal sealed class Placements(
+    Dictionary<TopicPartition, IReadOnlyList<int>> replicas, Dictionary<TopicPartition, int> leaders)
 {
     /// <summary>Per broker shard. Partitions without a leader or on a broker that is down are listed regardless.</summary>
     private const int UnhealthyMax = 200;
 
     /// <summary>How long to keep the list: its cost grows with the cluster, so 10,000 partitions are listed every 30 seconds.</summary>
-    public TimeSpan Lifetime => TimeSpan.FromMilliseconds(3 * partitions);
+    public TimeSpan Lifetime => TimeSpan.FromMilliseconds(3 * leaders.Count);
 
     public static async Task<Placements> LoadAsync(Admin admin, bool onlyUnhealthy, CancellationToken cancellationToken)
     {
@@ -24,12 +25,14 @@ internal sealed class Placements(Dictionary<TopicPartition, IReadOnlyList<int>> 
             replicas[new(group.Topic!, group.Partition)] = MembersOf(group);
         }
 
+        var leaders = new Dictionary<TopicPartition, int>();
         var topics = (await admin.ListPlacementsAsync(cancellationToken)).Topics;
         foreach (var topic in topics)
         {
             foreach (var partition in topic.Partitions)
             {
                 var key = new TopicPartition(topic.Name, partition.Partition);
+                leaders[key] = partition.LeaderId;
                 if (!onlyUnhealthy || partition.LeaderId == 0 || down.Overlaps(partition.Replicas) || replicas.ContainsKey(key))
                 {
                     replicas[key] = partition.Replicas;
@@ -37,8 +40,11 @@ internal sealed class Placements(Dictionary<TopicPartition, IReadOnlyList<int>> 
             }
         }
 
-        return new(replicas, topics.Sum(static topic => topic.Partitions.Count));
+        return new(replicas, leaders);
     }
+
+    /// <summary>The leader's id when the list was made; 0 if there was none.</summary>
+    public int LeaderOf(TopicPartition partition) => leaders.GetValueOrDefault(partition);
 
     /// <summary>The partitions on one broker, or on any, in order.</summary>
     public TopicPartition[] On(int? broker) =>

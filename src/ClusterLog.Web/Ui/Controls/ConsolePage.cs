@@ -115,6 +115,7 @@ public abstract class ConsolePage : ComponentBase, IAsyncDisposable
         var parameters = new DialogParameters<ConfirmByName>
         {
             { dialog => dialog.Name, Display(name) },
+            { dialog => dialog.StoredName, name },
             { dialog => dialog.Consequence, Display(consequence) },
         };
         var shown = await Dialogs.ShowAsync<ConfirmByName>(action, parameters);

@@ -67,6 +67,13 @@ internal sealed class ConsoleSession(
         return !broker.IsServing || broker.Allows(caller, AclResourceType.Cluster, SecurityNames.Any, operation);
     }
 
+    /// <summary>Whether a wildcard rule lets the user describe the type. Call it once connected.</summary>
+    public bool MayDescribeAll(AclResourceType type) =>
+        broker.Allows(_lease!.Caller, type, SecurityNames.Any, AclOperation.Describe);
+
+    /// <summary>Whether the user may describe any name of the type. Call it once connected.</summary>
+    public bool MayDescribeAny(AclResourceType type) => broker.AllowsAny(_lease!.Caller, type, AclOperation.Describe);
+
     [JSInvokable]
     public void SetVisible(bool isVisible)
     {

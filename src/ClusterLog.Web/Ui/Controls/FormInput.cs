@@ -16,6 +16,24 @@ internal static class FormInput
         : SizeParser.TryParse(text, out var bytes) ? bytes
         : throw new FormatException($"{label} must be {SizeParser.Expected}.");
 
+    /// <summary>Reads one <c>name=value</c> per line.</summary>
+    public static Dictionary<string, string> Settings(string label, string text)
+    {
+        const StringSplitOptions Trim = StringSplitOptions.TrimEntries;
+        var settings = new Dictionary<string, string>();
+        foreach (var line in text.Split('\n', Trim | StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (line.Split('=', 2, Trim) is not [{ Length: > 0 } name, var value] || !settings.TryAdd(name, value))
+            {
+                throw new FormatException(
+                    $"{label} must have one name=value per line, each name once; "
+                    + $"found '{PrintableText.Shorten(line)}'.");
+            }
+        }
+
+        return settings;
+    }
+
     public static StartPosition Position(string label, string text, TimeProvider time) =>
         StartPositionParser.TryParse(text, time.GetUtcNow(), out var position)
             ? position

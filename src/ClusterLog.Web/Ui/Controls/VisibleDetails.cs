@@ -17,14 +17,26 @@ internal sealed class VisibleDetails<T>(ConsolePage page)
     public void Show(IEnumerable<string> names)
     {
         _names = [.. names];
-        page.Refresh();
+
+        // Rows that only change places load nothing, or sorting by a figure that changes would poll without a pause.
+        if (!_names.All(_details.ContainsKey))
+        {
+            page.Refresh();
+        }
     }
 
-    public async Task LoadAsync(Func<string, CancellationToken, Task<T>> describe, CancellationToken cancellationToken)
+    public Task LoadAsync(Func<string, CancellationToken, Task<T>> describe, CancellationToken cancellationToken) =>
+        LoadAsync(_names, describe, cancellationToken);
+
+    /// <summary>Loads these rows instead of the visible ones.</summary>
+    public async Task LoadAsync(
+        IEnumerable<string> names,
+        Func<string, CancellationToken, Task<T>> describe,
+        CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(WaitMax, page.Time);
         using var link = cancellationToken.Register(timeout.Cancel);
-        _details = (await Task.WhenAll(_names.Select(DescribeAsync))).ToDictionary();
+        _details = (await Task.WhenAll(names.Select(DescribeAsync))).ToDictionary();
 
         async Task<(string, T?)> DescribeAsync(string name)
         {

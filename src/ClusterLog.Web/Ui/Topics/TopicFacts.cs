@@ -1,6 +1,6 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Managing;
 using ClusterLog.Protocol;
-using ClusterLog.Web.Records;
 using ClusterLog.Web.Ui.Controls;
 
 namespace ClusterLog.Web.Ui.Topics;
@@ -8,11 +8,12 @@ namespace ClusterLog.Web.Ui.Topics;
 /// <summary>Short descriptions of a topic, or a dash where it is not known.</summary>
 internal static class TopicFacts
 {
-    /// <summary>Counts offsets, so it is an upper bound for a compacted topic.</summary>
-    public static string Records(TopicDescription? topic) =>
-        topic is not null && TopicReader.SpansOf(topic, null) is var spans && spans.Length == topic.Partitions.Count
-            ? (Cleanup(topic).Contains("compact", StringComparison.Ordinal) ? "≤ " : "") + Format.Count(spans.Sum(static span => span.Length))
-            : Format.Unknown;
+    public static long? CountRecords(TopicDescription topic) =>
+        TopicMeter.Total(topic.Partitions, static one => one.Records);
+
+    /// <summary>Records that compaction has removed still count, so that is an upper bound.</summary>
+    public static string Records(long? count, TopicDescription? topic) =>
+        (count > 0 && Cleanup(topic).Contains("compact", StringComparison.Ordinal) ? "≤ " : "") + Format.Count(count);
 
     public static string Cleanup(TopicDescription? topic) =>
         topic?.Config.FirstOrDefault(static one => one.Key == TopicSetting.Cleanup).Value ?? Format.Unknown;
