@@ -7,7 +7,10 @@ rules:
         overrides:
           namespace: {resource: namespace}
       # Each broker reports the partitions that it leads. Leased records count, so that busy workers are not removed.
+      # The ready records of a paused subscription do not, because no worker can receive them.
       metricsQuery: >-
         sum by (subscription) (
-        clusterlog_broker_subscription_ready_records{<<.LabelMatchers>>}
+        ((0 * clusterlog_broker_subscription_ready_records{<<.LabelMatchers>>}
+        and clusterlog_broker_subscription_paused == 1)
+        or clusterlog_broker_subscription_ready_records{<<.LabelMatchers>>})
         + clusterlog_broker_subscription_leased_records{<<.LabelMatchers>>})

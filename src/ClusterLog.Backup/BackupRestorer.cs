@@ -49,6 +49,9 @@ internal sealed class BackupRestorer(ClusterAccess access, BackupRepository repo
         var busyGroups = new ConcurrentQueue<string>();
         var topics = begun.Topics.ToDictionary(static topic => topic.Name);
         var offsets = manifest.Offsets.Select(one => one with { Topic = newName ?? one.Topic, TopicCreatedAt = topics[newName ?? one.Topic].CreatedAt });
+
+        // Restoring one topic must not pause a group that exists for other topics.
+        offsets = newName is null ? offsets : offsets.Select(static one => one with { IsPaused = false });
         await BackupRun.CallEachAsync(
             offsets.GroupBy(static one => one.Group),
             (group, token) => ImportAsync(group, newName is null ? null : busyGroups, token),

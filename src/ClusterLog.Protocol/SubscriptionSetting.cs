@@ -101,6 +101,12 @@ public static class SubscriptionSetting
     /// <summary><c>true</c> deletes the queue when its last attached consumer detaches.</summary>
     public const string AutoDelete = "auto.delete";
 
+    /// <summary>
+    /// <c>true</c> stops delivery: receivers see an empty queue. Producing continues, and records in flight can still
+    /// be settled.
+    /// </summary>
+    public const string Paused = "paused";
+
     // The CLI cannot ask a broker for its help, so each name is listed here with a hint at its values.
     internal static IReadOnlyList<(string Name, string Hint)> Hints { get; } =
     [
@@ -126,6 +132,7 @@ public static class SubscriptionSetting
         (CrashIsolation, "true or false"),
         (IdleTimeout, "such as 30m"),
         (AutoDelete, "true or false"),
+        (Paused, "true or false"),
     ];
 
     /// <summary>All setting names, in the order in which brokers list them.</summary>

@@ -10,4 +10,9 @@ public class MigrationSimulationTests
     [Trait("Category", "Sweep")]
     public void Run_ProtocolChangesUnderFaults_KeepOneOwnerPerPartition(ulong seed) =>
         Assert.Null(MigrationWorkload.Run(seed, text: null).Violation);
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public void Run_PausesUnderFaults_LeaveMembersWithoutPartitions() =>
+        Assert.Null(MigrationWorkload.RunWithPauses(seed: 1, text: null).Violation);
 }

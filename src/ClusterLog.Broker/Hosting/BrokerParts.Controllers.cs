@@ -171,6 +171,7 @@ internal sealed partial class BrokerParts
                 Redrives = Clients.LeasedLetters,
                 Sync = Health.Sync,
                 Uploads = Tiering?.Quorum,
+                Pauses = new(Clients),
                 MasterKeys = Clients.MasterKeys,
                 Shares = new(Clients),
             },

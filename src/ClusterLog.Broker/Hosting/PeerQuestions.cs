@@ -52,6 +52,8 @@ internal sealed class PeerQuestions(
 
     public MasterKeySurvey? MasterKeys { get; init; }
 
+    public PauseLink? Pauses { get; init; }
+
     public ShareLeaders? Shares { get; init; }
 
     /// <summary>The answer; what cannot be read is answered in words by the metadata service.</summary>
@@ -83,6 +85,7 @@ internal sealed class PeerQuestions(
             ParticipantLink.Kind when reader.Ok && transactions is not null => transactions.AnswerAsync(request),
             SyncReport.Kind when reader.Ok && Sync is not null => ValueTask.FromResult(Sync.OnReport(peer, request)),
             UploadQuorum.Kind when reader.Ok && Uploads is not null => Uploads.AnswerAsync(request, cancellationToken),
+            PauseLink.Kind when reader.Ok && Pauses is not null => Pauses.AnswerAsync(request, cancellationToken),
             MasterKeySurvey.Kind when reader.Ok && MasterKeys is not null => ValueTask.FromResult(MasterKeys.Answer()),
             ShareLeaders.Kind when reader.Ok && Shares is not null => Shares.AnswerAsync(request),
             QuorumQuestion.Kind when reader.Ok && shards is not null => QuorumQuestion.AnswerAsync(shards),

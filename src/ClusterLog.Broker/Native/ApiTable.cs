@@ -28,7 +28,7 @@ internal sealed class ApiTable
             .. Discovery(new(services)),
             .. ProduceRoutes.Of(new(services)),
             .. Records(new(services), new(services), new(services)),
-            .. Groups(new(services)),
+            .. Groups(new(services), new(services)),
             .. Subscriptions(new(services), new(services)),
             .. CatalogRoutes.Of(new(services), new(services), new(services)),
             .. LetterRoutes.Of(new(services)),
@@ -97,7 +97,7 @@ internal sealed class ApiTable
         }),
     ];
 
-    private static ApiRoute[] Groups(GroupService groups) =>
+    private static ApiRoute[] Groups(GroupService groups, GroupPauseService pauses) =>
     [
         ApiRoute.Async<FindCoordinatorRequest>(async (request, body) =>
         {
@@ -117,8 +117,9 @@ internal sealed class ApiTable
             await groups.CommitAsync(request, body.Group, body.MemberId, body.Offsets, body.TimeoutMs, transaction: body.Transaction.ToProducer())))),
         ApiRoute.Async<DescribeGroupRequest>(async (request, body) =>
         {
-            var (state, epoch, members, offsets) = await groups.DescribeAsync(request, body.Group, body.TimeoutMs);
-            request.Succeed(new DescribeGroupResponse(state, epoch, members, offsets));
+            var group = await groups.DescribeAsync(request, body.Group, body.TimeoutMs);
+            var (state, epoch, members, offsets) = group;
+            request.Succeed(new DescribeGroupResponse(state, epoch, members, offsets) { IsPaused = group.IsPaused });
         }),
         ApiRoute.Async<ListGroupsRequest>(async (request, _) =>
         {
@@ -127,6 +128,8 @@ internal sealed class ApiTable
         }),
         ApiRoute.Command<DeleteGroupRequest, DeleteGroupResponse>((request, body) =>
             groups.DeleteAsync(request, body.Group, body.TimeoutMs)),
+        ApiRoute.Command<PauseGroupRequest, PauseGroupResponse>((request, body) =>
+            pauses.SetAsync(request, body.Group, body.IsPaused, body.TimeoutMs)),
     ];
 
     private static ApiRoute[] Subscriptions(SubscriptionService subscriptions, QueueService queues) =>

@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Services.Producing;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
 

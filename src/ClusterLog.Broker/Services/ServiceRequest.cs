@@ -230,6 +230,9 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     /// <summary>Marks this request as an administrative change, which is audited with its outcome when the request ends.</summary>
     public void AuditChange(string resource, string detail) => _change = (resource, detail);
 
+    /// <summary>Audits the marked change as successful, before the request makes another.</summary>
+    public void AuditSuccess() => Ended(ErrorCode.None);
+
     /// <summary>Every protocol calls this before it replies.</summary>
     protected void Ended(ErrorCode code)
     {

@@ -84,6 +84,10 @@ internal readonly record struct SubscribedPartition(PartitionInfo Partition, Sub
         ? [.. items.Select(item => item with { Token = Math.Max(item.Token, least) - least })]
         : items;
 
+    /// <summary>By the newest metadata, which the partition's shard follows a moment later.</summary>
+    public bool IsPausedNow(ClientServices services) =>
+        services.Metadata.Snapshot.ByGroup.GetValueOrDefault(Partition.Group)?.IsPaused(Subscription) ?? false;
+
     /// <summary>Brings a request to the partition's shard.</summary>
     /// <exception cref="BrokerException">ShuttingDown: the broker is stopping.</exception>
     public void Post(ClientServices services, IShardWork work)

@@ -41,6 +41,8 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(SubscriptionSoughtJson))]
 [JsonSerializable(typeof(WorkEventsJson))]
 [JsonSerializable(typeof(QueueChangedJson))]
+[JsonSerializable(typeof(PausedJson))]
+[JsonSerializable(typeof(GroupPausedJson))]
 [JsonSerializable(typeof(QueuePurgedJson))]
 [JsonSerializable(typeof(QueueCountJson))]
 [JsonSerializable(typeof(QueueListJson))]

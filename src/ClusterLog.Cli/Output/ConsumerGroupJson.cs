@@ -10,12 +10,18 @@ internal sealed record ConsumerGroupListJson(IReadOnlyList<ConsumerGroupSummaryJ
     public static ConsumerGroupListJson From(IReadOnlyList<ConsumerGroupSummary> groups) => new(
         [
             .. groups.Select(static group => new ConsumerGroupSummaryJson(
-                group.Name, ConsumerGroupText.State(group.State), group.MemberCount, group.Epoch, group.Coordinator)),
+                group.Name, ConsumerGroupText.State(group.State), group.MemberCount, group.Epoch, group.Coordinator)
+            {
+                IsPaused = group.IsPaused,
+            }),
         ]);
 }
 
 /// <summary>A group in a list.</summary>
-internal sealed record ConsumerGroupSummaryJson(string Name, string State, int Members, long Epoch, int Coordinator);
+internal sealed record ConsumerGroupSummaryJson(string Name, string State, int Members, long Epoch, int Coordinator)
+{
+    public bool IsPaused { get; init; }
+}
 
 /// <summary>A group, as `group describe` writes it; its lag is null while a partition is unanswered.</summary>
 internal sealed record ConsumerGroupJson(
@@ -26,7 +32,8 @@ internal sealed record ConsumerGroupJson(
     double? TimeLagSeconds,
     IReadOnlyList<ConsumerGroupMemberJson> Members,
     IReadOnlyList<ConsumerGroupPartitionJson> Partitions,
-    IReadOnlyList<string> Unanswered)
+    IReadOnlyList<string> Unanswered,
+    bool IsPaused)
 {
     /// <summary>Takes over what the client told.</summary>
     public static ConsumerGroupJson From(ConsumerGroupDescription group) => new(
@@ -37,7 +44,8 @@ internal sealed record ConsumerGroupJson(
         group.Unanswered.Count > 0 ? null : group.Partitions.Max(static partition => partition.TimeLag)?.TotalSeconds,
         [.. group.Members.Select(ConsumerGroupMemberJson.From)],
         [.. group.Partitions.Select(ConsumerGroupPartitionJson.From)],
-        [.. group.Unanswered.Select(static partition => partition.ToString())]);
+        [.. group.Unanswered.Select(static partition => partition.ToString())],
+        group.IsPaused);
 }
 
 /// <summary>A member of a group; texts that it does not tell are empty.</summary>

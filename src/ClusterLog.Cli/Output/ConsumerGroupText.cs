@@ -26,8 +26,8 @@ internal static class ConsumerGroupText
         var table = new TextTable("GROUP", "STATE", ">MEMBERS", ">COORDINATOR");
         foreach (var group in groups)
         {
-            table.Add(
-                group.Name, StateCell(group.State), TopicText.Number(group.MemberCount), TopicText.Number(group.Coordinator));
+            var state = StateCell(group.State, group.IsPaused);
+            table.Add(group.Name, state, TopicText.Number(group.MemberCount), TopicText.Number(group.Coordinator));
         }
 
         var text = new StringBuilder();
@@ -39,7 +39,7 @@ internal static class ConsumerGroupText
     public static string Describe(ConsumerGroupDescription group, Palette palette)
     {
         var text = new StringBuilder();
-        var state = StateCell(group.State);
+        var state = StateCell(group.State, group.IsPaused);
         text.Append(palette.Paint(Tone.Strong, group.Name)).Append(": ").Append(palette.Paint(state.Tone, state.Text))
             .Append(", ").Append(HumanFormat.Count(group.Members.Count, "member"))
             .Append(", ").Append(HumanFormat.Count(group.Partitions.Sum(static one => one.Lag ?? 0), "record")).Append(" behind");
@@ -91,7 +91,7 @@ internal static class ConsumerGroupText
         text.Append(changes.IsDone
             ? $"Set {count} of group {name}.\n"
             : $"Nothing was changed: {count} of group {name} would be set.\n");
-        if (!changes.IsDone && changes.MemberCount > 0)
+        if (changes is { IsDone: false, IsPaused: false, MemberCount: > 0 })
         {
             var members = HumanFormat.Count(changes.MemberCount, "member");
             text.Append(palette.Paint(Tone.Warning, $"Stop its {members} first.")).Append('\n');
@@ -108,6 +108,9 @@ internal static class ConsumerGroupText
             ? $"{text} ({HumanFormat.Count(Math.Abs(count), "record")})"
             : text;
     }
+
+    private static Cell StateCell(GroupState state, bool isPaused) =>
+        isPaused ? new(state == GroupState.Rebalancing ? "pausing" : "paused", Tone.Warning) : StateCell(state);
 
     private static Cell StateCell(GroupState state) => new(State(state), state switch
     {
@@ -158,6 +161,11 @@ internal static class ConsumerGroupText
     /// <summary>Records that nobody will process, and offsets at which consumers fail.</summary>
     private static void AppendWarnings(StringBuilder text, ConsumerGroupDescription group, Palette palette)
     {
+        if (group.ResumeWarning is { } advice)
+        {
+            text.Append(palette.Paint(Tone.Warning, advice)).Append('\n');
+        }
+
         foreach (var partition in group.Partitions)
         {
             var warning = partition switch

@@ -16,7 +16,8 @@ internal sealed record QueueSummaryJson(
     long InFlight,
     long? DeadLetters,
     int Consumers,
-    IReadOnlyList<string> Unanswered)
+    IReadOnlyList<string> Unanswered,
+    bool IsPaused)
 {
     public static QueueSummaryJson From(QueueSummary queue) => new(
         queue.Name,
@@ -30,5 +31,6 @@ internal sealed record QueueSummaryJson(
         queue.Depth.InFlight,
         queue.DeadLetters,
         queue.Depth.Consumers,
-        [.. queue.Unanswered.Select(static partition => partition.ToString())]);
+        [.. queue.Unanswered.Select(static partition => partition.ToString())],
+        queue.IsPaused);
 }

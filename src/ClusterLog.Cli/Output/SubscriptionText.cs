@@ -23,7 +23,8 @@ internal static class SubscriptionText
         var table = new TextTable(["SUBSCRIPTION", "TOPIC", .. Figures, ">DEAD LETTERS"]);
         foreach (var subscription in subscriptions)
         {
-            table.Add([subscription.Name, subscription.Topic, .. Row(subscription.Partitions), Letters(subscription)]);
+            var name = subscription.Name + PausedNote(subscription);
+            table.Add([name, subscription.Topic, .. Row(subscription.Partitions), Letters(subscription)]);
         }
 
         var text = new StringBuilder();
@@ -35,7 +36,8 @@ internal static class SubscriptionText
     public static string Describe(SubscriptionDescription subscription, Palette palette)
     {
         var text = new StringBuilder();
-        text.Append(palette.Paint(Tone.Strong, subscription.Name)).Append(": to ").Append(Topics(subscription)).Append('\n')
+        text.Append(palette.Paint(Tone.Strong, subscription.Name)).Append(": to ").Append(Topics(subscription))
+            .Append(subscription.IsPaused ? palette.Paint(Tone.Warning, PausedNote(subscription)) : "").Append('\n')
             .Append(TopicText.Settings(subscription.Settings)).Append("\n\n");
         var isPattern = IsPattern(subscription);
         var table = new TextTable([isPattern ? "PARTITION" : ">PARTITION", .. Figures]);
@@ -61,6 +63,8 @@ internal static class SubscriptionText
     /// <summary>What it is to: "topic orders", or "topics orders.*".</summary>
     public static string Topics(SubscriptionDescription subscription) =>
         $"{(IsPattern(subscription) ? "topics" : "topic")} {PrintableText.Escape(subscription.Topic)}";
+
+    private static string PausedNote(SubscriptionDescription subscription) => subscription.IsPaused ? " (paused)" : "";
 
     // No name has the characters of a pattern.
     private static bool IsPattern(SubscriptionDescription subscription) => !TopicName.IsValid(subscription.Topic);

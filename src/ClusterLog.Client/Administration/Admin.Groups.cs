@@ -58,7 +58,7 @@ public sealed partial class Admin
     /// <exception cref="ClusterLogException">
     /// <see cref="ErrorCode.UnknownGroup"/>, <see cref="ErrorCode.UnknownTopic"/> or
     /// <see cref="ErrorCode.UnknownPartition"/>: the group, topic or partition does not exist.
-    /// <see cref="ErrorCode.GroupNotEmpty"/>: the group has members; stop them first.
+    /// <see cref="ErrorCode.GroupNotEmpty"/>: the group has members and is not paused.
     /// <see cref="ErrorCode.OffsetOutOfRange"/>: the offset is outside a partition's range. No offsets are changed in
     /// these cases.
     /// </exception>
@@ -72,7 +72,9 @@ public sealed partial class Admin
         var before = await (options.Create
             ? AskForGroupOrNoneAsync(coordinator, cancellationToken)
             : AskForGroupAsync(coordinator, cancellationToken)).ConfigureAwait(false);
-        ThrowIfInUse(group, before, options.DryRun);
+        before = options.DryRun
+            ? before
+            : await RequireUnusedAsync(coordinator, before, cancellationToken).ConfigureAwait(false);
         var offsets = await _access.RetryAsync(
             token => new OffsetPlanner(_access).ResetAsync(before.Offsets, options, token), cancellationToken).ConfigureAwait(false);
         return await SetAsync(coordinator, before, offsets, options.DryRun, cancellationToken).ConfigureAwait(false);
@@ -104,21 +106,27 @@ public sealed partial class Admin
 
         var coordinator = new CoordinatorLookup(_access, group);
         var before = await AskForGroupOrNoneAsync(coordinator, cancellationToken).ConfigureAwait(false);
-        ThrowIfInUse(group, before, dryRun);
+        before = dryRun
+            ? before
+            : await RequireUnusedAsync(coordinator, before, cancellationToken).ConfigureAwait(false);
         var offsets = await _access.RetryAsync(
             token => new OffsetPlanner(_access).PlaceAsync(positions, token), cancellationToken).ConfigureAwait(false);
         return await SetAsync(coordinator, before, offsets, dryRun, cancellationToken).ConfigureAwait(false);
     }
 
-    private static void ThrowIfInUse(string group, DescribeGroupResponse response, bool dryRun)
+    /// <summary>Returns the group once no member can commit any more.</summary>
+    private async Task<DescribeGroupResponse> RequireUnusedAsync(
+        CoordinatorLookup coordinator, DescribeGroupResponse group, CancellationToken cancellationToken)
     {
-        if (!dryRun && response.Members.Count > 0)
-        {
-            throw new ClusterLogException(
-                ErrorCode.GroupNotEmpty,
-                $"Offsets of group '{group}' cannot be set while it has active members ({response.Members.Count}). "
-                + "Stop its consumers first.");
-        }
+        group = await AwaitReleaseAsync(coordinator, group, cancellationToken).ConfigureAwait(false);
+        var problem = IsReleasing(group) ? "its members are still releasing their partitions. Try again."
+            : group is { IsPaused: false, Members.Count: > 0 and var count }
+                ? $"it has active members ({count}). Stop its consumers first, or pause the group."
+            : null;
+        return problem is null
+            ? group
+            : throw new ClusterLogException(
+                ErrorCode.GroupNotEmpty, $"Offsets of group '{coordinator.Group}' cannot be set while {problem}");
     }
 
     private Task<DescribeGroupResponse> AskForGroupAsync(CoordinatorLookup coordinator, CancellationToken cancellationToken) =>
@@ -159,7 +167,11 @@ public sealed partial class Admin
             await CommitAsync(coordinator, chunk, cancellationToken).ConfigureAwait(false);
         }
 
-        return new GroupOffsetChanges(changes, before.Members.Count, !dryRun) { Uncounted = uncounted };
+        return new GroupOffsetChanges(changes, before.Members.Count, !dryRun)
+        {
+            Uncounted = uncounted,
+            IsPaused = before.IsPaused,
+        };
     }
 
     private async Task CommitAsync(CoordinatorLookup coordinator, OffsetToCommit[] offsets, CancellationToken cancellationToken)

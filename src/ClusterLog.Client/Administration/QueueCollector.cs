@@ -96,6 +96,7 @@ internal static class QueueCollector
                 entry.Key.Kind == Attachment.Kind && Attachment.Of(entry).Role != AttachmentRole.Owner));
         return new(name.Name, name.VirtualHost, queue.Name, protocol, queue.Topic, depth, queue.DeadLetters)
         {
+            IsPaused = queue.IsPaused,
             Unanswered = queue.Unanswered,
             Partitions = queue.Partitions,
         };

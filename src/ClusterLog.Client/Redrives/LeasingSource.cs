@@ -15,6 +15,9 @@ internal sealed class LeasingSource(Worker worker, DeadLetterQueue? queue, Redri
     private static readonly TimeSpan Lease = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>In a move, fails if its queue only looks empty because it is paused.</summary>
+    private Func<CancellationToken, Task>? RequireNotPaused { get; init; }
+
     public static async Task<ILetterSource> OpenAsync(
         ClusterAccess access, string subscription, RedriveOptions options, CancellationToken cancellationToken)
     {
@@ -26,7 +29,10 @@ internal sealed class LeasingSource(Worker worker, DeadLetterQueue? queue, Redri
 
         if (options.IsMove)
         {
-            return new LeasingSource(new Worker(access, subscription, new() { Lease = Lease }), null, options);
+            return new LeasingSource(new Worker(access, subscription, new() { Lease = Lease }), null, options)
+            {
+                RequireNotPaused = token => RequireNotPausedAsync(access, subscription, token),
+            };
         }
 
         var letters = new DeadLetterQueue(access, subscription);
@@ -37,7 +43,13 @@ internal sealed class LeasingSource(Worker worker, DeadLetterQueue? queue, Redri
     {
         if (queue is null)
         {
-            return await worker.ReceiveAsync(lettersMax, PollInterval, cancellationToken).ConfigureAwait(false);
+            var moved = await worker.ReceiveAsync(lettersMax, PollInterval, cancellationToken).ConfigureAwait(false);
+            if (moved.Count == 0)
+            {
+                await RequireNotPaused!(cancellationToken).ConfigureAwait(false);
+            }
+
+            return moved;
         }
 
         while (await queue.TakeAsync(worker, lettersMax, cancellationToken).ConfigureAwait(false) is [_, ..] taken)
@@ -70,6 +82,17 @@ internal sealed class LeasingSource(Worker worker, DeadLetterQueue? queue, Redri
         DeadLetterQueue.FinishAsync(worker, letters, cancellationToken);
 
     public ValueTask DisposeAsync() => worker.DisposeAsync();
+
+    private static async Task RequireNotPausedAsync(
+        ClusterAccess access, string name, CancellationToken cancellationToken)
+    {
+        var found = await new SubscriptionLookup(access).FindAsync(name, cancellationToken).ConfigureAwait(false);
+        if (found.Settings.Any(static setting => setting is (SubscriptionSetting.Paused, "true")))
+        {
+            throw new ClusterLogException(
+                ErrorCode.InvalidArgument, $"Queue '{name}' is paused. Resume it to move its messages.");
+        }
+    }
 
     /// <summary>Waits for up to one lease, so that a dead run's letters are neither missed nor overtaken.</summary>
     private static async Task WaitForLeasesAsync(ClusterAccess access, string name, CancellationToken cancellationToken)

@@ -5,38 +5,77 @@ using ClusterLog.Kafka.Admin;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Kafka.Configs;
 
-/// <summary>Reads and changes the settings of groups, which need not exist.</summary>
+/// <summary>
+/// Reads and changes the settings of groups, which need not exist. <c>paused</c> is the state of an existing group, so
+/// a replacement that leaves it out does not change it.
+/// </summary>
 internal sealed class GroupConfigResource(ClientServices services) : IConfigResource
 {
+    private const string Paused = SubscriptionSetting.Paused;
+
     private readonly GroupSettingsService _settings = new(services);
+    private readonly GroupPauseService _pauses = new(services);
 
     public ConfigResourceType Type => ConfigResourceType.Group;
 
     public KafkaError ErrorOf(ErrorCode code) => code switch
     {
         ErrorCode.AccessDenied => KafkaError.GroupAuthorizationFailed,
+        ErrorCode.UnknownGroup => KafkaError.GroupIdNotFound,
+        ErrorCode.NotLeader or ErrorCode.LeaderNotAvailable => KafkaError.RequestTimedOut,
         ErrorCode.TooManyGroups or ErrorCode.CatalogFull => KafkaError.PolicyViolation,
         ErrorCode.CatalogConflict or ErrorCode.UnknownSubscription => KafkaError.RequestTimedOut,
         _ => KafkaErrors.OfConfig(code),
     };
 
-    public Task<ConfigDescription[]> DescribeAsync(KafkaCall call, string name)
+    public async Task<ConfigDescription[]> DescribeAsync(KafkaCall call, string name)
     {
         var settings = _settings.Describe(call, name);
-        return Task.FromResult<ConfigDescription[]>([.. GroupSetting.All.Select(one => Describe(settings, one))]);
+        var paused = await _pauses.IsPausedAsync(call, name)
+            ? new ConfigDescription(Paused, "true", ConfigSource.Group, ConfigType.Boolean)
+            : new ConfigDescription(Paused, "false", ConfigSource.Default, ConfigType.Boolean);
+        return [.. GroupSetting.All.Select(one => Describe(settings, one)), paused];
     }
 
-    public Task AlterAsync(KafkaCall call, string name, ConfigEdit edit)
+    public async Task AlterAsync(KafkaCall call, string name, ConfigEdit edit)
     {
-        var changes = Array.ConvertAll(edit.Resolve(static _ => null), static one => (one.Name, one.Value));
-        return _settings.AlterAsync(call, name, changes, edit.IsReplacement, edit.ValidateOnly);
+        var values = edit.Resolve(static _ => null);
+        var changes = values.Where(static one => one.Name != Paused)
+            .Select(static one => (one.Name, one.Value))
+            .ToArray();
+        if (Array.Find(values, static one => one.Name == Paused) is not { } paused)
+        {
+            await _settings.AlterAsync(call, name, changes, edit.IsReplacement, edit.ValidateOnly);
+            return;
+        }
+
+        // Invalid settings must not leave the group paused.
+        await _settings.AlterAsync(call, name, changes, edit.IsReplacement, isValidation: true);
+        var isPaused = ParsePaused(paused.Value ?? "false");
+        if (edit.ValidateOnly)
+        {
+            return;
+        }
+
+        await _pauses.SetAsync(call, name, isPaused, timeoutMs: 0);
+        if (changes.Length > 0 || edit.IsReplacement)
+        {
+            call.AuditSuccess();
+            await _settings.AlterAsync(call, name, changes, edit.IsReplacement, isValidation: false);
+        }
     }
 
     /// <summary>As in Kafka, the groups that have settings.</summary>
     public Task<IEnumerable<string>> ListAsync(KafkaCall call) => Task.FromResult(_settings.List(call));
+
+    private static bool ParsePaused(string text) => bool.TryParse(text, out var isPaused)
+        ? isPaused
+        : throw new KafkaErrorException(
+            KafkaError.InvalidConfig, $"{Paused} must be true or false; found '{PrintableText.Shorten(text)}'.");
 
     private ConfigDescription Describe(GroupSettings settings, GroupSetting setting)
     {

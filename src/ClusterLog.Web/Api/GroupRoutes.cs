@@ -15,6 +15,12 @@ internal static class GroupRoutes
             .Named("describeGroup", "Get a group's members, offsets and lag");
         groups.MapDelete("/{group}", static (ApiCall call, string group) => call.Admin.DeleteGroupAsync(group, call.Aborted).NoContentAsync())
             .Named("deleteGroup", "Delete a group without members");
+        groups.MapPost("/{group}/pause", static async (ApiCall call, string group) =>
+                new GroupPause(await call.Admin.PauseGroupAsync(group, call.Aborted)))
+            .Named("pauseGroup", "Stop delivery to a group, and wait for its members to release their partitions");
+        groups.MapPost("/{group}/resume", static (ApiCall call, string group) =>
+                call.Admin.ResumeGroupAsync(group, call.Aborted).NoContentAsync())
+            .Named("resumeGroup", "Resume delivery to a group");
         groups.MapPost("/{group}/reset", ResetAsync).Named("resetGroup", "Reset a group's offsets, or preview the change");
     }
 
@@ -30,6 +36,9 @@ internal static class GroupRoutes
             DryRun = body.DryRun,
         },
         call.Aborted);
+
+    /// <param name="IsReleased">Whether all members have released their partitions.</param>
+    internal sealed record GroupPause(bool IsReleased);
 
     internal sealed record ResetBody(
         string? Topic = null, int[]? Partitions = null, ScalarText? To = null, long? ShiftBy = null, bool Create = false, bool DryRun = false);

@@ -25,6 +25,12 @@ internal static class SubscriptionRoutes
                 call.Admin.AlterSubscriptionAsync(
                     subscription, call.Names.Resolve(Require.Settings(body)), call.Aborted))
             .Named("configureSubscription", "Change a subscription's settings");
+        one.MapPost("/pause", static (ApiCall call, string subscription) =>
+                call.Admin.PauseSubscriptionAsync(subscription, call.Aborted).NoContentAsync())
+            .Named("pauseSubscription", "Stop a subscription's delivery");
+        one.MapPost("/resume", static (ApiCall call, string subscription) =>
+                call.Admin.ResumeSubscriptionAsync(subscription, call.Aborted).NoContentAsync())
+            .Named("resumeSubscription", "Resume a subscription's delivery");
         one.MapPost("/seek", static (ApiCall call, string subscription, SeekBody body) => call.Admin.SeekSubscriptionAsync(
                 subscription,
                 call.Position(body.To.Text),

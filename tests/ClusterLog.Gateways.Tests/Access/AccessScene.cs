@@ -76,6 +76,7 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
     {
         await RestoreMetadataAsync();
         await Admin.SetGroupOffsetsAsync(Own, [At(Own), At("canary-topic")], false, Token);
+        await Admin.ResumeGroupAsync(Own, Token);
         if ((await Admin.Queues.CountAsync(Own, Token)).Ready < 4)
         {
             await using var producer = client.CreateProducer();
@@ -221,7 +222,7 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
 
         // A queue owns its topic only if they were created together.
         var isBroken = !Snapshot.Subscriptions.ContainsKey(Own)
-            || Snapshot.Subscriptions[Own].Settings.DeadLetterTopic != "canary-dead"
+            || Snapshot.Subscriptions[Own].Settings is not { DeadLetterTopic: "canary-dead", IsPaused: false }
             || Snapshot.Topics.GetValueOrDefault(Own)?.Partitions.Length > 1;
         foreach (var name in Snapshot.Topics.Keys.Where(name => IsNew(name) || (name == Own && isBroken)))
         {

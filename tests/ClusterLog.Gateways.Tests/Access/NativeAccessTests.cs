@@ -62,6 +62,7 @@ public sealed class NativeAccessTests(AccessCluster cluster) : IClassFixture<Acc
         Of(n => new DescribeGroupRequest(n, 0), "Describe Group b-shop"),
         Of(_ => new ListGroupsRequest(), "Describe Group b-shop") with { Lists = "b-shop" },
         Of(n => new DeleteGroupRequest(n, 0), "Delete Group b-shop"),
+        Of(n => new PauseGroupRequest(n, true, 0), "AlterConfigs Group b-shop"),
         Of(n => new CreateSubscriptionRequest($"{n}-new", $"{n}.#", [], [], 0),
             "Create Subscription b-shop-new, Read Topic b-shop.+, Read Topic b-shop, Write Topic b-shop-new.dead, "
             + "Create Topic b-shop-new.dead"),

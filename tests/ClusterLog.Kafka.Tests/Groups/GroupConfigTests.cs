@@ -33,7 +33,7 @@ public sealed class GroupConfigTests(KafkaCluster cluster)
         Assert.Equal((3_000, 9, 7), (settings.LeaseMs, settings.FailuresMax, settings.InFlightMax));
         Assert.Equal(700, (await group.BeatAsync()).IntervalMs);
         var entries = (await admin.DescribeConfigsAsync([resource])).Single().Entries;
-        Assert.Equal(GroupSetting.All.Count, entries.Count);
+        Assert.Equal(GroupSetting.All.Count, entries.Keys.Count(name => name != "paused"));
         Assert.Equal(
             ["share.delivery.count.limit=9", "share.heartbeat.interval.ms=700", "share.record.lock.duration.ms=3000"],
             entries.Values.Where(one => !one.IsDefault).Select(one => $"{one.Name}={one.Value}").Order());

@@ -119,6 +119,11 @@ internal static partial class GoldenMessages
         Response(ApiKey.CommitOffsets, 23, new CommitOffsetsResponse([new(Topic, 3, ErrorCode.StaleEpoch)])),
         new GoldenRequest<DescribeGroupRequest>("DescribeGroupRequest", 24, new(Group, 30000)),
         Response(ApiKey.DescribeGroup, 24, Described()),
+        Response(
+            ApiKey.DescribeGroup,
+            24,
+            new DescribeGroupResponse(GroupState.Empty, 0, [], []) { IsPaused = true },
+            "DescribeGroupResponse.Paused"),
         new GoldenRequest<ListGroupsRequest>("ListGroupsRequest", 25, new()),
         Response(
             ApiKey.ListGroups,
@@ -126,6 +131,8 @@ internal static partial class GoldenMessages
             new ListGroupsResponse(16, [0, 5], [new(Group, GroupState.Stable, 3, 1L << 33, 5)])),
         new GoldenRequest<DeleteGroupRequest>("DeleteGroupRequest", 26, new(Group, 30000)),
         Response(ApiKey.DeleteGroup, 26, new DeleteGroupResponse()),
+        new GoldenRequest<PauseGroupRequest>("PauseGroupRequest", 27, new(Group, true, 30000)),
+        Response(ApiKey.PauseGroup, 27, new PauseGroupResponse()),
         .. Subscriptions(),
         new GoldenRequest<HandshakeRequest>("HandshakeRequest.Ids", 1, new("golden", "0.1.0") { WantsIds = true }),
         Response(ApiKey.Handshake, 1, new HandshakeResponse(2, "c", "v", 3, 4, []) { TimeMs = 1L << 40 }, "HandshakeResponse.Ids"),

@@ -39,6 +39,7 @@ internal static class Cluster
         FullDiskWorkload.Name => FullDiskWorkload.Run,
         ClockWorkload.Name => ClockWorkload.Run,
         MigrationWorkload.Name => MigrationWorkload.Run,
+        MigrationWorkload.PauseName => MigrationWorkload.RunWithPauses,
         RedriveWorkload.Name => RedriveWorkload.Run,
         SessionWorkload.Name => SessionWorkload.Run,
         TenantWorkload.Name => TenantWorkload.Run,
@@ -46,7 +47,7 @@ internal static class Cluster
         var other => throw new UsageException(
             $"Option --world takes {ExpiryWorkload.Name} or {TransactionWorkload.Name} or {TieredWorld.Name} "
             + $"or {FullDiskWorkload.Name} or {ClockWorkload.Name} or {RedriveWorkload.Name} "
-            + $"or {MigrationWorkload.Name} "
+            + $"or {MigrationWorkload.Name} or {MigrationWorkload.PauseName} "
             + $"or {SessionWorkload.Name} or {TenantWorkload.Name}, found {other}."),
     };
 

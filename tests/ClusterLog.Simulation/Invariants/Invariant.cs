@@ -136,6 +136,9 @@ internal enum Invariant
     /// </summary>
     PartitionsHaveOneOwner,
 
+    /// <summary>Once a paused group accepts a reset, no member consumes a partition until it is resumed.</summary>
+    PausedGroupsOwnNothing,
+
     /// <summary>A transaction's records, message ids, acks and group offsets all take effect once, or none does.</summary>
     TransactionsAreAtomic,
 

@@ -53,7 +53,8 @@ internal sealed class ClassicConsumer(MigrationWorkload workload, string id, str
         }
 
         byte[] subscription = [0, 1, 0, 0, 0, 1, 0, 1, (byte)Topic[0], 0, 0, 0, 0, .. Encode([.. Owned.Keys])];
-        var info = Describe(new ClassicMember(RebalanceMs, ClassicGroup.ConsumerType, [new("range", subscription)]));
+        var protocol = new ClassicProtocol("cooperative-sticky", subscription);
+        var info = Describe(new ClassicMember(RebalanceMs, ClassicGroup.ConsumerType, [protocol]));
         var isNew = Epoch == 0;
         var (_, view) = await AskAsync<Task<ClassicView>>(
             (work, machine) => machine.Classic.Join(work, Group, info, isNew));

@@ -17,6 +17,7 @@ namespace ClusterLog.Simulation.Migration;
 internal sealed class MigrationWorkload : IWorkload
 {
     public const string Name = "migration";
+    public const string PauseName = "pause";
     public const string Group = "g";
     public const string Topic = "t";
     public const int PartitionCount = 6;
@@ -30,13 +31,24 @@ internal sealed class MigrationWorkload : IWorkload
     private (long Epoch, HashSet<string> Ids) _members = (0, []);
     private long _grants;
 
-    private MigrationWorkload(World world)
+    private MigrationWorkload(World world, bool pauses = false)
     {
         (_world, _random) = (world, ClusterWorkload.RandomOf(world, 0));
         Calls = new(world, _random);
+        Pauser = pauses ? new(this) : null;
     }
 
     public TransactionCalls Calls { get; }
+
+    /// <summary>Set in the world that also pauses the group.</summary>
+    public GroupPauser? Pauser { get; }
+
+    /// <summary>The running consumers that the coordinator has not removed.</summary>
+    public IEnumerable<SimulatedConsumer> Members =>
+        _consumers.OfType<SimulatedConsumer>().Where(one => _members.Ids.Contains(one.Id));
+
+    public static SimulationResult RunWithPauses(ulong seed, TextWriter? text) => TransactionWorkload.RunShortWorld(
+        seed, text, PauseName, static world => new MigrationWorkload(world, pauses: true));
 
     public static SimulationResult Run(ulong seed, TextWriter? text) =>
         TransactionWorkload.RunShortWorld(seed, text, Name, static world => new MigrationWorkload(world));
@@ -54,6 +66,8 @@ internal sealed class MigrationWorkload : IWorkload
         {
             KeepRunning(slot);
         }
+
+        Pauser?.Run();
     }
 
     public void OnStep(SimulatedBroker broker)
@@ -63,7 +77,7 @@ internal sealed class MigrationWorkload : IWorkload
 
     public string? MissingForLiveness(World world)
     {
-        var owners = _consumers.OfType<SimulatedConsumer>().Where(one => _members.Ids.Contains(one.Id)).ToList();
+        var owners = Members.ToList();
         return owners.Count == Instances.Length
             && owners.Sum(static one => one.Owned.Count) == PartitionCount
             && owners.TrueForAll(one => one.Owned.Count > 0 && one.Owned.All(p => _committed[p.Key] == p.Value))
@@ -126,7 +140,8 @@ internal sealed class MigrationWorkload : IWorkload
         try
         {
             var service = life.MetadataService;
-            await service.ProposeAsync(new SetFeatureLevelCommand(FeatureLevel.KafkaTools), default);
+            var level = Pauser is null ? FeatureLevel.KafkaTools : FeatureLevel.Operations;
+            await service.ProposeAsync(new SetFeatureLevelCommand(level), default);
             await service.ProposeAsync(new CreateTopicCommand(Topic, PartitionCount, 1, 1, []), default);
             if (TransactionCalls.Find(life, Topic) is not null)
             {

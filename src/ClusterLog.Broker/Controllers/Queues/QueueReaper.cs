@@ -44,7 +44,7 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
 
         foreach (var queue in snapshot.Subscriptions.Values)
         {
-            if (queue.Settings.Policy.IdleMs is { } idleMs && snapshot.Catalog.CountConsumers(queue.Name) == 0)
+            if (queue.Settings.Policy.IdleMs is { } idleMs && QueueRules.CanExpire(snapshot, queue))
             {
                 yield return new(QueueActivity.IdOf(queue), queue.Name, idleMs, new DeleteQueueCommand(queue.Name, queue.Id, IfIdle: true));
             }
@@ -58,6 +58,7 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
     {
         if (metadata.Snapshot is var snapshot && !ReferenceEquals(snapshot, _watched.Source))
         {
+            RestartResumed(_watched.Source, snapshot);
             _watched = (snapshot, [.. FindWatched(snapshot).Where(one => !IsRestoring(snapshot, one.Queue))]);
             peers.Activity.Retain([.. _watched.All.Select(static one => one.Id)]);
         }
@@ -79,6 +80,18 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
             var overdue = _watched.All.Where(one =>
                 Math.Min(peers.Activity.AgeOf(one.Id) - (time.GetMilliseconds() - askedAt), askedAt - since) > one.TimeoutMs);
             await Task.WhenAll(overdue.Take(RemovalsPerRoundMax).Select(one => RemoveAsync(one, cancellationToken)));
+        }
+    }
+
+    // The time that a queue was paused does not count as idle.
+    private void RestartResumed(MetadataSnapshot? before, MetadataSnapshot after)
+    {
+        foreach (var queue in after.Subscriptions.Values.Where(static one => one.Settings.Policy.IdleMs is not null))
+        {
+            if (before?.Subscriptions.GetValueOrDefault(queue.Name) is { Settings.IsPaused: true })
+            {
+                peers.Activity.Touch(queue);
+            }
         }
     }
 

@@ -57,7 +57,10 @@ internal sealed class GroupLagSurvey(
             oldest = lag.OldestAt == OffsetLag.Unknown ? oldest : Math.Min(oldest, lag.OldestAt);
         }
 
-        return new GroupLag(group, topic, records, TimeSpan.FromMilliseconds(now - oldest), notBegun);
+        return new GroupLag(group, topic, records, TimeSpan.FromMilliseconds(now - oldest), notBegun)
+        {
+            IsPaused = partitions.Any(static one => one.Position.IsPaused),
+        };
     }
 
     private async Task<IEnumerable<(GroupPosition Position, OffsetLag Lag)>> AskAsync(

@@ -14,6 +14,8 @@ internal readonly record struct GroupPosition(string Name, string Topic, GroupId
     /// <summary>The most that are looked at on one shard: about a millisecond of its time.</summary>
     private const int CountMax = 10_000;
 
+    public bool IsPaused { get; init; }
+
     public bool HasBegun => Offset != GroupPartition.NoOffset;
 
     /// <summary>
@@ -59,7 +61,10 @@ internal readonly record struct GroupPosition(string Name, string Topic, GroupId
                         group.Name,
                         topic.Name,
                         partition.Group,
-                        known.Find(partition.Partition)?.Offset ?? GroupPartition.NoOffset));
+                        known.Find(partition.Partition)?.Offset ?? GroupPartition.NoOffset)
+                    {
+                        IsPaused = group.IsPaused,
+                    });
                 }
             }
         }

@@ -79,7 +79,10 @@ internal sealed class QueueSurvey(ShardSet shards, LagReader reader, Func<Metada
             queue.Runs.Parked,
             TimeSpan.Zero,
             partition.Queues.LastMinuteOf(queue),
-            partition.ProducedLastMinute);
+            partition.ProducedLastMinute)
+        {
+            IsPaused = partition.Queues.IsPaused(subscription),
+        };
         return new Position(new AskedOffset(partition.Address.Group, queue.LowWatermark), depth);
     }
 

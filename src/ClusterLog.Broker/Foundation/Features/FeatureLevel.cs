@@ -42,7 +42,7 @@ namespace ClusterLog.Broker.Foundation.Features;
 ///        policies and exchange types; a queue altered with its entries (metadata command 135); new SNS attributes
 /// 25     Kafka's topic settings; share groups; the range assignor, and groups that change their protocol
 /// 26     batches stored in Kafka's record format; the limit of replicas per broker
-/// 27     bundles of Raft messages between peers
+/// 27     bundles of Raft messages between peers; paused subscriptions and groups
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.

@@ -75,6 +75,12 @@ internal sealed partial class BrokerMetrics
                 new Measurement<long>(depth.Letters, Tags(depth.Subscription, depth.Topic))),
             "{record}",
             "Dead letters neither redriven nor purged, by subscription and topic, for dead-letter topics led here.");
+        _meter.CreateObservableGauge(
+            Prefix + "subscription.paused",
+            () => gauges.Read().Survey.QueueDepths.Select(static depth =>
+                new Measurement<long>(depth.IsPaused ? 1 : 0, Tags(depth))),
+            "{subscription}",
+            "1 if delivery is paused, otherwise 0, by subscription and topic, for partitions led here.");
         Rate("produced", "Records produced (before filtering)", static depth => depth.Produced);
         Rate("delivered", "Records delivered", static depth => depth.LastMinute.Delivered);
         Rate("redelivered", "Records redelivered", static depth => depth.LastMinute.Redelivered);

@@ -70,6 +70,12 @@ internal sealed partial class BrokerMetrics
                 .Select(static lag => new Measurement<long>(lag.NotBegun, Tags(lag))),
             "{partition}",
             "Non-empty partitions without a committed offset, by group and topic. Excluded from lag.");
+        _meter.CreateObservableGauge(
+            Prefix + "consumer_group.paused",
+            () => gauges.Read().Survey.GroupLags.Select(static lag =>
+                new Measurement<long>(lag.IsPaused ? 1 : 0, Tags(lag))),
+            "{group}",
+            "1 if delivery is paused, otherwise 0, by group and topic, for groups coordinated here.");
         Gauge(
             "consumer_group.lag.hidden",
             "{group}",

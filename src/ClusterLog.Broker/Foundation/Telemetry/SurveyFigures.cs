@@ -51,7 +51,10 @@ internal readonly record struct PartitionTrouble(string Topic, int Partition, do
 /// <param name="Records">Offsets behind those that were committed.</param>
 /// <param name="Age">How old the first of them is.</param>
 /// <param name="NotBegun">Partitions with records in which it has committed nothing: these are in neither of the two.</param>
-internal readonly record struct GroupLag(string Group, string Topic, long Records, TimeSpan Age, int NotBegun);
+internal readonly record struct GroupLag(string Group, string Topic, long Records, TimeSpan Age, int NotBegun)
+{
+    public bool IsPaused { get; init; }
+}
 
 /// <summary>What a subscription has left to do.</summary>
 /// <param name="Subscription">The subscription's name.</param>
@@ -78,6 +81,8 @@ internal readonly record struct QueueDepth(
     QueueCounts LastMinute,
     long Produced)
 {
+    public bool IsPaused { get; init; }
+
     /// <summary>The same of more partitions.</summary>
     public static QueueDepth operator +(QueueDepth one, QueueDepth other) => one with
     {

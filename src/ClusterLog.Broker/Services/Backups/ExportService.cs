@@ -90,7 +90,11 @@ internal sealed class ExportService(ClientServices services)
            from topic in one.Topics.Values
            from partition in topic.Partitions
            where partition.Offset != GroupPartition.NoOffset
-           select new ExportedOffset(one.Name, topic.Name, topic.CreatedAt, partition.Number, partition.Offset, partition.Note),
+           select new ExportedOffset(
+               one.Name, topic.Name, topic.CreatedAt, partition.Number, partition.Offset, partition.Note)
+           {
+               IsPaused = one.IsPaused,
+           },
     ]);
 
     private static Dictionary<string, int> DeadLetterDepths(List<TopicInfo> topics)

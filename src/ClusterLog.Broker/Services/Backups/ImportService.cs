@@ -136,6 +136,11 @@ internal sealed class ImportService(ClientServices services)
         {
             DeadlineMilliseconds = router.Deadline(0),
         });
+        if (offsets[0].IsPaused)
+        {
+            FeatureGate.Require(FeatureLevel.Operations, "restoring a paused group", services.Metadata);
+            await new PauseLink(services).AskAsync(new(group, PauseAction.Pause, TimeoutMs: 0), request.Caller.Closed);
+        }
     }
 
     private static void Propose(Partition partition, Proposal proposal, Memory<byte>[] batches, ImportCommand? state)

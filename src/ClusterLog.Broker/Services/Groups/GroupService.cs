@@ -110,6 +110,7 @@ internal sealed partial class GroupService(ClientServices services)
         var names = request.Access.Names;
         return details with
         {
+            IsPaused = details.IsPaused || ShareSubscriptions.ArePaused(services.Metadata.Snapshot, group),
             Offsets = [.. details.Offsets.Where(offset => CanSee(offset.Topic))],
             Members = [.. details.Members.Select(member => member with
             {
@@ -181,7 +182,11 @@ internal sealed partial class GroupService(ClientServices services)
     }
 
     public Task<(int Coordinators, int[] Led, ListedGroup[] Groups)> ListAsync(ServiceRequest request) =>
-        ListAsync(request, static (group, coordinator) => new ListedGroup(group.Name, group.State, group.Members.Count, group.Epoch, coordinator));
+        ListAsync(request, (group, coordinator) =>
+            new ListedGroup(group.Name, group.State, group.Members.Count, group.Epoch, coordinator)
+            {
+                IsPaused = group.IsPaused || ShareSubscriptions.ArePaused(services.Metadata.Snapshot, group.Name),
+            });
 
     /// <summary>Includes the share groups of these coordinators that exist only through their subscriptions.</summary>
     public async Task<(int[] Led, KafkaGroupSummary[] Groups)> ListForKafkaAsync(ServiceRequest request)

@@ -211,17 +211,18 @@ internal sealed class ReceiveService(ClientServices services)
         ConsumerCount consumers)
     {
         var (partition, subscription) = asked.Found;
+        var level = services.Metadata.Snapshot.FeatureLevel;
         var work = new ReceiveWork(
             partition, subscription, body.MaxRecords, body.MaxBytes, body.LeaseMsOf(subscription), waiter)
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
-            Holder = HolderOf(request),
+            Holder = level >= FeatureLevel.QueueControl ? request.Caller.Holder : string.Empty,
             Consumers = consumers,
             AwaitedEnd = asked.AwaitedEnd,
             Isolation = body.IsolationOf(subscription, holdsSuspect),
             KeyBatches = body.KeyBatches,
-            ShrinksRetries = body.ShrinksRetries && services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.KafkaTools,
-            Session = services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Compatibility ? body.Session : 0,
+            ShrinksRetries = body.ShrinksRetries && level >= FeatureLevel.KafkaTools,
+            Session = level >= FeatureLevel.Compatibility ? body.Session : 0,
         };
         asked.Found.Post(services, work);
         return await work.Answer;
@@ -243,9 +244,10 @@ internal sealed class ReceiveService(ClientServices services)
                 services.LeaseOwners.Add(asked, request.Caller.Principal.IsAnonymous ? [] : leases, request.Caller.Principal.Name);
             }
 
-            if (leases is [{ IsSuspect: true } suspect]
-                && body.IsolationOf(asked.Subscription) == IsolationMode.ByBroker
-                && !request.Caller.Suspects.TryAdd(asked, suspect))
+            if (asked.IsPausedNow(services)
+                || (leases is [{ IsSuspect: true } suspect]
+                    && body.IsolationOf(asked.Subscription) == IsolationMode.ByBroker
+                    && !request.Caller.Suspects.TryAdd(asked, suspect)))
             {
                 return null;
             }
@@ -292,9 +294,4 @@ internal sealed class ReceiveService(ClientServices services)
             TopicId = asked.TopicId,
         };
     }
-
-    /// <summary>Who asks, as it is noted for those who trace records; empty where other brokers could not read that.</summary>
-    private string HolderOf(ServiceRequest request) => services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.QueueControl
-        ? request.Caller.Holder
-        : string.Empty;
 }

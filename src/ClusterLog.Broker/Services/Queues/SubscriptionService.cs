@@ -74,6 +74,12 @@ internal sealed class SubscriptionService(ClientServices services)
             ? await AlterQueueAsync(request, new(name, change, CatalogService.Admit(request, entries)), timeoutMs)
             : await services.MetadataService.AlterSubscriptionAsync(
                 name, change, services.AdminTimeout(timeoutMs), request.Caller.Closed);
+        if (change.Named.Contains(SubscriptionDescriptors.Paused))
+        {
+            // When the caller gets the answer, no responsive broker hands out further records.
+            await services.CatalogPeers.SyncAsync(services.Metadata.Snapshot.Version, request.Caller.Closed);
+        }
+
         return SubscriptionFilter.ApplyToSettings(
             request.Access.Names, name, SubscriptionSettingsText.Format(settings));
     }

@@ -77,7 +77,7 @@ internal sealed partial class ConsumerGroup
             if (partition.Owner == earlier)
             {
                 partition.Release();
-                partition.Advance(index);
+                partition.Advance(index, IsPaused);
             }
         }
 
@@ -116,7 +116,7 @@ internal sealed partial class ConsumerGroup
             if (partition.Owner is { } owner && gone.Contains(owner))
             {
                 partition.Release();
-                partition.Advance(index);
+                partition.Advance(index, IsPaused);
             }
         }
 

@@ -41,13 +41,20 @@ internal sealed partial class ConsumerGroup
             Aim(planned, members, plan.ChangedAt, index);
         }
 
+        var hasMoved = Advance(index);
+        DropBlankTopics();
+        return hasMoved;
+    }
+
+    /// <summary>Revokes and grants what the plan and the pause call for. Returns whether anything changed.</summary>
+    public bool Advance(long index)
+    {
         var hasMoved = false;
         foreach (var partition in Partitions)
         {
-            hasMoved |= partition.Advance(index);
+            hasMoved |= partition.Advance(index, IsPaused);
         }
 
-        DropBlankTopics();
         Epoch = hasMoved ? index : Epoch;
         return hasMoved;
     }
@@ -60,7 +67,7 @@ internal sealed partial class ConsumerGroup
             if (FindPartition(topic, number) is { RevokedAt: > 0 } partition && partition.GrantedAt == grantedAt)
             {
                 partition.Release();
-                partition.Advance(index);
+                partition.Advance(index, IsPaused);
                 Epoch = index;
             }
         }

@@ -24,6 +24,9 @@ internal sealed partial class ConsumerGroup(string name)
     /// <summary>Whether it is a Kafka share group, which has no plans or offsets. Set until it is deleted.</summary>
     public bool IsShare { get; set; }
 
+    /// <summary>Whether its members are assigned nothing. See <see cref="PauseRules"/>.</summary>
+    public bool IsPaused { get; set; }
+
     /// <summary>The last entry that changed members, subscriptions or who has what.</summary>
     public long Epoch { get; set; }
 
@@ -61,8 +64,12 @@ internal sealed partial class ConsumerGroup(string name)
     public GroupState State =>
         _members.Count == 0 ? GroupState.Empty
         : Classic is { Phase: not ClassicPhase.Stable } ? GroupState.Rebalancing
-        : IsPlanned && Partitions.All(static partition => partition.IsInPlace) ? GroupState.Stable
+        : IsPaused && PauseRules.HasCooperativeOwners(this) ? GroupState.Rebalancing
+        : IsPlanned && Partitions.All(partition => partition.IsInPlace(IsPaused)) ? GroupState.Stable
         : GroupState.Rebalancing;
+
+    /// <summary>Whether no member can be consuming, so that a non-member may set offsets.</summary>
+    public bool AllowsReset => _members.Count == 0 || (IsPaused && State == GroupState.Stable);
 
     private IEnumerable<GroupPartition> Partitions => _topics.Values.SelectMany(static topic => topic.Partitions);
 

@@ -28,7 +28,7 @@ internal static class EmptyGroups
 
         return table.Groups.Values
             .Where(group => group is { Members.Count: 0, OffsetCount: 0 } && group.UsedAt + IdleMsMin <= unixNow)
-            .Where(group => !table.PendingOf(group.Name).Any())
+            .Where(group => !group.IsPaused && !table.PendingOf(group.Name).Any())
             .OrderBy(static group => group.UsedAt)
             .Take(EvictedAtOnceMax);
     }

@@ -95,3 +95,13 @@ internal sealed partial record ForgetCommand(string Group, long UsedAt) : GroupC
 /// <param name="At">The metadata entry that made it.</param>
 [Command(8)]
 internal sealed partial record NoteAssignmentCommand(LogIndex At) : GroupCommand;
+
+/// <summary>Pauses or resumes a group. Needs <see cref="Foundation.Features.FeatureLevel.Operations"/>.</summary>
+/// <param name="Group">The group's name.</param>
+/// <param name="IsPaused">False resumes.</param>
+/// <param name="At">Now, in Unix milliseconds.</param>
+/// <param name="Limits">The limits for storing <paramref name="Starts"/>.</param>
+/// <param name="Starts">Offsets to store for partitions that have none.</param>
+[Command(58)]
+internal sealed partial record PauseCommand(
+    string Group, bool IsPaused, long At, GroupLimits Limits, ImmutableArray<CommittedOffset> Starts) : GroupCommand;

@@ -217,7 +217,7 @@ internal sealed partial class GroupCoordinator
         var (unixNow, left) = (Replica.Services.Clock.ConfirmedMs, ForgottenMax);
         var retention = (long)_services.Options.OffsetsRetention.TotalMilliseconds;
         _forgetAt = long.MaxValue;
-        foreach (var group in _table.Groups.Values.Where(static group => group.Members.Count == 0))
+        foreach (var group in _table.Groups.Values.Where(static one => one is { Members.Count: 0, IsPaused: false }))
         {
             var wait = group.UsedAt + retention - unixNow;
             if (wait <= 0 && left-- > 0)

@@ -20,7 +20,10 @@ internal static class GroupDescription
                 partition.Topic.Name, partition.Number, partition.Offset, partition.Note, partition.CommittedAt)
             {
                 TopicId = IdOf(partition.Topic, metadata).GetValueOrDefault(),
-            })]);
+            })])
+    {
+        IsPaused = group.IsPaused,
+    };
 
     /// <summary>All that a member may consume.</summary>
     public static MemberAssignment AssignmentOf(Member member, MetadataSnapshot? metadata = null, HashSet<GroupPartition>? withheld = null) => new(
@@ -67,6 +70,10 @@ internal static class GroupDescription
     ];
 }
 
-internal sealed record GroupDetails(GroupState State, long Epoch, IReadOnlyList<GroupMember> Members, IReadOnlyList<GroupOffset> Offsets);
+internal sealed record GroupDetails(
+    GroupState State, long Epoch, IReadOnlyList<GroupMember> Members, IReadOnlyList<GroupOffset> Offsets)
+{
+    public bool IsPaused { get; init; }
+}
 
 internal sealed record MemberAssignment(long MemberEpoch, IReadOnlyList<AssignedPartition> Assignment);

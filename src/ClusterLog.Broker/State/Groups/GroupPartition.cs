@@ -40,15 +40,16 @@ internal sealed class GroupPartition(GroupTopic topic, int number)
     public long CommittedAt { get; private set; }
 
     /// <summary>Whether it is where the plan wants it.</summary>
-    public bool IsInPlace => RevokedAt == 0 && Owner == Target;
+    /// <param name="isPaused">A paused group keeps its plan, but no member may own anything.</param>
+    public bool IsInPlace(bool isPaused) => RevokedAt == 0 && Owner == (isPaused ? null : Target);
 
     /// <summary>Whether nothing is known of it.</summary>
     public bool IsBlank => Owner is null && Target is null && Offset == NoOffset;
 
     /// <summary>Takes the next step towards the plan; false where there is none, or its owner has to let go first.</summary>
-    public bool Advance(long index)
+    public bool Advance(long index, bool isPaused)
     {
-        if (IsInPlace || RevokedAt > 0)
+        if (IsInPlace(isPaused) || RevokedAt > 0)
         {
             return false;
         }

@@ -33,7 +33,7 @@ internal sealed partial class GroupTable
                 + "its session has expired.");
         }
 
-        if (member is null && group?.Members.Count > 0)
+        if (member is null && group is { AllowsReset: false })
         {
             return new(
                 ErrorCode.GroupNotEmpty,

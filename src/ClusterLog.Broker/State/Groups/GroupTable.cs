@@ -47,6 +47,7 @@ internal sealed partial class GroupTable
             PlanCommand plan => Plan(plan, index),
             DeleteCommand delete => Delete(delete),
             ForgetCommand forget => Forget(forget),
+            PauseCommand pause => PauseRules.Apply(this, pause, index),
             GroupParticipantCommand participant => Participate(participant.Command, index),
             KafkaGroupCommand kafka => KafkaCommands.Apply(this, kafka, index),
             _ => throw new InvalidOperationException($"No rule applies {command.GetType().Name}."),
@@ -72,6 +73,7 @@ internal sealed partial class GroupTable
         PlanCommand plan => plan.Group,
         DeleteCommand delete => delete.Group,
         ForgetCommand forget => forget.Group,
+        PauseCommand pause => pause.Group,
         KafkaGroupCommand kafka => kafka.Group,
         _ => string.Empty,
     };
@@ -227,7 +229,7 @@ internal sealed partial class GroupTable
     private GroupResult Forget(ForgetCommand command)
     {
         if (_groups.TryGetValue(command.Group, out var group) && group.Members.Count == 0 && group.UsedAt == command.UsedAt
-            && !PendingOf(command.Group).Any())
+            && !group.IsPaused && !PendingOf(command.Group).Any())
         {
             _groups.Remove(command.Group);
             return new(ErrorCode.None, string.Empty) { HasChanged = true };

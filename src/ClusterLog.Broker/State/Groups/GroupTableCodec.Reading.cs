@@ -47,7 +47,8 @@ internal static partial class GroupTableCodec
         var isClassic = count > GroupFieldCount && !reader.TryReadNil();
         group.Classic = isClassic ? ClassicGroupCodec.Read(ref reader, group) : null;
         group.IsShare = count > GroupFieldCount + 1 && reader.ReadBoolean();
-        StateFields.SkipRest(ref reader, count, GroupFieldCount + 2);
+        group.IsPaused = count > GroupFieldCount + 2 && reader.ReadBoolean();
+        StateFields.SkipRest(ref reader, count, GroupFieldCount + 3);
         return group;
     }
 

@@ -12,7 +12,7 @@ namespace ClusterLog.Broker.State.Groups;
 /// <code>
 /// [assignedAt, [group ...], retiredGeneration?, transactions?]
 /// group      [name, epoch, changedAt, plannedAt, metadataAt, usedAt, [departed ...], [member ...], [topic ...], classic?]
-///            a share group has nil for classic, followed by true
+///            then isShare? and isPaused?, with nil for a missing classic
 /// member     [number, epoch, subscribedAt, <see cref="MemberInfo"/>, joinedAt?]
 /// topic      [name, createdAt, plannedCount, [partition ...], firstAdded?]
 /// partition  nil where nothing is known of it, else
@@ -97,7 +97,8 @@ internal static partial class GroupTableCodec
 
     private static void Write(ref WireWriter writer, ConsumerGroup group)
     {
-        writer.WriteArrayHeader(GroupFieldCount + (group.IsShare ? 2 : group.Classic is null ? 0 : 1));
+        var optional = group.IsPaused ? 3 : group.IsShare ? 2 : group.Classic is null ? 0 : 1;
+        writer.WriteArrayHeader(GroupFieldCount + optional);
         writer.Write(group.Name);
         writer.Write(group.Epoch);
         writer.Write(group.ChangedAt);
@@ -132,14 +133,28 @@ internal static partial class GroupTableCodec
             Write(ref writer, topic, places);
         }
 
-        if (group.IsShare)
-        {
-            writer.WriteNil();
-            writer.Write(true);
-        }
-        else if (group.Classic is { } classic)
+        WriteOptional(ref writer, group, optional);
+    }
+
+    private static void WriteOptional(ref WireWriter writer, ConsumerGroup group, int count)
+    {
+        if (group.Classic is { } classic)
         {
             ClassicGroupCodec.Write(ref writer, classic);
+        }
+        else if (count > 0)
+        {
+            writer.WriteNil();
+        }
+
+        if (count > 1)
+        {
+            writer.Write(group.IsShare);
+        }
+
+        if (count > 2)
+        {
+            writer.Write(group.IsPaused);
         }
     }
 

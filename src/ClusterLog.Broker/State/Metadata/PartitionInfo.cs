@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterLog.Protocol;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -100,6 +101,16 @@ internal sealed record PartitionInfo(
 
     /// <summary>The one of <see cref="ServedSubscriptions"/> with a name; null where there is none.</summary>
     public SubscriptionInfo? FindServed(string name) => SubscriptionIndex.Of(ServedSubscriptions).Find(name);
+
+    /// <summary>
+    /// Whether a subscription is paused as of this description, which may be newer than the argument. The readers of an
+    /// AMQP stream are paused with the stream.
+    /// </summary>
+    public bool IsPaused(SubscriptionInfo subscription) =>
+        (FindSubscription(subscription.Id) ?? subscription).Settings.IsPaused
+        || (subscription.Settings.Policy.AutoDeletes is true
+            && QueueNames.IsReader(subscription.Name, Topic)
+            && FindServed(Topic) is { Settings.IsPaused: true });
 
     /// <summary>The replica on a broker; none where it is to hold none.</summary>
     public ReplicaId ReplicaOn(int broker) => Find(Replicas, broker);

@@ -33,6 +33,10 @@ internal static class ShareSubscriptions
     public static IEnumerable<SubscriptionInfo> OwnedBy(MetadataSnapshot snapshot, string group) =>
         ByOwner(snapshot)[group];
 
+    /// <summary>Whether a group has subscriptions of its own, and all of them are paused.</summary>
+    public static bool ArePaused(MetadataSnapshot snapshot, string group) =>
+        OwnedBy(snapshot, group).Any() && OwnedBy(snapshot, group).All(static one => one.Settings.IsPaused);
+
     /// <summary>The topics in which a group has a subscription, its own or a native one.</summary>
     public static IEnumerable<TopicInfo> TopicsOf(MetadataSnapshot snapshot, string group)
     {

@@ -31,7 +31,10 @@ internal sealed partial class PartitionQueues
     public PartitionQueue QueueOf(SubscriptionInfo subscription) =>
         Table.Find(subscription.Id) ?? new PartitionQueue(subscription.Id, FirstOf(subscription)) { Freed = Table.Freed };
 
-    /// <summary>Whether a receive would get anything.</summary>
+    /// <summary>Whether nothing may be leased. A change calls <see cref="OnChanged"/>, which wakes waiters.</summary>
+    public bool IsPaused(SubscriptionInfo subscription) => _partition.Address.IsPaused(subscription);
+
+    /// <summary>Whether a receive would get anything, unless the subscription is paused.</summary>
     public bool HasReady(SubscriptionInfo subscription, IsolationMode isolation = IsolationMode.Off)
     {
         var (queue, now, limits) = (QueueOf(subscription), UnixNow, LimitsOf(subscription) with { Isolation = isolation });
@@ -45,6 +48,11 @@ internal sealed partial class PartitionQueues
     public long AwaitNews(ReceiveWork asked)
     {
         var subscription = asked.Subscription;
+        if (IsPaused(subscription))
+        {
+            return AddWaiter(asked, dueAt: long.MaxValue);
+        }
+
         if (!asked.IsHeldBack && HasReady(subscription, asked.Isolation))
         {
             return 0;
@@ -66,14 +74,7 @@ internal sealed partial class PartitionQueues
             CallSorter(backlog, queue);
         }
 
-        if (asked.Waiter is { } waiter)
-        {
-            var waiters = _waiting.TryGetValue(subscription.Id, out var known) ? known.Waiters : new QueueWaiters(Replica.Group);
-            _waiting[subscription.Id] = (subscription, waiters);
-            waiters.Add(waiter, asked, dueAt);
-        }
-
-        return dueAt;
+        return AddWaiter(asked, dueAt);
     }
 
     /// <summary>
@@ -91,7 +92,7 @@ internal sealed partial class PartitionQueues
         var before = _requests.Count;
         foreach (var (subscription, waiters) in _waiting.Values)
         {
-            if (!waiters.IsEmpty && !IsSorted(subscription))
+            if (!waiters.IsEmpty && !IsSorted(subscription) && !IsPaused(subscription))
             {
                 var free = QueueOf(subscription).NewRecords(Replica.Log.NextOffset, LimitsOf(subscription));
                 var count = Math.Min(records, free);
@@ -113,7 +114,7 @@ internal sealed partial class PartitionQueues
     {
         foreach (var (subscription, waiters) in _waiting.Values)
         {
-            if (!waiters.IsEmpty)
+            if (!waiters.IsEmpty && !IsPaused(subscription))
             {
                 var (ready, dueAt) = LookAhead(subscription);
                 waiters.Wake(ready);
@@ -130,6 +131,19 @@ internal sealed partial class PartitionQueues
     {
         WakeAllReceivers();
         LookSoon();
+    }
+
+    private long AddWaiter(ReceiveWork asked, long dueAt)
+    {
+        if (asked.Waiter is { } waiter)
+        {
+            var id = asked.Subscription.Id;
+            var waiters = _waiting.TryGetValue(id, out var known) ? known.Waiters : new QueueWaiters(Replica.Group);
+            _waiting[id] = (asked.Subscription, waiters);
+            waiters.Add(waiter, asked, dueAt);
+        }
+
+        return dueAt;
     }
 
     private void ReleaseAbandoned(long nowMilliseconds)

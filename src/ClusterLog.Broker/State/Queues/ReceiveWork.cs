@@ -123,7 +123,8 @@ internal sealed class ReceiveWork(
         {
             Fail(ErrorCode.LeaseLost, LiveSessions.EndedMessage);
         }
-        else if (!queues.SessionLeases.Release(subscription.Id) && !queues.HasReady(subscription, Isolation))
+        else if (!queues.SessionLeases.Release(subscription.Id)
+            && (queues.IsPaused(subscription) || !queues.HasReady(subscription, Isolation)))
         {
             Complete();
         }
@@ -134,6 +135,11 @@ internal sealed class ReceiveWork(
     /// <inheritdoc/>
     public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes)
     {
+        if (queues.IsPaused(subscription))
+        {
+            return;
+        }
+
         AddOpening(queues, subscription, changes);
         _leasedAt = unixNow;
 
@@ -181,6 +187,12 @@ internal sealed class ReceiveWork(
     protected override void OnCompleted()
     {
         SettlePicks();
+        if (_leases.Count == 0 && _queues!.IsPaused(subscription))
+        {
+            _answer.TryGive(new Received(ErrorCode.None, string.Empty, [], _queues.AwaitNews(this)));
+            return;
+        }
+
         _queues!.OnLeased(subscription, _leases);
         if (_leases.Count > 0 && _queues.HasEnded(Session))
         {

@@ -14,6 +14,8 @@ internal static class GroupCommand
     {
         GroupListCommand.Create(host),
         GroupDescribeCommand.Create(host),
+        GroupPauseCommands.Pause(host),
+        GroupPauseCommands.Resume(host),
         GroupResetCommand.Create(host),
         GroupExportCommand.Create(host),
         GroupImportCommand.Create(host),

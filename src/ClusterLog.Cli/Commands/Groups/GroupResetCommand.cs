@@ -38,7 +38,7 @@ internal static class GroupResetCommand
             group, topic, all, partitions, to, shift, create, dryRun, anyName,
         };
         command.Details =
-            "The group must have no members: stop its consumers first. Prints each partition's old and new offset. "
+            "The group must be paused or have no members. Prints each partition's old and new offset. "
             + "Nothing changes if any new offset is out of range.";
         command.Validators.Add(result =>
         {

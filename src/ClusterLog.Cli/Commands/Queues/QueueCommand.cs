@@ -6,7 +6,7 @@ using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
 
-/// <summary>`clusterlog queue create|list|count|purge|delete`.</summary>
+/// <summary>`clusterlog queue create|list|count|purge|delete|pause|resume`.</summary>
 internal static class QueueCommand
 {
     public static Command Create(CliHost host) => new CliCommand(
@@ -16,6 +16,7 @@ internal static class QueueCommand
         new("Count its records", "clusterlog queue count jobs"))
     {
         New(host), QueueListCommand.Create(host), Count(host), Purge(host), Delete(host),
+        SubscriptionPauseCommands.Pause(host, "queue"), SubscriptionPauseCommands.Resume(host, "queue"),
     };
 
     private static Command New(CliHost host)

@@ -40,6 +40,7 @@ internal static class QueueListCommand
     {
         long?[] counts =
             [queue.Ready, queue.Delayed, queue.Retrying, queue.InFlight, queue.DeadLetters, queue.Consumers];
-        return [queue.Name, queue.VirtualHost, queue.Protocol, .. counts.Select(TopicText.Number)];
+        var name = queue.IsPaused ? $"{queue.Name} (paused)" : queue.Name;
+        return [name, queue.VirtualHost, queue.Protocol, .. counts.Select(TopicText.Number)];
     }
 }

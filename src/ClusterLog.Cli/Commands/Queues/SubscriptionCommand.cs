@@ -19,6 +19,8 @@ internal static class SubscriptionCommand
         SubscriptionPeekCommand.Create(host),
         SubscriptionTraceCommand.Create(host),
         SubscriptionSeekCommand.Create(host),
+        SubscriptionPauseCommands.Pause(host, "subscription"),
+        SubscriptionPauseCommands.Resume(host, "subscription"),
         SubscriptionAlterCommand.Create(host),
         SubscriptionDeleteCommand.Create(host),
     };

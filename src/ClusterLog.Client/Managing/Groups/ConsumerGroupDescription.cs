@@ -19,6 +19,22 @@ public sealed record ConsumerGroupDescription(
     IReadOnlyList<ConsumerGroupMember> Members,
     IReadOnlyList<ConsumerGroupPartition> Partitions)
 {
+    /// <summary>
+    /// Whether delivery is paused. The state is <see cref="GroupState.Rebalancing"/> until all members have released
+    /// their partitions.
+    /// </summary>
+    public bool IsPaused { get; init; }
+
+    /// <summary>What an operator should know before resuming; null if there is nothing.</summary>
+    internal string? ResumeWarning =>
+        IsPaused && Members.Count > 0 && State == GroupState.Stable
+        && (Partitions.Any(static one => one.CommittedOffset is null)
+            || Members.SelectMany(static member => member.Topics)
+                .Except(Partitions.Select(static one => one.Partition.Topic)).Any())
+            ? "Some partitions have no committed offset. There, consumers that start at the latest offset will skip "
+                + "the records produced during the pause. Reset the group's offsets to choose where they continue."
+            : null;
+
     /// <summary>The unique id of the cluster that the offsets belong to; 0 if unknown.</summary>
     internal long ClusterId { get; init; }
 

@@ -10,4 +10,11 @@ namespace ClusterLog.Client;
 /// The group epoch, which increases with each change of members, subscriptions or assignments.
 /// </param>
 /// <param name="Coordinator">Its coordinator: a zero-based partition number of the topic <c>__groups</c>.</param>
-public sealed record ConsumerGroupSummary(string Name, GroupState State, int MemberCount, long Epoch, int Coordinator);
+public sealed record ConsumerGroupSummary(string Name, GroupState State, int MemberCount, long Epoch, int Coordinator)
+{
+    /// <summary>
+    /// Whether delivery is paused. The state is <see cref="GroupState.Rebalancing"/> until all members have released
+    /// their partitions.
+    /// </summary>
+    public bool IsPaused { get; init; }
+}

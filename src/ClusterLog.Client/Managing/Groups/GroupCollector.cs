@@ -64,7 +64,10 @@ internal sealed class GroupCollector
         .. _byCoordinator.Values.SelectMany(static groups => groups)
             .OrderBy(static group => group.Group, StringComparer.Ordinal)
             .Select(static group => new ConsumerGroupSummary(
-                group.Group, group.State, group.Members, group.Epoch, group.Coordinator)),
+                group.Group, group.State, group.Members, group.Epoch, group.Coordinator)
+            {
+                IsPaused = group.IsPaused,
+            }),
     ];
 
     private async Task<(ListGroupsResponse? Response, ClusterLogException? Error)> AskAsync(

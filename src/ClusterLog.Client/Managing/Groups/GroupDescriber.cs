@@ -40,6 +40,7 @@ internal static class GroupDescriber
         return new ConsumerGroupDescription(
             name, group.State, group.Epoch, members, Array.ConvertAll(behind, one => WithTime(one, times, now)))
         {
+            IsPaused = group.IsPaused,
             ClusterId = access.Metadata.ClusterUniqueId,
             Unanswered = Array.FindAll(existing, partition => !ranges.ContainsKey(partition)),
         };

@@ -24,6 +24,9 @@ public sealed record QueueSummary(
     /// <summary>The partitions whose leaders did not answer. <see cref="Depth"/> leaves them out.</summary>
     public IReadOnlyList<TopicPartition> Unanswered { get; init; } = [];
 
+    /// <summary>Whether delivery is paused; see <see cref="SubscriptionSetting.Paused"/>.</summary>
+    public bool IsPaused { get; init; }
+
     /// <summary>The progress in the other partitions.</summary>
     internal IReadOnlyList<SubscriptionProgress> Partitions { get; init; } = [];
 }

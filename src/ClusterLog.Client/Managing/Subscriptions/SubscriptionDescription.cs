@@ -26,6 +26,9 @@ public sealed record SubscriptionDescription(
     /// </summary>
     public long? DeadLetters { get; init; }
 
+    /// <summary>Whether delivery is paused; see <see cref="SubscriptionSetting.Paused"/>.</summary>
+    public bool IsPaused => Settings.Any(static setting => setting is (SubscriptionSetting.Paused, "true"));
+
     /// <summary>The topic that its settings name for dead letters; null for none.</summary>
     internal string? DeadLetterTopic => DeadLetterQueue.TopicOf(Settings);
 

@@ -6,4 +6,9 @@ namespace ClusterLog.Protocol.Messages;
 /// <param name="TopicCreatedAt">As in ExportedTopic.</param>
 [WireRecord]
 internal sealed partial record ExportedOffset(
-    string Group, string Topic, long TopicCreatedAt, int Partition, long Offset, string Metadata);
+    string Group, string Topic, long TopicCreatedAt, int Partition, long Offset, string Metadata)
+{
+    /// <summary>Whether the group is paused.</summary>
+    [WireOptional]
+    public bool IsPaused { get; init; }
+}

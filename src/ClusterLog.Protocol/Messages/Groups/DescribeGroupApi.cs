@@ -16,4 +16,9 @@ internal sealed partial record DescribeGroupResponse(
     [WireField(As = typeof(byte))] GroupState State,
     long Epoch,
     IReadOnlyList<GroupMember> Members,
-    IReadOnlyList<GroupOffset> Offsets);
+    IReadOnlyList<GroupOffset> Offsets)
+{
+    /// <summary>Whether it is paused. The state is Rebalancing until its members have released everything.</summary>
+    [WireOptional]
+    public bool IsPaused { get; init; }
+}

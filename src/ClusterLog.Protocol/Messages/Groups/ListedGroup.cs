@@ -8,4 +8,9 @@ namespace ClusterLog.Protocol.Messages;
 /// <param name="Coordinator">The number of its coordinator.</param>
 [WireRecord]
 internal sealed partial record ListedGroup(
-    string Group, [WireField(As = typeof(byte))] GroupState State, int Members, long Epoch, int Coordinator);
+    string Group, [WireField(As = typeof(byte))] GroupState State, int Members, long Epoch, int Coordinator)
+{
+    /// <summary>Whether it is paused.</summary>
+    [WireOptional]
+    public bool IsPaused { get; init; }
+}

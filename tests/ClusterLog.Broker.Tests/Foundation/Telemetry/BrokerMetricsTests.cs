@@ -91,7 +91,7 @@ public sealed class BrokerMetricsTests : IDisposable
                     {
                         TopicSizes = [new TopicSize("t", 31)],
                         WithoutLeader = [new PartitionTrouble("t", 2, 1.5)],
-                        GroupLags = [new GroupLag("g", "t", 32, TimeSpan.FromSeconds(33), NotBegun: 2)],
+                        GroupLags = [new("g", "t", 32, TimeSpan.FromSeconds(33), NotBegun: 2) { IsPaused = true }],
                         GroupLagsHidden = 4,
                     },
                     Directories = [new DirectoryGauges("/a", 0, 11, 99), new DirectoryGauges("/b", 3, null, null)],
@@ -113,6 +113,7 @@ public sealed class BrokerMetricsTests : IDisposable
             "partition_without_leader_seconds{topic=\"t\",partition=\"2\"} 1.5",
             "consumer_group_lag_records{group=\"g\",topic=\"t\"} 32", "consumer_group_lag_seconds{group=\"g\",topic=\"t\"} 33",
             "consumer_group_not_begun{group=\"g\",topic=\"t\"} 2", "consumer_group_lag_hidden 4",
+            "consumer_group_paused{group=\"g\",topic=\"t\"} 1",
             "tail_size_bytes 10", "disk_free_bytes{directory=\"/a\"} 11", "disk_size_bytes{directory=\"/a\"} 99", "directory_state{directory=\"/b\"} 3", "peer_connected{peer=\"2\"} 1",
             "peer_connected{peer=\"3\"} 0", "peer_sent_bytes_total{peer=\"2\"} 21",
             "peer_received_bytes_total{peer=\"2\"} 22", "peer_queued_bytes{peer=\"2\"} 23",

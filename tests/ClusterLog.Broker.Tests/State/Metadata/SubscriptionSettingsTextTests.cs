@@ -13,7 +13,8 @@ public sealed class SubscriptionSettingsTextTests
 
     private const string Unlimited = " depth.records=none depth.bytes=none depth.age=none overflow=reject" + NoPolicy;
 
-    private const string NoPolicy = " ttl=none discards=drop requeue=time crash.isolation=true idle.timeout=none auto.delete=false";
+    private const string NoPolicy =
+        " ttl=none discards=drop requeue=time crash.isolation=true idle.timeout=none auto.delete=false paused=false";
 
     [Fact]
     public void Format_NamesEachSettingInOrder() => Assert.Equal(

@@ -100,6 +100,15 @@ internal sealed class ClassicGroup(ConsumerGroup group)
         }
     }
 
+    /// <summary>Starts a rebalance, unless one is running whose assignments are not yet handed out.</summary>
+    public void Reassign(long index)
+    {
+        if (Phase == ClassicPhase.Stable)
+        {
+            Enter(ClassicPhase.Joining, index);
+        }
+    }
+
     /// <summary>Removes the members that hold up the rebalance. A static member that has not rejoined stays until its session ends.</summary>
     public void TimeOut(long index)
     {
@@ -130,7 +139,10 @@ internal sealed class ClassicGroup(ConsumerGroup group)
             return new(ErrorCode.TooManyGroups, $"The assignments of group '{group.Name}' exceed its coordinator's {command.BytesMax} bytes.");
         }
 
-        foreach (var (id, assignment) in command.Assignments)
+        var assignments = group.IsPaused
+            ? [.. group.Members.Keys.Select(static id => (id, PauseRules.EmptyAssignment))]
+            : command.Assignments;
+        foreach (var (id, assignment) in assignments)
         {
             if (group.Members.TryGetValue(id, out var member))
             {

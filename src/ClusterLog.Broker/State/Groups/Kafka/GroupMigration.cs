@@ -17,7 +17,7 @@ internal sealed partial record KnownTopic(string Name, long CreatedAt, int Parti
 internal static class GroupMigration
 {
     /// <summary>The clients' own assignors. Their user data only makes them sticky, as the coordinator is.</summary>
-    private static readonly string[] StandardAssignors = ["range", "roundrobin", "sticky", "cooperative-sticky"];
+    public static readonly string[] StandardAssignors = ["range", "roundrobin", "sticky", "cooperative-sticky"];
 
     /// <summary>On the leader: lets a join mix the protocols, once every broker can apply that.</summary>
     public static KafkaJoinCommand Allow(KafkaJoinCommand command, ConsumerGroup? group, MetadataSnapshot metadata)
@@ -81,6 +81,12 @@ internal static class GroupMigration
         }
 
         (group.Classic, group.ChangedAt) = (null, index);
+        if (group.IsPaused)
+        {
+            // A member may have given up what it owned at its last join, and must not be granted it again.
+            group.Advance(index);
+        }
+
         return null;
     }
 

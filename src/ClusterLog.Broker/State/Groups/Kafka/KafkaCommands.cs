@@ -37,6 +37,7 @@ internal static class KafkaCommands
         var before = earlier?.Info;
         var growth = before is null ? 0 : GroupSizes.Of(info) - GroupSizes.Of(before);
         var refusal = KafkaRules.RefuseJoin(group, command, earlier)
+            ?? PauseRules.RefuseJoin(group, info)
             ?? (before is null ? table.RefuseMore(new JoinCommand(command.Group, info, command.At, command.Limits), group) : null)
             ?? (growth > 0 && table.SizeBytes + growth > command.Limits.BytesMax ? table.TooManyBytes(command.Group) : null);
         if (refusal is null && GroupMigration.IsUpgrade(group, info))

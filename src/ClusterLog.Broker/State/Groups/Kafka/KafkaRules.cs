@@ -71,7 +71,8 @@ internal static class KafkaRules
         var claim = command.Claim;
 
         // Older transactional producers name no member, and are fenced by their transactional id alone.
-        if (claim.Generation < 0 && (group is not { Members.Count: > 0 } || command is { Transaction: not null, Claim.MemberId: "" }))
+        if (claim.Generation < 0
+            && (group is not { AllowsReset: false } || command is { Transaction: not null, Claim.MemberId: "" }))
         {
             return null;
         }

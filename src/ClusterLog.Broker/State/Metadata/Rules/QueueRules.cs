@@ -20,6 +20,11 @@ internal static class QueueRules
     /// <summary>Whether the subscription's topic was created together with it.</summary>
     public static bool OwnsTopic(MetadataSnapshot snapshot, SubscriptionInfo queue) => snapshot.Catalog.Find(OwnershipOf(queue.Name).Key) is not null;
 
+    /// <summary>Whether a queue's idle timeout is running.</summary>
+    public static bool CanExpire(MetadataSnapshot snapshot, SubscriptionInfo queue) =>
+        queue.Settings is { Policy.IdleMs: not null, IsPaused: false }
+        && snapshot.Catalog.CountConsumers(queue.Name) == 0;
+
     /// <summary>The payload of the result is the subscription's id.</summary>
     public static Applied Create(MetadataSnapshot before, CreateQueueCommand command)
     {
@@ -70,7 +75,7 @@ internal static class QueueRules
     /// <summary>Succeeds if the queue is gone already, so that it can be retried.</summary>
     public static Applied Delete(MetadataSnapshot before, DeleteQueueCommand command) =>
         Find(before, command.Name, command.QueueId) is not { } queue ? Applied.Done(before)
-        : command.IfIdle && (queue.Settings.Policy.IdleMs is null || before.Catalog.CountConsumers(queue.Name) > 0)
+        : command.IfIdle && !CanExpire(before, queue)
             ? Applied.Refuse(before, ErrorCode.QueueInUse, $"Queue '{queue.Name}' is no longer idle.")
         : Drop(before, queue);
 

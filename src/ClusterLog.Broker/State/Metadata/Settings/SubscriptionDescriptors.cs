@@ -175,6 +175,15 @@ internal static class SubscriptionDescriptors
         IsListed = settings => settings.ShareGroup.Length > 0,
     };
 
+    public static readonly Setting<SubscriptionSettings, bool> Paused = new(
+        SubscriptionSetting.Paused,
+        Either("false", "true"),
+        settings => settings.IsPaused,
+        (settings, value) => settings with { IsPaused = value })
+    {
+        Level = FeatureLevel.Operations,
+    };
+
     /// <summary>The stored layout. A new setting is a new group at the end.</summary>
     public static readonly SettingTable<SubscriptionSettings> Table = new(
         "subscription",
@@ -187,7 +196,8 @@ internal static class SubscriptionDescriptors
             IsNested = true,
             HasNilForDefault = true,
         },
-        new(ShareGroup));
+        new(ShareGroup),
+        new(Paused));
 
     private static ChoiceType<bool> Either(string whenFalse, string whenTrue) =>
         new((whenFalse, false), (whenTrue, true));

@@ -89,6 +89,9 @@ internal sealed record SubscriptionSettings
     /// <summary>The id of the Kafka share group for which the brokers created it; otherwise empty.</summary>
     public string ShareGroup { get; init; } = string.Empty;
 
+    /// <summary>Whether delivery is stopped.</summary>
+    public bool IsPaused { get; init; }
+
     /// <summary>Which of the records that are ready comes next.</summary>
     public QueueOrder Order => IsByKey ? QueueOrder.Key : IsWeighted ? QueueOrder.Weighted : QueueOrder.Strict;
 

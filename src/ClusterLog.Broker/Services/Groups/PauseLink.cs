@@ -1,0 +1,161 @@
+using System.Collections.Immutable;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Groups.Kafka;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Services.Groups;
+
+/// <summary>
+/// Reads or changes a group's pause at its coordinator, because Kafka clients send group settings to any broker. The
+/// caller has authorized the request and checked the feature level. Thread safe.
+/// <code>
+/// request   [47, group, action, timeoutMs]
+/// response  [error, message, isPaused]
+/// </code>
+/// </summary>
+internal sealed class PauseLink(ClientServices services)
+{
+    /// <summary>The kind of request between brokers.</summary>
+    public const int Kind = 47;
+
+    /// <summary>Keeps the command small. Further partitions get no start offset.</summary>
+    private const int StartsMax = 2_000;
+
+    private static readonly TimeSpan LeaderPoll = TimeSpan.FromMilliseconds(GroupRouter.LeaderRetryMs);
+
+    private readonly GroupRouter _router = new(services);
+
+    /// <summary>Returns whether the group is paused afterwards. Retries while the coordinator fails over.</summary>
+    public async Task<bool> AskAsync(PauseQuestion question, CancellationToken cancellationToken)
+    {
+        var coordinator = services.Metadata.Snapshot.Coordinators()?.CoordinatorOf(question.Group)
+            ?? throw GroupTable.Unknown(question.Group).ToException();
+        var deadline = _router.Deadline(question.TimeoutMs);
+        while (true)
+        {
+            var leader = services.Leaders.LeaderOf(coordinator.Group).Leader;
+            var answer = await SendAsync(leader, question, cancellationToken);
+            if (answer.Error == ErrorCode.None)
+            {
+                return answer.IsPaused;
+            }
+
+            if (!ErrorCodes.IsTransient(answer.Error) || services.Time.GetMilliseconds() >= deadline)
+            {
+                throw new BrokerException(answer.Error, answer.Message);
+            }
+
+            await Task.Delay(LeaderPoll, services.Time, cancellationToken);
+        }
+    }
+
+    /// <summary>Answers another broker.</summary>
+    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(
+        ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) => PeerMessage.Encode(
+            PeerMessage.Decode<PauseQuestion>(bytes, Kind) is { } question && Enum.IsDefined(question.Action)
+                ? await ServeAsync(question, cancellationToken)
+                : new PauseAnswer(ErrorCode.InvalidArgument, "The pause request is malformed.", IsPaused: false));
+
+    private async Task<PauseAnswer> SendAsync(
+        ReplicaId leader, PauseQuestion question, CancellationToken cancellationToken)
+    {
+        if (leader.Value == services.Options.BrokerId)
+        {
+            return await ServeAsync(question, cancellationToken);
+        }
+
+        var unavailable = new PauseAnswer(
+            ErrorCode.LeaderNotAvailable, $"The coordinator of group '{question.Group}' is unavailable.", false);
+        if (leader.IsNone)
+        {
+            return unavailable;
+        }
+
+        try
+        {
+            var (request, timeout) = (PeerMessage.Encode(question, Kind), services.AdminTimeout(question.TimeoutMs));
+            var response = await services.Peers.RequestAsync(leader, request, timeout, cancellationToken);
+            return PeerMessage.Decode<PauseAnswer>(response) ?? unavailable;
+        }
+        catch (PeerUnavailableException)
+        {
+            return unavailable;
+        }
+    }
+
+    private async Task<PauseAnswer> ServeAsync(PauseQuestion question, CancellationToken cancellationToken)
+    {
+        var (name, isPaused) = (question.Group, question.Action == PauseAction.Pause);
+        try
+        {
+            var (coordinator, deadline) = (_router.Find(name), _router.Deadline(question.TimeoutMs));
+            var group = await _router.AskAsync(
+                new DescribeGroupWork(coordinator, name) { DeadlineMilliseconds = deadline });
+            if (question.Action == PauseAction.Read)
+            {
+                return new(ErrorCode.None, string.Empty, group.IsPaused);
+            }
+
+            var starts = isPaused ? await FindStartsAsync(group, cancellationToken) : [];
+            await _router.AskAsync(new ChangeGroupWork(
+                coordinator, machine => new PauseCommand(name, isPaused, machine.UnixNow, machine.Limits, starts))
+            {
+                DeadlineMilliseconds = deadline,
+            });
+            return new(ErrorCode.None, string.Empty, isPaused);
+        }
+        catch (BrokerException error) when (error.Reason is GroupError.GroupNotFound)
+        {
+            var code = question.Action == PauseAction.Read ? ErrorCode.None : ErrorCode.UnknownGroup;
+            return new(code, error.Message, IsPaused: false);
+        }
+        catch (BrokerException error)
+        {
+            return new(error.Code, error.Message, IsPaused: false);
+        }
+    }
+
+    /// <summary>
+    /// Offset 0 for the assigned partitions that never had a record. Without it, a consumer that starts at the latest
+    /// offset would skip what is produced during the pause. In other partitions, only the consumer knows its position.
+    /// </summary>
+    private async Task<ImmutableArray<CommittedOffset>> FindStartsAsync(
+        GroupDetails group, CancellationToken cancellationToken)
+    {
+        var snapshot = services.Metadata.Snapshot;
+        var uncommitted = group.Members.SelectMany(static member => member.Assigned)
+            .SelectMany(static topic => topic.Partitions.Select(number => (topic.Topic, Partition: number)))
+            .Except(group.Offsets.Select(static offset => (offset.Topic, offset.Partition)))
+            .Select(one => snapshot.FindPartition(one.Topic, one.Partition))
+            .OfType<PartitionInfo>()
+            .Take(StartsMax)
+            .ToArray();
+        var ends = await new ShareLeaders(services).LocateAsync(uncommitted, ShareLeaders.End, cancellationToken);
+        return
+        [
+            .. from one in uncommitted.Zip(ends)
+               where one.Second is { Error: ErrorCode.None, Offset: 0 }
+               let createdAt = (long)snapshot.Topics[one.First.Topic].CreatedAt.Value
+               select new CommittedOffset(one.First.Topic, createdAt, one.First.Partition, 0, 0, string.Empty),
+        ];
+    }
+}
+
+internal enum PauseAction : byte
+{
+    Read,
+    Pause,
+    Resume,
+}
+
+[WireRecord]
+internal sealed partial record PauseQuestion(string Group, PauseAction Action, int TimeoutMs)
+    : IPeerMessage<PauseQuestion>;
+
+[WireRecord]
+internal sealed partial record PauseAnswer(ErrorCode Error, string Message, bool IsPaused) : IPeerMessage<PauseAnswer>;

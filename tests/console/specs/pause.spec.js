@@ -1,0 +1,43 @@
+import { post } from '../support/api.js';
+import { expect, row, screenshot, submit, test } from '../support/fixtures.js';
+
+const badge = (scope) => scope.getByText('Paused', { exact: true });
+
+test('a paused queue delivers nothing until it is resumed', async ({ page, cluster, logIn }) => {
+  await post(cluster, 'topics', { name: 'parcels', partitions: 1 });
+  await post(cluster, 'subscriptions', { name: 'couriers', topic: 'parcels' });
+  await post(cluster, 'topics/parcels/records', { records: [{ value: 'box' }] });
+  const receive = async () => (await post(cluster, 'subscriptions/couriers/receive', { waitMs: 0 })).items;
+  await logIn('/queues/view?name=couriers');
+
+  await submit(page, {}, 'Pause');
+  await expect(badge(page)).toBeVisible();
+  await screenshot(page, 'queue-paused');
+  expect(await receive()).toEqual([]);
+  await page.goto('/queues');
+  await expect(badge(row(page, 'couriers'))).toBeVisible();
+
+  await page.getByRole('link', { name: 'couriers', exact: true }).click();
+  await submit(page, {}, 'Resume');
+  await expect(badge(page)).toBeHidden();
+  expect(await receive()).toHaveLength(1);
+});
+
+test('a group is paused and resumed', async ({ page, cluster, logIn }) => {
+  await post(cluster, 'topics', { name: 'scans', partitions: 1 });
+  await post(cluster, 'groups/sorters/reset', { topic: 'scans', to: 'earliest', create: true });
+  await logIn('/groups/view?name=sorters');
+
+  await submit(page, {}, 'Pause');
+  await expect(badge(page)).toBeVisible();
+  await screenshot(page, 'group-paused');
+  expect(await cluster.cli('group describe sorters')).toContain('sorters: paused');
+  await page.goto('/groups');
+  await expect(badge(row(page, 'sorters'))).toBeVisible();
+  await screenshot(page, 'groups-paused');
+
+  await page.getByRole('link', { name: 'sorters', exact: true }).click();
+  await submit(page, {}, 'Resume');
+  await expect(badge(page)).toBeHidden();
+  expect(await cluster.cli('group describe sorters')).toContain('sorters: empty');
+});
