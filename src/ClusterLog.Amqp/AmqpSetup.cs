@@ -5,6 +5,7 @@ using ClusterLog.Amqp.Policies;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Gateways.Jobs;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Tracking;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.Extensions.DependencyInjection;
@@ -30,5 +31,6 @@ internal static class AmqpSetup
         connection.Features.Get<CertificateLogin>(),
         connection.ConnectionClosed,
         connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default,
-        ((IPEndPoint)connection.RemoteEndPoint!, (IPEndPoint)connection.LocalEndPoint!));
+        ((IPEndPoint)connection.RemoteEndPoint!, (IPEndPoint)connection.LocalEndPoint!),
+        connection.Features.Get<TrackedConnection>());
 }

@@ -1,6 +1,7 @@
 using ClusterLog.Amqp.Messages;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client.Connections;
+using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Amqp;
 
@@ -30,6 +31,9 @@ internal sealed class ConnectionState : IDisposable
     public MemoryBudget Budget { get; }
 
     public TimeProvider Time { get; }
+
+    /// <summary>The queues that it uses, for the connection registry. Null without a socket.</summary>
+    public RecentUses? Uses { get; init; }
 
     public Outbox Outbox { get; } = new();
 

@@ -20,6 +20,9 @@ internal sealed record AwsCall(AwsRequest Request, string Path, AwsOptions Names
     /// <summary>Counts the large messages of the response until it is written.</summary>
     public required LargeResponses.Share Memory { get; init; }
 
+    /// <summary>Takes the queues that the request uses, for the connection registry.</summary>
+    public HttpConnectionOwner? Connection { get; init; }
+
     public Admin Admin => Lease.Client.Admin;
 
     /// <summary>Reading it is not checked by the broker, so actions call <see cref="Authorize"/> or <see cref="MayDescribe"/>.</summary>

@@ -109,6 +109,7 @@ internal sealed class AwsEndpoint(
         // An endpoint that confirms a subscription acts for the subscriber, but its connection is not the subscriber's.
         var isEndpoint = signature is null && request.Action == "ConfirmSubscription";
         using var counted = isEndpoint ? null : HttpConnectionQuota.Admit(context, broker, caller.Session.User);
+        var connection = isEndpoint ? null : HttpConnectionOwner.Identify(context, caller.Session.User);
         using var lease = await callers.RentAsync(caller, context.RequestAborted);
         using var aborted = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lease.Ended);
         var names = options with { Region = signature?.Region ?? options.Region, PublicUrl = options.PublicUrl ?? $"{http.Scheme}://{http.Headers.Host}" };
@@ -121,6 +122,7 @@ internal sealed class AwsEndpoint(
                 {
                     Trace = TraceOf(http),
                     Memory = memory,
+                    Connection = connection,
                 });
             }
             catch (ClusterLogException error) when (error.Code == ErrorCode.CatalogConflict && conflicts < ConflictsMax)

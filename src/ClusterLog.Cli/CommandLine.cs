@@ -42,6 +42,7 @@ internal sealed class CommandLine
         ("rebalance", RebalanceCommand.Create),
         ("cluster", ClusterCommand.Create),
         ("broker", BrokerCommand.Create),
+        ("connection", ConnectionCommand.Create),
         ("backup", BackupCommand.Create),
         ("encryption", EncryptionCommand.Create),
         ("user", UserCommand.Create),

@@ -305,4 +305,7 @@ public enum ErrorCode : short
 
     /// <summary>The tenant already exists.</summary>
     TenantAlreadyExists = 126,
+
+    /// <summary>No open client connection has this id.</summary>
+    UnknownConnection = 173,
 }

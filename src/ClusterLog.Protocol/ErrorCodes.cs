@@ -67,6 +67,7 @@ public static class ErrorCodes
             [ErrorCode.AuthenticationFailed] = (false, "authentication failed"),
             [ErrorCode.AccessDenied] = (false, "access is denied"),
             [ErrorCode.QuotaExceeded] = (true, "a quota is exceeded"),
+            [ErrorCode.UnknownConnection] = (false, "the connection is not open"),
             [ErrorCode.UnknownUser] = (false, "the user does not exist"),
             [ErrorCode.UserAlreadyExists] = (false, "the user already exists"),
             [ErrorCode.TransactionNotOpen] = (false, "the transaction is not open"),

@@ -4,6 +4,7 @@ using System.Net;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Tracking;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Amqp.Connections;
@@ -23,17 +24,20 @@ internal sealed record AmqpGateway(
     /// </param>
     /// <param name="stopping">Cancelled when the broker stops.</param>
     /// <param name="ends">The socket's addresses. Without them the connection is not listed.</param>
+    /// <param name="tracked">The connection in the broker's registry.</param>
     public async Task ServeAsync(
         IDuplexPipe transport,
         IPAddress address,
         CertificateLogin? certificate,
         CancellationToken disconnected,
         CancellationToken stopping,
-        (IPEndPoint Peer, IPEndPoint Local)? ends = null)
+        (IPEndPoint Peer, IPEndPoint Local)? ends = null,
+        TrackedConnection? tracked = null)
     {
-        using var state = new ConnectionState(Options, Budget, Time);
+        using var state = new ConnectionState(Options, Budget, Time) { Uses = tracked?.Uses };
         using var handshake = new Handshake(state, this, address, certificate);
         var listed = ends is var (peer, local) ? new OpenConnection(state, handshake, peer, local) : null;
+        tracked?.Owner = listed;
         try
         {
             _ = listed is not null && Connections.TryAdd(listed, true);

@@ -47,6 +47,12 @@ internal sealed class Handshake(
     /// <summary>An encoded field table.</summary>
     public ReadOnlyMemory<byte> ClientProperties { get; private set; }
 
+    /// <summary>The client property connection_name, or empty.</summary>
+    public string ClientName { get; private set; } = "";
+
+    /// <summary>The client properties product and version.</summary>
+    public string Software { get; private set; } = "";
+
     private ReadOnlySpan<byte> Mechanisms =>
         certificate is null ? "PLAIN AMQPLAIN ANONYMOUS"u8 : "PLAIN AMQPLAIN ANONYMOUS EXTERNAL"u8;
 
@@ -120,6 +126,8 @@ internal sealed class Handshake(
     {
         var capabilities = properties.Find("capabilities").Table;
         ClientProperties = KeptTable.Copy(properties);
+        ClientName = properties.Find("connection_name").Text ?? "";
+        Software = $"{properties.Find("product").Text} {properties.Find("version").Text}".Trim();
         connection.WantsCancels = capabilities?.Find("consumer_cancel_notify").Boolean == true;
         connection.Blocking.IsReported = capabilities?.Find("connection.blocked").Boolean == true;
 

@@ -1,9 +1,13 @@
 using System.Net;
+using ClusterLog.Amqp.Topology;
+using ClusterLog.Amqp.Wire;
+using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Amqp.Connections;
 
-/// <summary>A client's connection, as the management API lists it. Any thread may read it.</summary>
+/// <summary>A client's connection, as the management API and the registry list it. Thread safe.</summary>
 internal sealed class OpenConnection(ConnectionState state, Handshake handshake, IPEndPoint peer, IPEndPoint local)
+    : IConnectionOwner
 {
     public ConnectionState State => state;
 
@@ -16,6 +20,20 @@ internal sealed class OpenConnection(ConnectionState state, Handshake handshake,
     public DateTimeOffset ConnectedAt { get; } = state.Time.GetUtcNow();
 
     public string Name => $"{Peer} -> {Local}";
+
+    public ClientIdentity? Identity => handshake is { Channels: not null, Lease: { } lease }
+        ? new(lease.User, handshake.ClientName, handshake.Software)
+        : null;
+
+    public IEnumerable<ResourceUse> OpenUses =>
+        from channel in handshake.Channels?.Describe() ?? []
+        from listed in channel.Consumers
+        let queue = listed.Consumer.Source.Queue
+        where !queue.IsForReplies
+        select ResourceUse.Receiver(
+            queue.Topic, StreamReaders.IsReader(queue.Subscription, queue.Topic) ? queue.Topic : queue.Subscription);
+
+    public void Close(string reason) => state.Close(new(ReplyCode.ConnectionForced, reason));
 
     private static IPEndPoint Unmap(IPEndPoint end) =>
         end.Address.IsIPv4MappedToIPv6 ? new(end.Address.MapToIPv4(), end.Port) : end;

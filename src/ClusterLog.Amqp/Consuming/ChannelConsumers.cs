@@ -3,6 +3,7 @@ using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Amqp.Consuming;
 
@@ -104,6 +105,7 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
     public async Task GetAsync(string name, bool noAck)
     {
         var queue = queues.Streams.RequireNoStream(await ResolveAsync(name), "basic.get");
+        connection.Uses?.Record(ResourceUse.Receiver(queue.Topic, queue.Subscription));
         var source = _getSources[queue.Id] = _getSources.GetValueOrDefault(queue.Id) ?? await OpenAsync(queue);
         if (Deliveries.Room <= 0 || connection.Budget.IsFull)
         {

@@ -89,9 +89,7 @@ internal static class ConnectionResource
         var isActive = !isSingle || listed.Registration.IsOldest;
 
         // Whoever knows the full name of a reply queue can send replies to its consumer.
-        var queue = source.Queue.Name.StartsWith(Queue.ReplyTo, StringComparison.Ordinal)
-            ? Queue.ReplyTo
-            : source.Queue.Name;
+        var queue = source.Queue.IsForReplies ? Queue.ReplyTo : source.Queue.Name;
         return new()
         {
             ["consumer_tag"] = listed.Tag,

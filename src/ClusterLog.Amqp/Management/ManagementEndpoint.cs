@@ -40,6 +40,7 @@ internal sealed class ManagementEndpoint(
             CheckOrigin(context.Request);
             var (caller, user) = await LogInAsync(context);
             using var counted = HttpConnectionQuota.Admit(context, gateway.Broker, caller.Session.User);
+            HttpConnectionOwner.Identify(context, caller.Session.User);
             route = ManagementRoutes.Find(context.Request.Method, path);
             bodyLimit.MaxRequestBodySize = route.BodyBytesMax;
             reply = await RunAsync(context, route, path, caller, user);

@@ -2,6 +2,7 @@ using ClusterLog.Amqp.Messages;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Amqp.Publishing;
 
@@ -65,6 +66,7 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         }
 
         RefuseDelayedStream(queues);
+        RecordUses(queues);
         if (canRoute && queues.Count == 0 && publication.IsMandatory)
         {
             lock (connection.Gate)
@@ -94,6 +96,17 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
             }
 
             throw;
+        }
+    }
+
+    private void RecordUses(List<Queue> queues)
+    {
+        foreach (var queue in queues)
+        {
+            if (!queue.IsForReplies)
+            {
+                connection.Uses?.Record(ResourceUse.Producer(queue.Topic));
+            }
         }
     }
 

@@ -6,6 +6,9 @@ internal sealed record Queue(string Name, string Subscription, string Topic, lon
     /// <summary>The pseudo-queue of direct reply-to, and the prefix of the temporary queues behind it.</summary>
     public const string ReplyTo = "amq.rabbitmq.reply-to";
 
+    /// <summary>Whether it is behind direct reply-to. Whoever knows its name can send replies to it.</summary>
+    public bool IsForReplies => Name.StartsWith(ReplyTo, StringComparison.Ordinal);
+
     /// <summary>In the route of a message: the delay of this queue's copy, in milliseconds.</summary>
     public long DelayMs { get; init; }
 }

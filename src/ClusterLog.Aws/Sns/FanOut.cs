@@ -8,6 +8,7 @@ using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Aws.Sns;
 
@@ -238,6 +239,7 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
         {
             await (path == CopyPath.Direct ? call.Lease : call.Lease.Routing)
                 .Producer.ProduceAsync(record, call.Aborted);
+            call.Connection?.Record(ResourceUse.Producer(record.Topic));
             return null;
         }
         catch (ClusterLogException error) when (error.Code == ErrorCode.AccessDenied)

@@ -6,6 +6,7 @@ using ClusterLog.Client.Queues;
 using ClusterLog.Gateways;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Tracking;
 using Microsoft.Extensions.Caching.Memory;
 
 namespace ClusterLog.Aws.Sqs;
@@ -28,6 +29,7 @@ internal sealed class Receiving : IDisposable
         var wait = TimeSpan.FromSeconds(input["WaitTimeSeconds"].Number(0, QueueAttributes.WaitSecondsMax) ?? queue.Number("ReceiveMessageWaitTimeSeconds"));
         var attempt = MessageText.Id(input["ReceiveRequestAttemptId"]) is { } id ? $"{queue.Topic} {queue.Entry.Version} {id} {call.Lease.User}" : null;
         var view = new MessageView(call, queue);
+        call.Connection?.Record(ResourceUse.Receiver(queue.Topic, queue.Topic));
         await call.FollowAsync(queue.Topic);
         if (attempt is null || await RepeatAsync(call, queue, attempt, leaseMs) is not { } records)
         {

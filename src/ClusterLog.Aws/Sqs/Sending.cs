@@ -1,6 +1,7 @@
 using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Aws.Sqs;
 
@@ -76,6 +77,7 @@ internal static class Sending
         var id = Guid.NewGuid().ToString();
         var traced = message.Trace is null && call.Trace is not null ? message with { Trace = call.Trace } : message;
         var stored = await call.Lease.Producer.ProduceAsync(queue.ToRecord(traced, id, call.Lease.User), call.Aborted);
+        call.Connection?.Record(ResourceUse.Producer(queue.Topic));
         return new()
         {
             ["MessageId"] = id,

@@ -156,6 +156,9 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         }
 
         _connections.TryAdd(client, true);
+        client.Tracked.Owner = new FramedConnectionOwner(client);
+        var kind = protocol == _native ? ConnectionProtocol.Native : ConnectionProtocol.Kafka;
+        var registered = _services.Connections.Add(client.Tracked, kind, connection.RemoteEndPoint, tls is not null);
         try
         {
             await client.RunAsync();
@@ -163,6 +166,7 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         finally
         {
             _connections.TryRemove(client, out _);
+            _services.Connections.Remove(registered);
         }
     }
 
@@ -179,6 +183,8 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
                 {
                     connection.CheckDeadlines(now);
                 }
+
+                _services.Connections.Sample();
             }
         }
         catch (OperationCanceledException)

@@ -6,6 +6,7 @@ using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Authentication;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Tracking;
 using Microsoft.AspNetCore.Connections;
 
 namespace ClusterLog.Broker.Connections;
@@ -31,8 +32,8 @@ internal abstract partial class FramedConnection
         Window = new RequestWindow(
             limits.RequestsInFlightPerConnectionMax,
             Math.Min(limits.ConnectionBytesInFlightMax, limits.ReplyBytesBufferedMax));
-        Replies = new ReplyWriter(transport.Transport.Output, Window, services.Time);
-        Caller = new(transport.RemoteEndPoint, services.ProduceWindow, transport.ConnectionClosed);
+        Replies = new ReplyWriter(transport.Transport.Output, Window, services.Time) { Tracked = Tracked };
+        Caller = new(transport.RemoteEndPoint, services.ProduceWindow, Closed) { Uses = Tracked.Uses };
         _connectedAt = services.Time.GetTimestamp();
         _lastFrameAt = _connectedAt;
     }
@@ -44,6 +45,8 @@ internal abstract partial class FramedConnection
     public ReplyWriter Replies { get; }
 
     public Caller Caller { get; }
+
+    public TrackedConnection Tracked { get; } = new();
 
     /// <summary>Cancelled when the client is gone: nobody waits for an answer any more.</summary>
     public CancellationToken Closed => _transport.ConnectionClosed;
@@ -65,7 +68,7 @@ internal abstract partial class FramedConnection
     /// <summary>Stops the reading.</summary>
     protected virtual CancellationToken ReadCancellation => Closed;
 
-    private bool IsEstablished => HasShakenHands && Login is not { IsPending: true };
+    public bool IsEstablished => HasShakenHands && Login is not { IsPending: true };
 
     /// <summary>Serves the client until it leaves or breaks a rule.</summary>
     public virtual async Task RunAsync()
@@ -178,6 +181,8 @@ internal abstract partial class FramedConnection
             {
                 input.AdvanceTo(buffer.Start, buffer.End);
             }
+
+            Tracked.CountIn(takenBytes);
 
             // Between frames, before the time of the next one counts.
             await (takenBytes > 0 ? ReadyForFrames : Task.CompletedTask);

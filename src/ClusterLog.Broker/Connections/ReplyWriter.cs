@@ -5,6 +5,7 @@ using System.Threading.Channels;
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Threads;
+using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Broker.Connections;
 
@@ -34,6 +35,9 @@ internal sealed class ReplyWriter
         _window = window;
         _time = time;
     }
+
+    /// <summary>Counts the bytes that are sent.</summary>
+    public TrackedConnection? Tracked { get; init; }
 
     /// <summary>The time stamp since which the client has not taken what was written to it; 0 when it has.</summary>
     public long FlushingSince => Interlocked.Read(ref _flushingSince);
@@ -147,6 +151,7 @@ internal sealed class ReplyWriter
     private async ValueTask<bool> FlushAsync()
     {
         Interlocked.Exchange(ref _flushingSince, _time.GetTimestamp());
+        Tracked?.CountOut(_output.UnflushedBytes);
         var flushed = await _output.FlushAsync();
         Interlocked.Exchange(ref _flushingSince, 0);
         LeaveWritten();

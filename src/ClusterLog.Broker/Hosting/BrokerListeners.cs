@@ -6,6 +6,7 @@ using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Broker.Hosting.Redrives;
 using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Protocol;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
@@ -83,6 +84,7 @@ internal sealed class BrokerListeners : IAsyncDisposable
             kestrel.Listen(httpEndPoint, listen => HttpListenerSetup.Configure(http = listen, options.Limits, clients.Refusals));
             gateways.Configure(kestrel);
             HttpsSetup.ConfigureHttpPort(http!, parts.Certificates, options);
+            ConnectionTracking.Use(http!, parts.Clients.Connections, ConnectionProtocol.Http);
         });
         var application = builder.Build();
         gateways.Map(application);

@@ -1,6 +1,7 @@
 using System.Net;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting.Http;
+using ClusterLog.Protocol;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
@@ -80,6 +81,9 @@ internal sealed class GatewayListeners(BrokerParts parts)
         Func<ConnectionDelegate, ConnectionDelegate> serve)
     {
         var name = listener == _options.Amqp.Management ? "RabbitMQ management" : section.ToUpperInvariant();
+        var protocol = listener == _options.Amqp ? ConnectionProtocol.Amqp
+            : listener == _options.Aws ? ConnectionProtocol.Aws
+            : ConnectionProtocol.Http;
         var limit = HttpListenerSetup.Limit(
             name, $"{section}.ConnectionsMax", () => listener.ConnectionsMax, parts.ClientConnections.Refusals);
         Array.ForEach(endPoints, endPoint => kestrel.Listen(endPoint, listen =>
@@ -94,6 +98,7 @@ internal sealed class GatewayListeners(BrokerParts parts)
                 HttpsSetup.Configure(listen, parts.Certificates!, tls.ClientMode, timeout, hasLogin, tlsRequired);
             }
 
+            ConnectionTracking.Use(listen, parts.Clients.Connections, protocol);
             listen.Use(serve);
         }));
     }

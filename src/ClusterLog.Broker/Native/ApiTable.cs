@@ -39,6 +39,7 @@ internal sealed class ApiTable
             .. Security(new(services)),
             .. TenantRoutes.Of(new(services)),
             .. TransactionRoutes.Of(new(services)),
+            .. ConnectionRoutes.Of(new(services)),
             .. EncryptionRoutes.Of(new(services)),
             .. BackupRoutes.Of(new(services), new(services), new(services)),
         ];

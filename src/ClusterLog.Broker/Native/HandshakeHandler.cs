@@ -14,6 +14,7 @@ internal sealed class HandshakeHandler(ClientServices services)
     public void Handle(ClientRequest request, HandshakeRequest body)
     {
         request.Caller.ClientName = body.ClientName;
+        request.Caller.Software = body.ClientVersion;
         try
         {
             if (!request.Connection.HasShakenHands)

@@ -5,6 +5,7 @@ using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Broker.Services;
 
@@ -51,6 +52,12 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
 
     /// <summary>What the client has called itself.</summary>
     public string ClientName { get; set => (field, ForwardedHost) = (value, GatewayName.CallerOf(value)); } = string.Empty;
+
+    /// <summary>The library and version that the client has reported.</summary>
+    public string Software { get; set; } = string.Empty;
+
+    /// <summary>The topics and queues that it uses, for the connection registry. Null without a connection.</summary>
+    public RecentUses? Uses { get; init; }
 
     /// <summary>The HTTP caller that this client says it acts for, or null. ACLs must allow it as well as <see cref="Host"/>.</summary>
     public string? ForwardedHost { get; private set; }

@@ -12,6 +12,7 @@ using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.Services.Registry;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
@@ -81,6 +82,9 @@ internal sealed class ClientServices
 
     /// <summary>The users whose refusal by the connection quota was logged recently.</summary>
     public LogThrottle<string> QuotaWarnings => LazyInitializer.EnsureInitialized(ref field, () => new(Time));
+
+    public ConnectionRegistry Connections =>
+        LazyInitializer.EnsureInitialized(ref field, () => new(Options.BrokerId, Time));
 
     public LeaseOwners LeaseOwners { get; } = new();
 

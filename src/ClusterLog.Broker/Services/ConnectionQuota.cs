@@ -64,6 +64,6 @@ internal sealed partial class ConnectionQuota : IDisposable
     private static partial void LogRefused(ILogger logger, string user, long limit);
 
     // Any client can take a gateway's name. That is enough only without logins, where anyone may change quotas too.
-    private static bool IsInternal(ClientServices services, Caller caller) => caller.HasTicket
+    public static bool IsInternal(ClientServices services, Caller caller) => caller.HasTicket
         || (services.Options.Authentication.Mode == AuthenticationMode.Off && caller.ForwardedHost is not null);
 }

@@ -6,6 +6,7 @@ using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Broker.Services;
 
@@ -26,6 +27,10 @@ internal readonly record struct SubscribedPartition(PartitionInfo Partition, Sub
 
     private ulong TokenRange =>
         (Subscription.HasTokensByGroup ? Partition.Group.Value : 0) + ((ulong)Subscription.TokenEpoch * TokenEpochStep);
+
+    /// <summary>Lists the caller's connection among the subscription's consumers.</summary>
+    public void RecordUse(ServiceRequest request) =>
+        request.Caller.Uses?.Record(ResourceUse.Receiver(Partition.Topic, Subscription.Name, request.ShareGroup));
 
     /// <summary>Finds both, as this broker knows them now.</summary>
     /// <returns>

@@ -67,6 +67,8 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(RoleListJson))]
 [JsonSerializable(typeof(AclListJson))]
 [JsonSerializable(typeof(TransactionListJson))]
+[JsonSerializable(typeof(ConnectionListJson))]
+[JsonSerializable(typeof(ConnectionClosedJson))]
 [JsonSerializable(typeof(BackupListJson))]
 [JsonSerializable(typeof(BackupsPrunedJson))]
 [JsonSerializable(typeof(BackupStatusJson))]

@@ -32,6 +32,7 @@ internal sealed record ErrorReport(string? Code, string Message, string? Hint)
         ErrorCode.UnknownTopic => "See `clusterlog topic list`, or create it: `clusterlog topic create NAME`.",
         ErrorCode.UnknownPartition => "See `clusterlog topic describe NAME`.",
         ErrorCode.TopicAlreadyExists => "See `clusterlog topic describe NAME`.",
+        ErrorCode.UnknownConnection => "See `clusterlog connection list`.",
         ErrorCode.UnknownGroup => "See `clusterlog group list`.",
         ErrorCode.GroupNotEmpty => "Stop its consumers first: `clusterlog group describe NAME` shows them.",
         ErrorCode.UnknownSubscription =>

@@ -36,6 +36,9 @@ public sealed partial class Admin
     /// <summary>Manages users, roles, ACLs and quotas.</summary>
     public SecurityAdmin Security { get; }
 
+    /// <summary>Lists and closes client connections.</summary>
+    public ConnectionAdmin Connections => new(_access);
+
     /// <summary>Manages tenants and shows their usage.</summary>
     public TenantAdmin Tenants => new(_access);
 

@@ -78,6 +78,7 @@ internal sealed class ApiRequests(
         using var counted = HttpConnectionQuota.Admit(context, broker, caller.Session.User);
         var names = RequestNames.Resolve(context.Request, LocalQueueNames.For(broker, caller));
         context.Features.Set(names);
+        RequestUses.Report(context, route, broker, caller);
         AllowLargeRecord(context, route, caller);
         await bodies.ReadAsync(context, route.Metadata.GetMetadata<IAcceptsMetadata>());
         using var lease = await pool.RentAsync(caller, context.RequestAborted);

@@ -43,6 +43,7 @@ internal static class ApiSetup
         RoutingRoutes.Map(api);
         GroupRoutes.Map(api);
         ClusterRoutes.Map(api);
+        ConnectionRoutes.Map(api);
         SecurityRoutes.Map(api);
         TenantRoutes.Map(api);
     }

@@ -32,6 +32,7 @@ public sealed partial class ConsoleAccessTests(AccessCluster cluster) : IClassFi
         Of("/", Describe) with { NotFound = Redirected },
         Of("/brokers", Describe),
         Of("/partitions", Describe),
+        Of("/connections", Describe) with { Lists = AccessScene.Creator },
         Of("/topics", "Describe Topic b-shop") with { Lists = "b-shop" },
         Of("/topics/view?name=$", "Describe Topic b-shop"),
         Of("/groups", "Describe Group b-shop") with { Lists = "b-shop" },

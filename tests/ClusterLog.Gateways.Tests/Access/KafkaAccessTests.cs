@@ -217,11 +217,11 @@ public sealed class KafkaAccessTests(AccessCluster cluster) : IClassFixture<Acce
     private static AclBinding Acl(string topic) =>
         AclBinding.Of(new("User:b-shop-user", AclResourceType.Topic, topic, AclOperation.Read));
 
-    private static FetchRequest Fetch(string topic, Guid id) =>
+    internal static FetchRequest Fetch(string topic, Guid id) =>
         new(-1, 0, 1, 1 << 20, 1, 0, -1, [new(topic, id, [new(0, -1, 0, -1, -1, 1 << 20)])], [], "");
 
     // The metadata is a subscription of the consumer protocol: version, one topic, no user data.
-    private static JoinGroupRequest Join(string group, string member, string topic)
+    internal static JoinGroupRequest Join(string group, string member, string topic)
     {
         byte[] metadata = [0, 0, 0, 0, 0, 1, 0, (byte)topic.Length, .. Encoding.ASCII.GetBytes(topic), 0, 0, 0, 0];
         const int Timeout = AccessCluster.SessionMs;
@@ -242,7 +242,7 @@ public sealed class KafkaAccessTests(AccessCluster cluster) : IClassFixture<Acce
         return records > 0 ? answer : caller.Last;
     }
 
-    private static byte[] Batch()
+    internal static byte[] Batch()
     {
         using var output = new PoolingArrayBufferWriter<byte>();
         Assert.True(BatchExporter.TryExport(RawFrames.Batch("x"), 0, output));

@@ -92,6 +92,17 @@ internal static partial class GoldenMessages
             57,
             new ExportClusterResponse(new(new byte[] { 1 }), false, 0, 0, []) { OmittedSecrets = 2 },
             "ExportClusterResponse.OmittedSecrets"),
+        new GoldenRequest<ListConnectionsRequest>(
+            "ListConnectionsRequest", 175, new(ConnectionProtocol.Amqp, "u", "t", "s", 7)),
+        Response(ApiKey.ListConnections, 175, new ListConnectionsResponse(
+            [
+                new("1-a-8", ConnectionProtocol.Amqp, "u", "n", "c", "v", "h:1", true, 9, 10, 11, 12, 13,
+                    [new(ConnectionRole.Receiver, "t", "s", "g")], false),
+            ],
+            2,
+            8)),
+        new GoldenRequest<CloseConnectionRequest>("CloseConnectionRequest", 176, new("1-a-8", "r")),
+        Response(ApiKey.CloseConnection, 176, new CloseConnectionResponse()),
         new GoldenRequest<DescribeEncryptionRequest>("DescribeEncryptionRequest", 130, new()),
         Response(ApiKey.DescribeEncryption, 130, new DescribeEncryptionResponse(
             "k", [1], [new("d", EncryptionState.OldKey)], [new("t", 9, [1], 2, [0], 3, 4, 5, true)], false)),

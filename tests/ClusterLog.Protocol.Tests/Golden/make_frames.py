@@ -217,6 +217,11 @@ FRAMES = {
     "ExportClusterResponse": [57, 0, b"\1", True, 4, 0, [["t", bytes(16), 9, 3, 1]]],
     "ExportClusterRequest.OmitsSecrets": [57, 1, 57, True],
     "ExportClusterResponse.OmittedSecrets": [57, 0, b"\1", False, 0, 0, [], 2],
+    "ListConnectionsRequest": [175, 1, 175, 3, "u", "t", "s", 7],
+    "ListConnectionsResponse": [
+        175, 0, [["1-a-8", 3, "u", "n", "c", "v", "h:1", True, 9, 10, 11, 12, 13, [[3, "t", "s", "g"]], False]], 2, 8],
+    "CloseConnectionRequest": [176, 1, 176, "1-a-8", "r"],
+    "CloseConnectionResponse": [176, 0],
     "DescribeEncryptionRequest": [130, 1, 130],
     "DescribeEncryptionResponse": [130, 0, "k", [1], [["d", 2]], [["t", 9, [1], 2, [0], 3, 4, 5, True]], False],
     "ExportPartitionRequest": [58, 1, 58, "t", 2, bytes(16), 4, 7],

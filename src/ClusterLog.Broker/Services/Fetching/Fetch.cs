@@ -7,6 +7,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Protocol.Tracking;
 using ClusterLog.Storage.Segments;
 
 namespace ClusterLog.Broker.Services.Fetching;
@@ -181,7 +182,13 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
                 continue;
             }
 
-            _places[i].Ask(wanted, snapshot.FindPartition(wanted.Topic, wanted.Partition, wanted.TopicId), _bytesMax, _minBytes, wait, rack, _request);
+            var partition = snapshot.FindPartition(wanted.Topic, wanted.Partition, wanted.TopicId);
+            if (partition is not null)
+            {
+                _request.Caller.Uses?.Record(ResourceUse.Consumer(partition.Topic));
+            }
+
+            _places[i].Ask(wanted, partition, _bytesMax, _minBytes, wait, rack, _request);
         }
 
         Answered();

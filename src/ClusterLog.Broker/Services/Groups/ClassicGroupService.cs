@@ -39,7 +39,12 @@ internal sealed class ClassicGroupService(ClientServices services)
     public Task<GroupResult> HeartbeatAsync(ServiceRequest request, string group, MemberClaim claim)
     {
         request.Access.Group(group, AclOperation.Read);
-        return _router.AskAsync<GroupResult>(group, (work, machine) => work.Complete(machine.Classic.Heartbeat(group, claim)));
+        return _router.AskAsync<GroupResult>(group, (work, machine) =>
+        {
+            var member = machine.Groups.GetValueOrDefault(group)?.Members.GetValueOrDefault(claim.MemberId);
+            GroupUses.Record(request, group, member?.Info.Subscription.Topics ?? []);
+            work.Complete(machine.Classic.Heartbeat(group, claim));
+        });
     }
 
     /// <summary>Returns an outcome per member. An administrator removes a static member by its instance id alone.</summary>

@@ -48,6 +48,8 @@ internal sealed class ConsumerGroupService(ClientServices services)
                 name, (work, machine) => machine.Consumers.Take(work, name, info, heartbeat.Epoch, heartbeat.Owned, mayWait));
             if (answer.Response is { } assignment)
             {
+                var assigned = assignment.Assignment.Select(static one => one.Topic);
+                GroupUses.Record(request, name, info.Subscription.Topics.Union(assigned));
                 return heartbeat.Epoch < 0 ? null : assignment;
             }
 

@@ -54,6 +54,8 @@ internal sealed partial class GroupService
             });
             if (answer.Response is { } response)
             {
+                var assigned = response.Assignment.Select(static one => one.Topic);
+                GroupUses.Record(request, body.Group, body.Topics.Union(assigned));
                 return heartbeat.WantsIds ? response : await ResolveStartsAsync(response, body.MemberEpoch, request.Caller.Closed);
             }
 

@@ -9,6 +9,7 @@ using ClusterLog.Broker.State.Quotas;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Tracking;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Payloads;
 
@@ -72,6 +73,7 @@ internal sealed class ProduceService(ClientServices services)
         }
 
         request.Weigh(length);
+        request.Caller.Uses?.Record(ResourceUse.Producer(partition.Topic));
         var reply = request.ProduceReply;
         reply.Begin(length, services.Traffic.Of(partition.Topic));
         var batch = Copy(records);

@@ -136,6 +136,7 @@ internal sealed class ReceiveService(ClientServices services)
             }
 
             partition.Found = asked;
+            asked.RecordUse(request);
             services.CatalogPeers.Activity.Touch(asked.Subscription, (long)left.TotalMilliseconds);
             if (isOutranked)
             {

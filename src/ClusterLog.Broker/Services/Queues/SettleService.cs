@@ -48,6 +48,7 @@ internal sealed class SettleService(ClientServices services)
 
         var (partition, subscription) = found;
         services.CatalogPeers.Activity.Touch(subscription);
+        found.RecordUse(request);
         if (transaction is { } producer)
         {
             HeldAck[] acks = [.. items.Select(item => item is { Verb: SettleVerb.Ack, Count: > 0, Offset: >= 0 and <= long.MaxValue - int.MaxValue }

@@ -1,0 +1,34 @@
+using ClusterLog.Broker.Foundation.Sockets;
+using ClusterLog.Broker.Services.Registry;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Tracking;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+
+namespace ClusterLog.Broker.Hosting;
+
+/// <summary>Registers the connections of the HTTP and gateway listeners, and counts their bytes.</summary>
+internal static class ConnectionTracking
+{
+    /// <summary>Call it after TLS is set up. The handler finds a <see cref="TrackedConnection"/> feature.</summary>
+    public static void Use(ListenOptions listen, ConnectionRegistry registry, ConnectionProtocol protocol) =>
+        listen.Use(next => async connection =>
+        {
+            var (tracked, transport) = (new TrackedConnection(), connection.Transport);
+            var isEncrypted = connection.Features.Get<ITlsHandshakeFeature>() is not null;
+            connection.Features.Set(tracked);
+            connection.Transport = new DuplexPipe(
+                new CountingPipeReader(transport.Input, tracked), new CountingPipeWriter(transport.Output, tracked));
+            var registered = registry.Add(tracked, protocol, connection.RemoteEndPoint, isEncrypted);
+            try
+            {
+                await next(connection);
+            }
+            finally
+            {
+                registry.Remove(registered);
+                connection.Transport = transport;
+            }
+        });
+}

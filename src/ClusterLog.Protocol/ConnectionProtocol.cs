@@ -1,0 +1,23 @@
+namespace ClusterLog.Protocol;
+
+/// <summary>The protocol that a client's connection speaks.</summary>
+public enum ConnectionProtocol
+{
+    /// <summary>A protocol that this version does not know.</summary>
+    Unknown = 0,
+
+    /// <summary>ClusterLog's own protocol.</summary>
+    Native = 1,
+
+    /// <summary>The Kafka protocol.</summary>
+    Kafka = 2,
+
+    /// <summary>AMQP 0-9-1.</summary>
+    Amqp = 3,
+
+    /// <summary>SQS and SNS.</summary>
+    Aws = 4,
+
+    /// <summary>The HTTP API, or RabbitMQ's management API.</summary>
+    Http = 5,
+}
