@@ -2,6 +2,7 @@ import { confirmByName, expect, row, screenshot, submit, test } from '../support
 
 const PAGES = {
   b: 'Brokers', p: 'Partitions', t: 'Topics', g: /groups/i, q: 'Queues', d: 'Dead letters',
+  c: 'Connections',
   x: 'Transactions', u: 'Users', a: 'ACLs', s: 'Quotas', n: 'Tenants', l: 'Audit log', o: 'Overview',
 };
 
