@@ -1,6 +1,6 @@
 using System.Net;
-using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Amqp.Connections;
@@ -31,7 +31,7 @@ internal sealed class OpenConnection(ConnectionState state, Handshake handshake,
         let queue = listed.Consumer.Source.Queue
         where !queue.IsForReplies
         select ResourceUse.Receiver(
-            queue.Topic, StreamReaders.IsReader(queue.Subscription, queue.Topic) ? queue.Topic : queue.Subscription);
+            queue.Topic, QueueNames.IsReader(queue.Subscription, queue.Topic) ? queue.Topic : queue.Subscription);
 
     public void Close(string reason) => state.Close(new(ReplyCode.ConnectionForced, reason));
 

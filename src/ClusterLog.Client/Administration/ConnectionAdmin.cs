@@ -15,8 +15,8 @@ public sealed class ConnectionAdmin
 
     /// <summary>
     /// Lists connections. A broker that is unreachable or too old is named in the result. Needs Describe on the
-    /// cluster, or on the filter's topic or subscription. Without the former, callers see their own connections and
-    /// those of the tenants that they administer.
+    /// cluster, or on the filter's topic or subscription. Without the former, callers see their own connections to
+    /// that resource. A tenant's administrator needs neither to see the connections of the tenant's users.
     /// </summary>
     /// <param name="filter">Null for all connections.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

@@ -134,7 +134,7 @@ public sealed class ConnectionTests(SecureCluster secure)
         var seen = await client.Admin.UntilConnectionsAsync(
             new(), static all => all.Has(new(ConnectionRole.Producer, NameFilter.Hidden, null, null)));
 
-        Assert.All(seen, one => Assert.Equal(one.User == boss.Name ? null : tenant, one.Tenant));
+        Assert.All(seen, one => Assert.Equal(tenant, one.Tenant));
         var foreign = (await Admin.Connections.ListAsync(new() { User = "admin" }, Token)).Connections[0];
         var privileged = seen.First(one => one.User == $"{tenant}.sharer");
         await AssertFailsAsync(ErrorCode.AccessDenied, client.Admin.Connections.CloseAsync(foreign.Id, null, Token));

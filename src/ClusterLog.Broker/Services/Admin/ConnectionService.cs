@@ -123,7 +123,8 @@ internal sealed class ConnectionService(ClientServices services)
         }
 
         // Clients without a login share one name, and are not each other's.
-        var self = request.Caller.Principal is { Name: not SecurityNames.Anonymous and var name } ? name : null;
+        var name = request.Caller.Principal.Name;
+        var self = query.NamesResource && name != SecurityNames.Anonymous ? name : null;
         return access.CanSee(AclResourceType.Cluster, SecurityNames.Any)
             ? static _ => true
             : user => user == self || scope.HasAccount(user);
