@@ -64,7 +64,7 @@ def main() -> None:
     harness.build()
     _, files_max = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
-    driver = ["node", harness.ROOT / "tests/console/support/browse.js"]
+    driver = ["node", str(harness.ROOT / "tests/console/support/browse.js")]
     with (harness.Cluster(extra=["--web", "console"]) as cluster,
           subprocess.Popen(driver, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as browser,
           contextlib.ExitStack() as sockets):
