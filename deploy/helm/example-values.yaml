@@ -30,3 +30,7 @@ autoscalers:
 
 settings:
   Storage.WalFileBytes: 32 MiB
+apply:
+  definition: |
+    topics: [{name: orders, partitions: 6}]
+    queues: [{name: billing, topic: orders}]

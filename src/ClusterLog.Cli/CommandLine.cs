@@ -35,6 +35,8 @@ internal sealed class CommandLine
         ("exchange", ExchangeCommand.Create),
         ("binding", BindingCommand.Create),
         ("sns", SnsCommand.Create),
+        ("apply", ApplyCommand.Create),
+        ("export", ExportCommand.Create),
         ("catalog", CatalogCommand.Create),
         ("push", PushCommand.Create),
         ("dlq", DeadLetterCommand.Create),

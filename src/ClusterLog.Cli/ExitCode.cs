@@ -12,6 +12,9 @@ internal static class ExitCode
     /// <summary>The command line could not be understood; nothing was done.</summary>
     public const int Usage = 2;
 
+    /// <summary><c>apply --check</c> found that the cluster differs from the files.</summary>
+    public const int Drift = 3;
+
     /// <summary>
     /// Ctrl-C or SIGTERM ended the command before its work was complete (128 + SIGINT, as shells count).
     /// </summary>

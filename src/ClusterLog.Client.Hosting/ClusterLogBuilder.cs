@@ -19,6 +19,8 @@ public sealed class ClusterLogBuilder
     /// <summary>The service key of the client; null if it has none.</summary>
     internal string? Key { get; }
 
+    internal IServiceCollection Services => _services;
+
     /// <summary>
     /// Adds a hosted consumer that joins a consumer group. Its options are bound from <c>Consumers:{group}</c>.
     /// </summary>

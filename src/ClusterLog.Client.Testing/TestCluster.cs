@@ -52,7 +52,7 @@ public sealed class TestCluster : IAsyncDisposable
     /// <param name="options">The cluster options, or null for one broker and no topics.</param>
     /// <param name="cancellationToken">Cancels the startup, which stops the brokers and deletes their data.</param>
     /// <exception cref="IOException">The temporary directory cannot be used.</exception>
-    /// <exception cref="ClusterLogException">A topic cannot be created.</exception>
+    /// <exception cref="ClusterLogException">A topic cannot be created, or the definition applied.</exception>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
     public static async Task<TestCluster> StartAsync(TestClusterOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -163,6 +163,12 @@ public sealed class TestCluster : IAsyncDisposable
         foreach (var topic in _options.Topics)
         {
             await client.Admin.CreateTopicAsync(topic, new CreateTopicOptions(), cancellationToken).ConfigureAwait(false);
+        }
+
+        if (_options.Definition is { } definition)
+        {
+            await definition.ApplyAsync(client.Admin, new() { ReplicasMax = _options.Brokers }, cancellationToken)
+                .ConfigureAwait(false);
         }
     }
 

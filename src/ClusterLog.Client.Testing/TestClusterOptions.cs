@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Client.Provisioning;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Client.Testing;
@@ -19,6 +20,12 @@ public sealed record TestClusterOptions
     /// other topics with <see cref="Admin.CreateTopicAsync(string, CreateTopicOptions, CancellationToken)"/>.
     /// </summary>
     public IReadOnlyList<string> Topics { get; init; } = [];
+
+    /// <summary>
+    /// What to create at startup, after <see cref="Topics"/>, such as <c>new ClusterDefinition().File("app.yaml")</c>.
+    /// Replica counts are lowered to <see cref="Brokers"/>. Default: null.
+    /// </summary>
+    public ClusterDefinition? Definition { get; init; }
 
     /// <summary>
     /// The partition count of topics that are created without one, from 1 to 1,000. Default: 1, as on production

@@ -151,3 +151,10 @@ tolerations: []
 podAnnotations: {}
 # For IRSA: {eks.amazonaws.com/role-arn: ARN}. Tiered storage and scheduled backups both use this account.
 serviceAccountAnnotations: {}
+
+# A Job applies this after every install and upgrade; see docs/operations/apply.md.
+apply:
+  # A file's content, as in --set-file apply.definition=cluster.yaml, or the same as values.
+  # definition: {topics: [{name: orders, partitions: 6}]}
+  # Also delete what the definition lacks, with its records, in the sections that it has.
+  prune: false

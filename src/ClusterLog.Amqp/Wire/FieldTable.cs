@@ -1,7 +1,12 @@
 namespace ClusterLog.Amqp.Wire;
 
 /// <summary>Named values in wire order. Of duplicate names the first counts.</summary>
+#if NET9_0_OR_GREATER
 internal sealed class FieldTable : OrderedDictionary<string, Field>
+#else
+// ClusterLog.Client.Provisioning compiles this file for .NET 8 too. It does not depend on the order.
+internal sealed class FieldTable : Dictionary<string, Field>
+#endif
 {
     public static FieldTable Decode(ReadOnlyMemory<byte> bytes)
     {

@@ -34,6 +34,7 @@ internal sealed class ApiTable
             .. LetterRoutes.Of(new(services)),
             .. Queues(new(services), new(services), new(services), new(services), new(services)),
             .. Topics(new(services), new(services)),
+            .. PreviewRoutes.Of(new(services)),
             .. Moves(new(services)),
             .. Brokers(new(services), new(services)),
             .. Security(new(services)),

@@ -51,6 +51,8 @@ public sealed partial class Admin
     /// <summary>Lists and aborts transactions.</summary>
     public TransactionAdmin Transactions { get; }
 
+    internal ClusterAccess Access => _access;
+
     /// <summary>Creates a topic and completes when each partition has a leader.</summary>
     /// <param name="name">The topic's name.</param>
     /// <param name="partitions">The number of partitions; 0 for the cluster's default.</param>

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Server.Configuration;
 
 namespace ClusterLog.Server.Commands;

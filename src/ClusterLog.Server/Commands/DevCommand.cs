@@ -28,6 +28,7 @@ internal sealed class DevCommand
           clusterlog-server dev
           clusterlog-server dev --demo
           clusterlog-server dev --secure
+          clusterlog-server dev --apply cluster.yaml
           clusterlog-server dev --data-dir /tmp/clusterlog --port-base 19400
         """;
 
@@ -78,6 +79,12 @@ internal sealed class DevCommand
         HelpName = "LIST",
     };
 
+    private readonly Option<string[]> _apply = new("--apply")
+    {
+        Description = "Create what this YAML or JSON file declares before reporting ready. Repeatable.",
+        HelpName = "FILE",
+    };
+
     private readonly ServerConsole _console;
 
     private DevCommand(ServerConsole console) => _console = console;
@@ -93,6 +100,7 @@ internal sealed class DevCommand
             dev._secure,
             dev._push,
             dev._certificateUrl,
+            dev._apply,
             dev._demo,
         };
         command.SetAction((parsed, _) => dev.ExecuteAsync(parsed));
@@ -126,6 +134,12 @@ internal sealed class DevCommand
             return ExitCode.Usage;
         }
 
+        var seed = parsed.GetValue(_apply) is [_, ..] files ? new DevSeed(files, brokers, _console) : null;
+        if (seed?.Validate() == false)
+        {
+            return ExitCode.Usage;
+        }
+
         DevListener.All.ForEach(listener => listener.Enable(brokers, takesUsualPort: parsed.GetResult(_port) is not { Implicit: false }));
         var security = new DevSecurity(data, brokers);
         var isSecure = parsed.GetValue(_secure);
@@ -142,7 +156,7 @@ internal sealed class DevCommand
         ConfigurationText.WriteWarnings(_console.Error, telemetry.Warnings);
         using var export = OtlpExport.Start(ConfigurationLoader.Load(telemetry).Options, brokers, logs.Factory);
         using var signals = new StopSignals();
-        var runner = new BrokerRunner(brokers, logs, signals, _console);
+        var runner = new BrokerRunner(brokers, logs, signals, _console) { Prepare = seed is null ? null : seed.ApplyAsync };
         return await runner.RunAsync(
             () => _console.Output.WriteLine(DevCluster.Welcome(brokers, isSecure ? security.LoginCommand : null)),
             parsed.GetValue(_demo) ? stopping => DemoWorkload.RunAsync(brokers, runner.Logger, stopping) : null);

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Server.Configuration;
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Server.Configuration;
 

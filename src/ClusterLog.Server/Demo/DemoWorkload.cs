@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Client;
+using ClusterLog.Server.Hosting;
 using ClusterLog.Server.Logging;
 using Microsoft.Extensions.Logging;
 
@@ -16,13 +17,7 @@ internal sealed class DemoWorkload(ClusterLogClient client, TimeProvider time)
     /// <summary>Runs until cancelled. After a failure, such as a deleted topic, it sets up and starts again.</summary>
     public static async Task RunAsync(IReadOnlyList<BrokerOptions> brokers, ILogger logger, CancellationToken cancellationToken)
     {
-        var options = new ClusterLogClientOptions { Bootstrap = [.. brokers.Select(static one => one.ClientListen.ToString())], ClientName = "demo-shop" };
-        if (brokers[0].Authentication.AdminPasswordFile is { Length: > 0 } passwordFile)
-        {
-            options.Credentials = new() { User = "admin", PasswordFile = passwordFile };
-            options.Tls = new() { Enabled = true, CaFile = brokers[0].Tls.CaFile };
-        }
-
+        var options = DevCluster.ClientOptions(brokers, "demo-shop");
         while (!cancellationToken.IsCancellationRequested)
         {
             try

@@ -18,6 +18,7 @@ internal sealed class BrokerRunner
     private readonly ServerConsole _console;
     private readonly TimeProvider _time;
     private readonly List<RestartingBroker> _brokers = [];
+    private readonly TaskCompletionSource _unprepared = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public BrokerRunner(
         IReadOnlyList<BrokerOptions> options, ServerLogging logs, StopSignals signals, ServerConsole console)
@@ -31,6 +32,9 @@ internal sealed class BrokerRunner
     }
 
     public ILogger Logger { get; }
+
+    /// <summary>Runs before the brokers are announced as ready. If it returns false, they are stopped instead.</summary>
+    public Func<CancellationToken, Task<bool>>? Prepare { get; init; }
 
     private TimeSpan StopTimeout => _options.Max(options => options.ShutdownTimeout);
 
@@ -49,10 +53,10 @@ internal sealed class BrokerRunner
         using var ending = new CancellationTokenSource();
         var announcing = AnnounceAsync(ready, workload, ending.Token);
         var failures = _brokers.Select(broker => broker.Failure).ToList();
-        await Task.WhenAny([_signals.Asked, .. failures]);
+        await Task.WhenAny([_signals.Asked, _unprepared.Task, .. failures]);
         await ending.CancelAsync();
         await announcing;
-        var hasFailed = await ReportAsync(failures);
+        var hasFailed = await ReportAsync(failures) || _unprepared.Task.IsCompleted;
         if (!hasFailed)
         {
             Logger.Stopping(await _signals.Asked, StopTimeout);
@@ -107,6 +111,12 @@ internal sealed class BrokerRunner
         try
         {
             await Task.WhenAll(_brokers.Select(broker => broker.Ready)).WaitAsync(cancellationToken);
+            if (Prepare is not null && !await Prepare(cancellationToken))
+            {
+                _unprepared.SetResult();
+                return;
+            }
+
             ready();
             await (workload?.Invoke(cancellationToken) ?? Task.CompletedTask).WaitAsync(_signals.Hurry);
         }

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Client;
 
 namespace ClusterLog.Server.Hosting;
 
@@ -35,6 +36,23 @@ internal static class DevCluster
             + $"Try: {login}clusterlog topic create hello{bootstrap} (Ctrl-C stops the brokers)"
             + $"{Environment.NewLine}Console: {WebHosting.UrlOf(brokers[0])}/ (HTTP API at /api/v1/topics)"
             + string.Concat(DevListener.All.Select(listener => Environment.NewLine + listener.Describe(brokers)));
+    }
+
+    /// <summary>The options of a client in this process. With <c>--secure</c> it logs in as the admin.</summary>
+    public static ClusterLogClientOptions ClientOptions(IReadOnlyList<BrokerOptions> brokers, string name)
+    {
+        var options = new ClusterLogClientOptions
+        {
+            Bootstrap = [.. brokers.Select(static one => one.ClientListen.ToString())],
+            ClientName = name,
+        };
+        if (brokers[0].Authentication.AdminPasswordFile is { Length: > 0 } passwordFile)
+        {
+            options.Credentials = new() { User = "admin", PasswordFile = passwordFile };
+            options.Tls = new() { Enabled = true, CaFile = brokers[0].Tls.CaFile };
+        }
+
+        return options;
     }
 
     private static BrokerOptions Create(PeerAddress member, List<PeerAddress> members, string dataDirectory) => new()

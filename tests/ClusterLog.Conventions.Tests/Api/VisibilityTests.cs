@@ -11,6 +11,7 @@ public class VisibilityTests
     [
         "ClusterLog.Client",
         "ClusterLog.Client.Hosting",
+        "ClusterLog.Client.Provisioning",
         "ClusterLog.Client.Spool",
         "ClusterLog.Client.Testing",
         "ClusterLog.Protocol",

@@ -74,6 +74,9 @@ internal static partial class GoldenMessages
         Response(ApiKey.Seek, 34, new SeekResponse(1L << 33)),
         new GoldenRequest<TrimPartitionRequest>("TrimPartitionRequest", 37, new(Topic, 3, 30000, 1L << 33) { TopicId = TopicId }),
         Response(ApiKey.TrimPartition, 37, new TrimPartitionResponse(1L << 33)),
+        new GoldenRequest<PreviewChangeRequest>(
+            "PreviewChangeRequest", 38, new(PreviewKind.Topic, Topic, [new("cleanup", "none")], 6, 3, false)),
+        Response(ApiKey.PreviewChange, 38, new PreviewChangeResponse("ann", [], [new("cleanup", "none")], [], "")),
         new GoldenRequest<InitTransactionRequest>("InitTransactionRequest", 50, new("tx", 60000, 9)),
         Response(ApiKey.InitTransaction, 50, new InitTransactionResponse(7, 2)),
         new GoldenRequest<AddToTransactionRequest>("AddToTransactionRequest", 51, new("tx", 7, 2, [new(Topic, [0, 1])], [new(Topic, [3])], ["g"])),

@@ -203,6 +203,8 @@ FRAMES = {
     "SeekResponse": [34, 0, 2**33],
     "TrimPartitionRequest": [36, 1, 37, TOPIC, 3, 30000, 2**33, TOPIC_ID],
     "TrimPartitionResponse": [37, 0, 2**33],
+    "PreviewChangeRequest": [150, 1, 38, 1, TOPIC, {"cleanup": "none"}, 6, 3, False],
+    "PreviewChangeResponse": [38, 0, "ann", {}, {"cleanup": "none"}, {}, ""],
     "InitTransactionRequest": [50, 1, 50, "tx", 60000, 9],
     "InitTransactionResponse": [50, 0, 7, 2],
     "AddToTransactionRequest": [51, 1, 51, "tx", 7, 2, [[TOPIC, [0, 1]]], [[TOPIC, [3]]], ["g"]],

@@ -1,6 +1,6 @@
-using ClusterLog.Server.Configuration;
+using ClusterLog.Protocol.Text;
 
-namespace ClusterLog.Server.Tests.Configuration;
+namespace ClusterLog.Protocol.Tests.Text;
 
 public sealed class NearestTextTests
 {

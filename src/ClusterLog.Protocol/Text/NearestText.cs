@@ -1,4 +1,4 @@
-namespace ClusterLog.Server.Configuration;
+namespace ClusterLog.Protocol.Text;
 
 /// <summary>Guesses what a mistyped key was meant to be.</summary>
 internal static class NearestText

@@ -1,0 +1,99 @@
+using ClusterLog.Client.Provisioning.Declarations;
+using ClusterLog.Client.Provisioning.Syntax;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Client.Provisioning.Planning;
+
+/// <summary>The steps that bring a cluster in line with the declarations, and the errors that prevent them.</summary>
+internal sealed class Plan(ClusterState state, DeclarationSet declared, ApplyOptions options)
+{
+    public ClusterState State => state;
+
+    public DeclarationSet Declared => declared;
+
+    public Admin Admin => state.Admin;
+
+    public Diagnostics Diagnostics { get; } = new(declared.Diagnostics);
+
+    /// <summary>In the order in which they run.</summary>
+    public List<Step> Steps { get; } = [];
+
+    /// <summary>The topics that declared queues consume or send dead letters to.</summary>
+    public HashSet<string> UsedTopics { get; } = [];
+
+    public IReadOnlyList<ResourceChange> Changes => [.. Steps.Select(static step => step.Change)];
+
+    public int Replicas(int declaredCount) =>
+        options.ReplicasMax == 0 ? declaredCount : Math.Min(declaredCount, options.ReplicasMax);
+
+    public void Error(Origin origin, string key, string message) =>
+        Diagnostics.Error(origin.Of(key), origin.Say(message));
+
+    /// <summary>Has a broker check a change, and records its objections. Null if the settings are invalid.</summary>
+    public async Task<PreviewChangeResponse?> PreviewAsync(
+        Origin origin, string settingsKey, PreviewChangeRequest request, CancellationToken cancellationToken)
+    {
+        PreviewChangeResponse preview;
+        try
+        {
+            preview = await state.PreviewAsync(request, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ClusterLogException error) when (error.Code is ErrorCode.AccessDenied or ErrorCode.InvalidArgument)
+        {
+            Error(origin, string.Empty, error.Message);
+            return null;
+        }
+
+        var names = request.Kind == PreviewKind.Topic ? TopicSetting.All : SubscriptionSetting.All;
+        foreach (var (key, problem) in preview.Problems)
+        {
+            var message = problem.StartsWith("Unknown ", StringComparison.Ordinal)
+                && Diagnostics.Suggest(key, names) is [_, ..] suggestion
+                    ? $"unknown setting {Diagnostics.Quote(key)}{suggestion}"
+                    : problem;
+            Error(origin, origin.Keys.ContainsKey($"{settingsKey}/{key}") ? $"{settingsKey}/{key}" : key, message);
+        }
+
+        // Someone who may only look can still see the differences.
+        if (preview.Denial.Length > 0 && options.DryRun)
+        {
+            Diagnostics.Warn(origin.At, origin.Say(preview.Denial));
+        }
+        else if (preview.Denial.Length > 0)
+        {
+            Error(origin, string.Empty, preview.Denial);
+        }
+
+        return preview.Result.Count == 0 ? null : preview;
+    }
+
+    /// <summary>As the gateway does, refuses an attribute that asks for encryption which the cluster lacks.</summary>
+    public async Task CheckEncryptionAsync(
+        Origin origin,
+        IReadOnlyDictionary<string, AwsAttribute> table,
+        IEnumerable<PropertyChange> changes,
+        CancellationToken cancellationToken)
+    {
+        foreach (var (name, _, value) in changes)
+        {
+            if (table.GetValueOrDefault(name) is { Handling: AwsHandling.StoredIfEncrypted } attribute
+                && value != attribute.Default
+                && await Admin.DescribeEncryptionAsync(cancellationToken).ConfigureAwait(false)
+                    is { State: EncryptionState.Plaintext })
+            {
+                Error(origin, $"attributes/{name}", $"{name} needs encryption at rest on every broker");
+            }
+        }
+    }
+}
+
+/// <summary>One change, and the calls that make it.</summary>
+/// <param name="Origin">Null for a deletion.</param>
+internal sealed record Step(ResourceChange Change, Origin? Origin, Func<CancellationToken, Task> Run)
+{
+    /// <summary>Consecutive steps of one kind and rank do not depend on each other, and run concurrently.</summary>
+    public int Rank { get; init; }
+}

@@ -1,0 +1,102 @@
+using ClusterLog.Client.Provisioning.Declarations;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Client.Provisioning.Planning;
+
+/// <summary>Plans the creation and change of topics.</summary>
+internal sealed class TopicPlanner(Plan plan)
+{
+    public const string Kind = "topic";
+
+    /// <summary>The declared topics that will be compacted or in memory, which queues cannot use.</summary>
+    public HashSet<string> Unsubscribable { get; } = [];
+
+    public async Task AddAsync(TopicDeclaration topic, CancellationToken cancellationToken)
+    {
+        if (await PreviewAsync(topic, cancellationToken).ConfigureAwait(false) is not { } preview)
+        {
+            return;
+        }
+
+        if (preview.Result.Any(static one => one is { Key: TopicSetting.Durability, Value: "memory" }
+            or { Key: TopicSetting.Cleanup, Value: "compact" or "compact,delete" }))
+        {
+            Unsubscribable.Add(topic.Name);
+        }
+
+        var existing = plan.State.Topics.GetValueOrDefault(topic.Name);
+        if ((existing is null ? Creation(topic) : Update(topic, existing, preview)) is { } step)
+        {
+            plan.Steps.Add(step);
+        }
+    }
+
+    public Task<PreviewChangeResponse?> PreviewAsync(TopicDeclaration topic, CancellationToken cancellationToken)
+    {
+        var request = new PreviewChangeRequest(
+            PreviewKind.Topic, topic.Name, [.. topic.Settings], topic.Partitions, plan.Replicas(topic.Replicas), false);
+        return plan.PreviewAsync(topic.Origin, topic.SettingsKey, request, cancellationToken);
+    }
+
+    public Step Creation(TopicDeclaration topic)
+    {
+        var options = new CreateTopicOptions
+        {
+            Partitions = topic.Partitions,
+            Replicas = plan.Replicas(topic.Replicas),
+            Config = topic.Settings,
+        };
+        return new(
+            new(ChangeAction.Create, Kind, topic.Name, [.. Counts(topic, null), .. Differences.OfNew(topic.Settings)]),
+            topic.Origin,
+            token => plan.Admin.CreateTopicAsync(topic.Name, options, token));
+    }
+
+    /// <summary>The declared partition and replica counts that differ from those of the topic.</summary>
+    public IEnumerable<PropertyChange> Counts(TopicDeclaration topic, TopicSummary? existing)
+    {
+        (string Name, int? From, int To)[] counts =
+        [
+            ("partitions", existing?.PartitionCount, topic.Partitions),
+            ("replicas", existing?.ReplicaCount, plan.Replicas(topic.Replicas)),
+        ];
+        return counts.Where(static one => one.To != 0 && one.To != one.From)
+            .Select(static one => new PropertyChange(one.Name, one.From is null ? null : $"{one.From}", $"{one.To}"));
+    }
+
+    private Step? Update(TopicDeclaration topic, TopicSummary existing, PreviewChangeResponse preview)
+    {
+        if (topic.Partitions != 0 && topic.Partitions < existing.PartitionCount)
+        {
+            plan.Error(
+                topic.Origin,
+                "partitions",
+                $"it has {existing.PartitionCount} partitions, and partitions cannot be removed; "
+                + $"declare at least {existing.PartitionCount}, or delete it first");
+        }
+
+        var settings = Differences.OfSettings(preview);
+        int? partitions = topic.Partitions > existing.PartitionCount ? topic.Partitions : null;
+        int? replicas = plan.Replicas(topic.Replicas) is > 0 and var count && count != existing.ReplicaCount
+            ? count
+            : null;
+        PropertyChange[] changes = [.. Counts(topic, existing), .. settings];
+        var name = plan.State.NameOf(topic.Name).ToString();
+        return changes.Length == 0 ? null : new(new(ChangeAction.Update, Kind, name, changes), topic.Origin, RunAsync);
+
+        async Task RunAsync(CancellationToken token)
+        {
+            // The broker has checked the new counts against the old settings.
+            if ((partitions ?? replicas) is not null)
+            {
+                await plan.Admin.ResizeTopicAsync(topic.Name, partitions, replicas, token).ConfigureAwait(false);
+            }
+
+            if (settings.Count > 0)
+            {
+                await plan.Admin.AlterTopicAsync(topic.Name, topic.Settings, token).ConfigureAwait(false);
+            }
+        }
+    }
+}
