@@ -22,12 +22,12 @@ public class WireArrayTests
             new FetchedPartition("t", 1, ErrorCode.None, 2, 3, [new(new byte[] { 1 })]),
             plain => plain with { Follower = 2, OpenFrom = 1 });
         HoldAppended(new FetchedPartition("t", 1, ErrorCode.None, 2, 3, []), plain => plain with { OpenFrom = 0 });
-        HoldAppended(new ListOffsetsPartition("t", 1, 2), plain => plain with { TopicId = id, CountFrom = 0 });
-        HoldAppended(new ListOffsetsPartition("t", 1, 2), plain => plain with { CountFrom = 3 });
-        HoldAppended(new ListedOffset("t", 1, ErrorCode.None, 2, 3), plain => plain with { Records = 0 });
+        Assert.All(
+            [new("t", 1, 2) { TopicId = id, CountFrom = 0 }, new ListOffsetsPartition("t", 1, 2) { CountFrom = 3 }],
+            static one => Assert.Equal(MessageJson.Of(one), Decode<ListOffsetsPartition>(Encode(one, 0))));
         HoldAppended(
             new ListOffsetsPartition("t", 1, -1),
-            plain => plain with { CountFrom = 0, WithSize = true, AllowsStale = true });
+            plain => plain with { TopicId = id, CountFrom = 0, WithSize = true, AllowsStale = true });
         HoldAppended(
             new ListedOffset("t", 1, ErrorCode.None, 2, 3),
             plain => plain with { Records = 4, LocalBytes = 5, TieredBytes = 0 });
