@@ -19,7 +19,8 @@ from process import resident_mib
 LOAD = "bench produce --topic stream --partitions 12 --config retention.bytes=32MiB --warm-up=1s --duration=5s"
 SETTLE_SECONDS = 3  # Loading a page and drawing its first charts is a one-time cost, which page_times covers.
 PAGES = ["/", "/brokers", "/partitions", "/partitions?page=200", "/topics", "/topics/view?name=topic-0", "/groups", "/queues",
-         "/dead-letters", "/users", "/acls", "/quotas", "/audit"]
+         "/dead-letters", "/users", "/acls", "/quotas", "/audit", "/settings", "/tiering", "/backups", "/push",
+         "/exchanges", "/exchanges/view?name=amq.topic"]
 
 
 def url(broker, path):

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using ClusterLog.Gateways;
+using ClusterLog.Web.Operations;
 
 namespace ClusterLog.Web;
 
@@ -16,6 +17,9 @@ internal sealed record WebOptions : GatewayOptions
     public string CookieSuffix { get; init; } = "";
 
     public bool HasConsole { get; init; }
+
+    /// <summary>Only for display: the broker enforces it.</summary>
+    public AclMode Authorization { get; init; }
 
     /// <summary>Names that the Host header may have, besides IP addresses.</summary>
     public IReadOnlyList<string> AllowedHosts { get; init; } = [];

@@ -18,18 +18,18 @@ internal sealed class ScheduledBackup(SchedulerOptions options, IBackupHost host
     public async Task<ScheduleState> RunAsync(
         ScheduleState state, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var isPruning = false;
+        var (isPruning, run) = (false, new BackupRun(Transfers, logger.BackupWarning));
+        await using var recorder =
+            new BackupRecorder(access, run, options.Location, (options.BrokerId, options.Schedule.Interval));
         try
         {
             logger.BackupStarting(options.Location);
             using var repository = host.OpenRepository();
             var locationId = await IdentifyLocationAsync(repository, state, cancellationToken);
-            var writer = new BackupWriter(access, repository, new(Transfers, logger.BackupWarning))
-            {
-                ScheduledAt = now,
-            };
+            var writer = new BackupWriter(access, repository, run) { ScheduledAt = now };
             var summary = await FindCurrentAsync(repository, state.ClusterId, now, cancellationToken)
                 ?? await writer.CreateAsync(isFull: false, cancellationToken);
+            recorder.Succeeded(summary);
             logger.BackupComplete(summary.Id, summary.SizeBytes, summary.NewBytes);
             var good = new GoodBackup(summary.Id, summary.ScheduledAt!.Value, summary.SizeBytes, summary.KeyId ?? "");
             state = state with { Location = options.Location, LocationId = locationId, LastGood = good };
@@ -48,6 +48,7 @@ internal sealed class ScheduledBackup(SchedulerOptions options, IBackupHost host
         {
             // No failure of a backup may stop the broker. The state reports it.
             var reason = isPruning ? $"Old backups were not pruned: {error.Message}" : error.Message;
+            recorder.Failed(reason);
             logger.BackupFailed(state.LastGood?.Id ?? "none", reason);
             return state with
             {

@@ -42,6 +42,7 @@ internal sealed class ApiTable
             .. TransactionRoutes.Of(new(services)),
             .. ConnectionRoutes.Of(new(services)),
             .. EncryptionRoutes.Of(new(services)),
+            .. InspectionRoutes.Of(new(services), new(services)),
             .. BackupRoutes.Of(new(services), new(services), new(services)),
         ];
         Routes = routes.ToFrozenDictionary(static route => route.Api);

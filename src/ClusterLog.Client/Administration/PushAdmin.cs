@@ -23,17 +23,11 @@ public sealed class PushAdmin
     public async Task<string> SetAsync(string subscription, PushOptions options, string? secret = null, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(subscription);
-        ArgumentNullException.ThrowIfNull(options);
-        var target = new PushTarget(options.Url, options.Concurrency, (long)options.Timeout.TotalMilliseconds, options.ForwardHeaders);
-        if (target.FindError() is { } error)
-        {
-            throw new ClusterLogException(ErrorCode.InvalidArgument, error);
-        }
-
+        var target = ToEntry(subscription, options);
         secret ??= SecretPrefix + Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
         await _catalog.ChangeAsync(
             [
-                CatalogChange.Put(new(PushTarget.KeyOf(subscription), target.Encode()) { OwnerSubscription = subscription }),
+                CatalogChange.Put(target),
                 CatalogChange.Put(new(PushTarget.SecretKeyOf(subscription), Decode(secret)) { OwnerSubscription = subscription }),
             ],
             cancellationToken).ConfigureAwait(false);
@@ -42,7 +36,12 @@ public sealed class PushAdmin
 
     /// <summary>Stops pushing, if it is on. The subscription and its records stay.</summary>
     public Task RemoveAsync(string subscription, CancellationToken cancellationToken = default) => _catalog.ChangeAsync(
-        [CatalogChange.Delete(PushTarget.KeyOf(subscription)), CatalogChange.Delete(PushTarget.SecretKeyOf(subscription))], cancellationToken);
+        [
+            CatalogChange.Delete(PushTarget.KeyOf(subscription)),
+            CatalogChange.Delete(PushTarget.SecretKeyOf(subscription)),
+            CatalogChange.Delete(PushFailure.KeyOf(subscription)),
+        ],
+        cancellationToken);
 
     /// <summary>Lists the pushed subscriptions that the caller may describe, without their secrets.</summary>
     public async Task<IReadOnlyList<PushDescription>> ListAsync(CancellationToken cancellationToken = default) =>
@@ -50,13 +49,42 @@ public sealed class PushAdmin
         .. from entry in await _catalog.ListAsync(PushTarget.Kind, cancellationToken).ConfigureAwait(false)
            let target = PushTarget.Decode(entry.Value)
            where target is not null
-           select new PushDescription(entry.Key.Resource, entry.Writer, new(target.Url)
-           {
-               Concurrency = target.Concurrency,
-               Timeout = TimeSpan.FromMilliseconds(target.TimeoutMs),
-               ForwardHeaders = target.ForwardHeaders,
-           }),
+           select new PushDescription(entry.Key.Resource, entry.Writer, OptionsOf(target)),
     ];
+
+    /// <summary>Changes the options of a pushed subscription and keeps its signing secret.</summary>
+    internal async Task ChangeAsync(
+        string subscription, Func<PushOptions, PushOptions> change, CancellationToken cancellationToken)
+    {
+        var entries = await _catalog.ListAsync(PushTarget.Kind, cancellationToken).ConfigureAwait(false);
+        var entry = entries.FirstOrDefault(one => one.Key == PushTarget.KeyOf(subscription));
+        if (entry is null || PushTarget.Decode(entry.Value) is not { } target)
+        {
+            throw new ClusterLogException(
+                ErrorCode.UnknownSubscription,
+                $"Subscription '{subscription}' is not pushed, or you may not describe it.");
+        }
+
+        var put = CatalogChange.Put(ToEntry(subscription, change(OptionsOf(target))), entry.Version);
+        await _catalog.ChangeAsync([put], cancellationToken).ConfigureAwait(false);
+    }
+
+    internal static PushOptions OptionsOf(PushTarget target) => new(target.Url)
+    {
+        Concurrency = target.Concurrency,
+        Timeout = TimeSpan.FromMilliseconds(target.TimeoutMs),
+        ForwardHeaders = target.ForwardHeaders,
+    };
+
+    private static CatalogEntry ToEntry(string subscription, PushOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        var timeoutMs = (long)options.Timeout.TotalMilliseconds;
+        var target = new PushTarget(options.Url, options.Concurrency, timeoutMs, options.ForwardHeaders);
+        return target.FindError() is { } error
+            ? throw new ClusterLogException(ErrorCode.InvalidArgument, error)
+            : new(PushTarget.KeyOf(subscription), target.Encode()) { OwnerSubscription = subscription };
+    }
 
     private static byte[] Decode(string secret)
     {

@@ -28,18 +28,8 @@ public sealed class RouteAdmin
     /// Lists bindings, exchanges, SNS subscriptions and SNS topics, in this order, where the caller may describe the
     /// exchange or SNS topic. The built-in exchanges are left out, but their bindings are not.
     /// </summary>
-    public async Task<IReadOnlyList<RouteDefinition>> ListAsync(CancellationToken cancellationToken = default)
-    {
-        var catalog = await ReadAsync([.. AmqpKinds, .. SnsKinds], cancellationToken).ConfigureAwait(false);
-        return
-        [
-            .. from entry in catalog.Entries
-               let route = Find(catalog, entry.Key)
-               where route is not null
-               where route is not ExchangeDefinition { IsBuiltIn: true }
-               select route with { NeedsRepair = entry.CheckedTargets == CatalogEntry.NoAccess },
-        ];
-    }
+    public async Task<IReadOnlyList<RouteDefinition>> ListAsync(CancellationToken cancellationToken = default) =>
+        ListIn(await ReadAsync([.. AmqpKinds, .. SnsKinds], cancellationToken).ConfigureAwait(false));
 
     /// <summary>
     /// Creates a definition. Succeeds if an equal one exists. Needs Describe and Create on the exchange or SNS topic; a
@@ -100,6 +90,19 @@ public sealed class RouteAdmin
             await DeleteEntryAsync(entry, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    /// <summary>The routes and dead-letter routes that the caller may describe.</summary>
+    internal Task<CatalogSnapshot> ReadAllAsync(CancellationToken cancellationToken) =>
+        ReadAsync([.. AmqpKinds, .. SnsKinds, DeadLetterRoute.Kind], cancellationToken);
+
+    internal static IReadOnlyList<RouteDefinition> ListIn(CatalogSnapshot catalog) =>
+    [
+        .. from entry in catalog.Entries
+           let route = Find(catalog, entry.Key)
+           where route is not null
+           where route is not ExchangeDefinition { IsBuiltIn: true }
+           select route with { NeedsRepair = entry.CheckedTargets == CatalogEntry.NoAccess },
+    ];
 
     private static void Validate(RouteDefinition route)
     {
@@ -250,7 +253,6 @@ public sealed class RouteAdmin
     {
         var lists = await Task.WhenAll(kinds.Select(kind => _admin.Catalog.ListAsync(kind, cancellationToken)))
             .ConfigureAwait(false);
-        return lists.SelectMany(static list => list)
-            .Aggregate(CatalogSnapshot.Empty, static (all, one) => all.With(one));
+        return CatalogSnapshot.Of([.. lists.SelectMany(static list => list)]);
     }
 }

@@ -1,6 +1,7 @@
 using ClusterLog.Client;
 using ClusterLog.Gateways.Jobs;
 using ClusterLog.Gateways.Sessions;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Push;
 
@@ -21,32 +22,62 @@ internal sealed class PushJob(PushDestinations destinations, ILocalBroker broker
 
         using var http = new HttpClient(destinations.CreateHandler()) { Timeout = TimeSpan.FromMilliseconds(target.TimeoutMs) };
         var options = new WorkerOptions { Workers = target.Concurrency, InFlightMax = 4 * target.Concurrency, StopTimeout = TimeSpan.FromMilliseconds(500) };
-        await lease.Client.WorkAsync(subscription, PostAsync, options, cancellationToken);
-
-        async Task PostAsync(LeasedRecord leased, CancellationToken token)
+        var failures = new PushFailureLog(entry, broker, time);
+        try
         {
-            if (broker.FindSubscription(subscription)?.Version > entry.Version)
-            {
-                // This endpoint must not see a later subscription's record. The job is about to be stopped.
-                await Task.Delay(Timeout.InfiniteTimeSpan, time, token);
-            }
+            await lease.Client.WorkAsync(subscription, DeliverAsync, options, cancellationToken);
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.AccessDenied)
+        {
+            // The error itself can name resources that the subscription's other users may not describe.
+            await failures.RecordAsync("The owner may no longer read the subscription.", cancellationToken);
+            throw;
+        }
 
-            var id = PushRequest.IdOf(leased.Record, broker.WasRecovered);
-            using var request = PushRequest.Create(
-                subscription, target, secret.Value.Span, leased, id, time.GetUtcNow());
+        async Task DeliverAsync(LeasedRecord leased, CancellationToken token)
+        {
             try
             {
-                using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token);
-                if (!response.IsSuccessStatusCode)
-                {
-                    throw new HttpRequestException($"The endpoint answered {(int)response.StatusCode}.");
-                }
+                await PostAsync(http, entry, target, secret, leased, token);
             }
-            catch (HttpRequestException error) when (error.HttpRequestError == HttpRequestError.InvalidResponse)
+            catch (Exception error) when (!token.IsCancellationRequested)
             {
-                // The original message quotes the response, and failure reasons are visible to the subscription's users.
-                throw new HttpRequestException("The endpoint's answer is not HTTP.");
+                await failures.RecordAsync(error.Message, token);
+                throw;
             }
+        }
+    }
+
+    private async Task PostAsync(
+        HttpClient http,
+        CatalogEntry entry,
+        PushTarget target,
+        CatalogEntry secret,
+        LeasedRecord leased,
+        CancellationToken token)
+    {
+        var subscription = entry.Key.Resource;
+        if (broker.FindSubscription(subscription)?.Version > entry.Version)
+        {
+            // This endpoint must not see a later subscription's record. The job is about to be stopped.
+            await Task.Delay(Timeout.InfiniteTimeSpan, time, token);
+        }
+
+        var id = PushRequest.IdOf(leased.Record, broker.WasRecovered);
+        using var request = PushRequest.Create(
+            subscription, target, secret.Value.Span, leased, id, time.GetUtcNow());
+        try
+        {
+            using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token);
+            if (!response.IsSuccessStatusCode)
+            {
+                throw new HttpRequestException($"The endpoint answered {(int)response.StatusCode}.");
+            }
+        }
+        catch (HttpRequestException error) when (error.HttpRequestError == HttpRequestError.InvalidResponse)
+        {
+            // The original message quotes the response, and failure reasons are visible to the subscription's users.
+            throw new HttpRequestException("The endpoint's answer is not HTTP.");
         }
     }
 }

@@ -24,6 +24,12 @@ internal sealed class CatalogSnapshot
     /// <summary>An upper bound of the entries' encoded size.</summary>
     public long SizeBytes { get; }
 
+    /// <summary>Faster than adding many entries one by one. Their keys must differ.</summary>
+    public static CatalogSnapshot Of(CatalogEntry[] entries) => new(
+        ImmutableSortedSet.Create(ByKey, entries),
+        entries.ToImmutableDictionary(static entry => entry.Key),
+        entries.Sum(static entry => (long)SizeOf(entry)));
+
     public static int SizeOf(CatalogKey key) => SizeOf(key.Kind) + SizeOf(key.Resource) + SizeOf(key.Name);
 
     public static int SizeOf(CatalogEntry entry) => EntryOverheadBytes + SizeOf(entry.Key) + entry.Value.Length

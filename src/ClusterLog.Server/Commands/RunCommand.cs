@@ -65,6 +65,7 @@ internal sealed class RunCommand
         using var export = OtlpExport.Start(configuration.Options, [configuration.Options.Broker], logs.Factory);
         using var signals = new StopSignals();
         var broker = configuration.Options.Broker;
+        EffectiveSettings.Publish(configuration.Options, configuration.Origins);
         var runner = new BrokerRunner([broker], logs, signals, _console);
         foreach (var (address, missing) in OpenListeners.Find(broker))
         {

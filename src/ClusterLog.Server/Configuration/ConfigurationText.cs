@@ -35,8 +35,7 @@ internal static class ConfigurationText
         foreach (var setting in SettingTable.All)
         {
             var origin = configuration.Origins.GetValueOrDefault(setting.Path, "default");
-            var value = setting.Read(configuration.Options);
-            value = setting.IsSecret && value.Length > 0 ? "(a secret)" : SecretText.Mask(value);
+            var value = EffectiveSettings.Show(setting, configuration.Options);
             writer.WriteLine(PrintableText.Escape($"{setting.Path.PadRight(width)} = {(value.Length == 0 ? "(none)" : value)}  [{origin}]"));
         }
     }

@@ -6,7 +6,7 @@ namespace ClusterLog.Server.Configuration;
 /// <summary>What `run` is configured with: the broker's options, and the process's own.</summary>
 internal sealed class ServerOptions
 {
-    public BrokerOptions Broker { get; } = new();
+    public BrokerOptions Broker { get; init; } = new();
 
     /// <summary>The least level that is logged; default Information. The framework's: Warning at least.</summary>
     public LogLevel LogLevel { get; set; } = LogLevel.Information;

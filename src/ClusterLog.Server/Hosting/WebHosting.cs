@@ -2,6 +2,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Web;
+using ClusterLog.Web.Operations;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Server.Hosting;
@@ -33,6 +34,7 @@ internal static class WebHosting
         Section = "Web",
         Producer = ("http", TimeSpan.FromMilliseconds(2)),
         CookieSuffix = $"{options.BrokerId}-{options.HttpListen.Port}",
+        Authorization = Enum.Parse<AclMode>($"{options.Authorization.Mode}"),
         HasConsole = options.Web.Mode == WebMode.Console,
         AllowedHosts = AllowedHostsOf(options, options.HttpListen),
         ConnectionsMax = options.Limits.HttpConnectionsMax * 3 / 4,

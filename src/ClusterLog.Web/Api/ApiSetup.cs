@@ -41,6 +41,10 @@ internal static class ApiSetup
         QueueRoutes.Map(api);
         DeadLetterRoutes.Map(api);
         RoutingRoutes.Map(api);
+        FlowRoutes.Map(api);
+        PushRoutes.Map(api);
+        OperationsRoutes.Map(api);
+        AccessKeyRoutes.Map(api);
         GroupRoutes.Map(api);
         ClusterRoutes.Map(api);
         ConnectionRoutes.Map(api);

@@ -26,9 +26,8 @@ internal static class RoutingRoutes
             .Named("createExchange", "Create an exchange, unless an equal one exists");
         amqp.MapDelete("/exchanges/{exchange}", DeleteExchangeAsync)
             .Named("deleteExchange", "Delete an exchange and its bindings").Produces(NoContent);
-        amqp.MapGet("/bindings", static (ApiCall call, int? limit, string? cursor, string? vhost) =>
-                ListAsync<BindingDefinition>(call, new(limit, cursor), one => IsIn(vhost, one.VirtualHost)))
-            .Named("listBindings", "List bindings");
+        amqp.MapGet("/bindings", ListBindingsAsync)
+            .Named("listBindings", "List bindings, or those of one source exchange or one queue");
         amqp.MapPost("/bindings", static (ApiCall call, BindingFields body) => CreateAsync(call, body.ToDefinition()))
             .Named("createBinding", "Bind a queue or an exchange to an exchange");
         amqp.MapPost("/bindings/remove", static (ApiCall call, BindingFields body) =>
@@ -46,16 +45,24 @@ internal static class RoutingRoutes
         sns.MapDelete("/topics/{name}", static (ApiCall call, string name) =>
                 DeleteAsync(call, new SnsTopicDefinition(name)))
             .Named("deleteSnsTopic", "Delete an SNS topic and its subscriptions").Produces(NoContent);
-        sns.MapGet("/subscriptions", static (ApiCall call, int? limit, string? cursor, string? topic) =>
-                ListAsync<SnsSubscriptionDefinition>(call, new(limit, cursor), one => IsIn(topic, one.Topic)))
-            .Named("listSnsSubscriptions", "List SNS subscriptions");
+        sns.MapGet("/subscriptions", static (ApiCall call, int? limit, string? cursor, string? topic, string? queue) =>
+                ListAsync<SnsSubscriptionDefinition>(
+                    call, new(limit, cursor), one => IsIn(topic, one.Topic) && IsIn(queue, one.Queue)))
+            .Named("listSnsSubscriptions", "List SNS subscriptions, or those of one topic or one queue");
         sns.MapPost("/subscriptions", SubscribeAsync)
             .Named("createSnsSubscription", "Subscribe a queue to an SNS topic");
         sns.MapDelete("/topics/{name}/subscriptions/{id}", UnsubscribeAsync)
             .Named("deleteSnsSubscription", "Delete an SNS subscription").Produces(NoContent);
     }
 
-    private static bool IsIn(string? filter, string value) => filter is null || filter == value;
+    private static bool IsIn(string? filter, string? value) => filter is null || filter == value;
+
+    private static Task<Page<BindingDefinition>> ListBindingsAsync(
+        ApiCall call, int? limit, string? cursor, string? vhost, string? source, string? queue) =>
+        ListAsync<BindingDefinition>(call, new(limit, cursor), one =>
+            IsIn(vhost, one.VirtualHost)
+            && IsIn(source, one.Source)
+            && IsIn(queue, one.ToExchange ? null : one.Destination));
 
     private static async Task<Page<T>> ListAsync<T>(ApiCall call, PageQuery page, Func<T, bool> includes)
         where T : RouteDefinition

@@ -47,14 +47,15 @@ public sealed class QueueRestoreTests : BackupTestBase
         Assert.Contains("Topic 'copy' is not a queue", renamed.Error, StringComparison.Ordinal);
         var taken = await RunAsync(0, "restore", "--topic", "jobs");
         Assert.Contains("Subscription 'jobs' exists", taken.Error, StringComparison.Ordinal);
-        Assert.Empty(await Client.Admin.Catalog.ListAsync(cancellationToken: Token));
+        Assert.Equal(
+            BackupHistory.Key, Assert.Single(await Client.Admin.Catalog.ListAsync(cancellationToken: Token)).Key);
         await CliAsync("topic delete copy --yes");
         await CliAsync("topic delete jobs --yes");
 
         var restored = await RunAsync(0, "restore", "--topic", "jobs");
         Assert.Contains("such as bindings", restored.Error, StringComparison.Ordinal);
         Assert.Equal(
-            ["amqp.queue", "clusterlog.topic-owner", "sqs.queue"],
+            ["amqp.queue", BackupHistory.Kind, "clusterlog.topic-owner", "sqs.queue"],
             (await Client.Admin.Catalog.ListAsync(cancellationToken: Token)).Select(static one => one.Key.Kind));
         await CliAsync("queue delete jobs --yes");
         Assert.DoesNotContain(await Client.Admin.ListTopicsAsync(Token), static topic => topic.Name == "jobs");

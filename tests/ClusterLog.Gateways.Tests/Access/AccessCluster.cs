@@ -46,6 +46,9 @@ public sealed class AccessCluster : IAsyncLifetime
 
     internal AccessScene Scene { get; private set; } = null!;
 
+    /// <summary>The endpoint of the queue "b-shop-push", which is no canary.</summary>
+    internal string PushUrl => $"http://{GatewayCluster.Host}:{_pushPort.Number}/in";
+
     internal HttpClient Http { get; private set; } = null!;
 
     internal Dictionary<string, AccessKey> Keys { get; } = [];
@@ -85,6 +88,8 @@ public sealed class AccessCluster : IAsyncLifetime
         var creator = Gateways.Connect(new() { User = AccessScene.Creator, Password = Password });
         Scene = new(Host, creator, new($"http://{GatewayCluster.Host}:{_pushPort.Number}/{AccessScene.Canary}"));
         await Scene.CreateAsync();
+        await Scene.Admin.Queues.CreateAsync("b-shop-push", cancellationToken: Token);
+        await Scene.Admin.Push.SetAsync("b-shop-push", new(new Uri(PushUrl)), cancellationToken: Token);
     }
 
     public async ValueTask DisposeAsync()

@@ -21,6 +21,7 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
     private const string RunJobs = "Alter Subscription b-shop-work";
     private const string Drop = RunJobs + ", Read Subscription b-shop-work, Read Topic b-shop-work, "
         + "Read Topic b-shop-work.dead, All Subscription b-shop-work.redrive";
+    private const string Push = "Alter Subscription b-shop-push, Read Subscription b-shop-push, Read Topic b-shop-push";
     private const string Binding = "{'source':'$-x','destination':'$'";
     private const string Acls =
         "{'acls':[{'principal':'User:b-shop-user','resourceType':'topic','resourceName':'$','operation':'read'}]}";
@@ -86,6 +87,21 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
             "Read Topic sns.b-shop, Create Topic sns.b-shop, Write Topic b-shop-work"),
         Route("deleteSnsSubscription", $"DELETE sns/topics/$/subscriptions/{AccessScene.SubscriptionId}",
             "Alter Topic sns.b-shop, Write Topic b-shop"),
+        Route("describeExchange", "GET exchanges/$-x", "Describe Topic b-shop-x"),
+        Route("testExchange", "POST exchanges/$-x/test {}", "Describe Topic b-shop-x"),
+        Route("describeSnsTopic", "GET sns/topics/$", "Describe Topic sns.b-shop"),
+        Route("testSnsTopic", "POST sns/topics/$/test {}", "Describe Topic sns.b-shop"),
+        List("listPush", "push", "Describe Subscription b-shop-push"),
+        Of("setPush", "PUT subscriptions/$-push/push {'url':'{push}'}", Push),
+        Route("changePush", "PATCH subscriptions/$-push/push {'concurrency':2}", Push),
+        Of("removePush", "DELETE subscriptions/$/push", "Delete Subscription b-shop"),
+        Of("listBrokerSettings", "GET brokers/1/settings", "DescribeConfigs Cluster *"),
+        Of("describeTiering", "GET tiering", Describe),
+        Of("describeBackups", "GET backups", Describe),
+        List("listAccessKeys", "access-keys", Describe) with { Lists = AccessCluster.Stranger },
+        Of("createAccessKey", "POST access-keys {'user':'$-user'}", Alter),
+        Of("deleteAccessKey", "DELETE access-keys/CL000000000000000000", Alter, "404"),
+        Open("describeSecurity", "GET security", "Any request shows whether it is checked."),
         List("listGroups", "groups", "Describe Group b-shop"),
         Of("describeGroup", "GET groups/$", "Describe Group b-shop"),
         Of("deleteGroup", "DELETE groups/$", "Delete Group b-shop"),
@@ -179,7 +195,7 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
     {
         if (!request.Contains("{receipt}", StringComparison.Ordinal))
         {
-            return call.Fill(request);
+            return call.Fill(request).Replace("{push}", call.Cluster.PushUrl, StringComparison.Ordinal);
         }
 
         var received = await SendAsync(call, call.Fill("POST subscriptions/$/receive {}"));

@@ -110,6 +110,8 @@ public sealed class NativeAccessTests(AccessCluster cluster) : IClassFixture<Acc
         Of(n => new ListConnectionsRequest(default, "", n, "", 0), "Describe Topic b-shop", variant: "topic"),
         Of(n => new ListConnectionsRequest(default, "", "", n, 0), "Describe Subscription b-shop", variant: "queue"),
         Of(n => new CloseConnectionRequest(n, ""), Alter, UnknownConnection),
+        Of(_ => new DescribeSettingsRequest(), "DescribeConfigs Cluster *"),
+        Of(_ => new DescribeTieringRequest(), Describe),
         Of(n => new AlterSecurityRequest(SecurityChange.NewId(), new(SecurityAction.DeleteUser, $"{n}-user"), 0),
             Alter),
         Of(_ => new DescribeSecurityRequest(SecuritySection.Users), Describe) with { Lists = "b-shop" },

@@ -109,6 +109,11 @@ internal static partial class GoldenMessages
         new GoldenRequest<DescribeEncryptionRequest>("DescribeEncryptionRequest", 130, new()),
         Response(ApiKey.DescribeEncryption, 130, new DescribeEncryptionResponse(
             "k", [1], [new("d", EncryptionState.OldKey)], [new("t", 9, [1], 2, [0], 3, 4, 5, true)], false)),
+        new GoldenRequest<DescribeSettingsRequest>("DescribeSettingsRequest", 170, new()),
+        Response(ApiKey.DescribeSettings, 170, new DescribeSettingsResponse([new("n", "v", "d", false, "s", "t")])),
+        new GoldenRequest<DescribeTieringRequest>("DescribeTieringRequest", 171, new()),
+        Response(ApiKey.DescribeTiering, 171, new DescribeTieringResponse(
+            "l", [new("t", 2, 1, 3, 4, 5, 6)], [new("Read", 7, 8, "m")])),
         new GoldenRequest<ExportPartitionRequest>("ExportPartitionRequest", 58, new("t", 2, default, ExportStep.End, 7)),
         Response(ApiKey.ExportPartition, 58, new ExportPartitionResponse(50, 10, 20, [30, 35], new(new byte[] { 1 }), [new("g", "t", 9, 2, 40, "m")])),
         new GoldenRequest<ExportRecordsRequest>("ExportRecordsRequest", 59, new("t", 2, default, 40, 1000)),

@@ -38,7 +38,11 @@ public sealed class RouteTests(SecureCluster secure)
             _ = id switch
             {
                 "listTopics" or "listGroups" or "listSubscriptions" or "countDeadLetters" => reply.Has("items", ""),
-                "listTenants" => reply.Has("items", ""),
+                "describeExchange" or "testExchange" or "describeSnsTopic" or "testSnsTopic" =>
+                    reply.IsProblem(404, "UnknownTopic"),
+                "changePush" => reply.IsProblem(404, "UnknownSubscription"),
+                "describeSecurity" => reply.Has("aclsEnforced", "true"),
+                "listTenants" or "listPush" => reply.Has("items", ""),
                 "describeTenant" => reply.IsProblem(404, "UnknownTenant"),
                 "listQueues" or "listExchanges" or "listBindings" or "listSnsTopics" or "listSnsSubscriptions" =>
                     reply.Has("items", ""),
@@ -113,10 +117,13 @@ public sealed class RouteTests(SecureCluster secure)
     public async Task Request_WrongMethod_NamesTheAllowedOnes() =>
         Assert.EndsWith("It allows: GET, POST.", (await secure.Admin.SendAsync("PUT topics"))["detail"]);
 
-    private static string? BodyOf(string operationId) => operationId switch
+    private string? BodyOf(string operationId) => operationId switch
     {
         "createExchange" => "{'name':'x','type':'fanout'}",
         "createBinding" or "deleteBinding" => "{'source':'vault','destination':'vault'}",
+        "testExchange" or "testSnsTopic" or "changePush" => "{}",
+        "setPush" => $"{{'url':'{secure.Issuer.Url}'}}",
+        "createAccessKey" => "{'user':'vault'}",
         "createSnsSubscription" => "{'topic':'vault','queue':'vault'}",
         "createTopic" or "createQueue" or "createSnsTopic" or "createTenant" => "{'name':'x'}",
         "configureTopic" or "configureSubscription" => "{'overflow':'hold'}",

@@ -11,6 +11,7 @@ namespace ClusterLog.Web.Tests.Clusters;
 public sealed class SecureCluster : IAsyncLifetime
 {
     internal const string Password = "pä55:word";
+    internal const string JoinToken = "join-token-of-the-web-tests";
 
     internal LoopbackIssuer Issuer { get; } = new();
 
@@ -25,6 +26,7 @@ public sealed class SecureCluster : IAsyncLifetime
         {
             (options.Authentication.Oidc.Issuer, options.Authentication.Oidc.Audience) = (Issuer.Url, LoopbackIssuer.Audience);
             options.Authentication.FailuresPerMinuteMax = 2;
+            options.JoinToken = JoinToken;
         });
     }
 

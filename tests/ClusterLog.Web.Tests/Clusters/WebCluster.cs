@@ -5,6 +5,7 @@ using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Client.Testing.Brokers;
+using ClusterLog.Server.Configuration;
 using ClusterLog.Server.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -52,6 +53,7 @@ internal sealed class WebCluster : IAsyncDisposable
         foreach (var options in brokers)
         {
             configure(options);
+            EffectiveSettings.Publish(new() { Broker = options });
             WebHosting.AddTo(options);
             RedriveHosting.AddTo(options);
             options.MapHttp += application => cluster.Services = application.Services;

@@ -1,7 +1,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -79,12 +79,15 @@ class Cluster {
 /** One process per broker, with logins, ACLs and auditing. Every user has the same password. */
 export class SecureCluster extends Cluster {
   password = randomUUID();
+  objects = join(this.folder, 'objects');
   login = { CLUSTERLOG_USER: 'admin', CLUSTERLOG_PASSWORD: this.password };
 
   /** Starts the brokers that are not running. */
   async start() {
     writeFileSync(join(this.folder, 'password'), this.password, { mode: 0o600 });
+    mkdirSync(this.objects, { recursive: true });
     const settings = [
+      `TieredStorage.Location=${this.objects}`, 'Push.AllowedDestinations=127.0.0.1',
       'Authentication.Mode=required', 'Authentication.AdminPasswordFile=password', 'Authorization.Mode=enforce', 'Audit.Enabled=true',
       'Storage.WalFileBytes=32MiB', 'Replication.CatchUpBytesPerSecondMax=1MiB',
     ];

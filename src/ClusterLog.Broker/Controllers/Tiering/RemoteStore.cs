@@ -1,7 +1,9 @@
 using System.Globalization;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Tiering;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Encryption;
 using ClusterLog.Storage.Objects;
@@ -63,7 +65,8 @@ internal sealed class RemoteStore(IObjectStore objects, Func<long> clusterId, Ti
     /// <summary>Counts a failure, and logs it unless another of its kind was just logged.</summary>
     public void Report(TieringOperation operation, object subject, string reason)
     {
-        counters.Failed(operation);
+        var message = PrintableText.ForError($"{subject}: {reason}");
+        counters.Failed(new(operation, time.GetUtcNow(), (subject as PartitionInfo)?.Topic, message));
         if (time.GetMilliseconds() is var now && now >= _logAt[(int)operation])
         {
             _logAt[(int)operation] = now + LogPauseMilliseconds;

@@ -141,6 +141,9 @@ internal sealed class BrokerOptions
     /// </summary>
     internal Func<RedriveRun, Task>? RunRedrive { get; set; }
 
+    /// <summary>Lists the settings without secrets. Only the hosting process knows them all. Not a setting.</summary>
+    internal Func<IReadOnlyList<Protocol.Reports.BrokerSetting>>? ListSettings { get; set; }
+
     /// <summary>
     /// Where <see cref="Cluster"/> and <see cref="Join"/> are both given, a broker that is none of the first members joins.
     /// So one configuration serves every broker that there is and that will come.

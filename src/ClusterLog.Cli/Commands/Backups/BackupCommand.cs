@@ -109,7 +109,19 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
     private async Task<BackupSummary> CreateAsync(BackupRepository repository, CancellationToken cancellationToken)
     {
         await using var client = Connect();
-        return await new BackupWriter(client.Access, repository, _run).CreateAsync(parse.GetValue(flags.Full), cancellationToken);
+        await using var recorder = new BackupRecorder(client.Access, _run, $"{repository.Store}");
+        try
+        {
+            var writer = new BackupWriter(client.Access, repository, _run);
+            var summary = await writer.CreateAsync(parse.GetValue(flags.Full), cancellationToken);
+            recorder.Succeeded(summary);
+            return summary;
+        }
+        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+        {
+            recorder.Failed(error.Message);
+            throw;
+        }
     }
 
     private async Task<BackupSummary> VerifyAsync(BackupRepository repository, CancellationToken cancellationToken)

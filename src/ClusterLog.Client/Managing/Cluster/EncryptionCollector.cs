@@ -1,6 +1,4 @@
-using ClusterLog.Client.Connections;
 using ClusterLog.Client.Metadata;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 
@@ -13,12 +11,9 @@ internal static class EncryptionCollector
 
     public static async Task<EncryptionStatus> CollectAsync(ClusterAccess access, CancellationToken cancellationToken)
     {
-        var snapshot = await access.Metadata.RefreshAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
-        var asked = snapshot.Brokers.Select(broker => AskAsync(access, broker.Key, broker.Value, cancellationToken));
-        var answers = await Task.WhenAll(asked).ConfigureAwait(false);
-        return answers.Length > 0
-            ? Combine(answers)
-            : throw new ClusterLogException(ErrorCode.MetadataNotAvailable, "No broker is registered yet.");
+        var answers = await BrokerAnswers.CollectAsync<DescribeEncryptionRequest, DescribeEncryptionResponse>(
+            access, new(), Timeout, cancellationToken).ConfigureAwait(false);
+        return Combine([.. answers.Select(static one => new Answer(one.Broker, one.Response, one.Error))]);
     }
 
     public static EncryptionStatus Combine(IReadOnlyList<Answer> answers)
@@ -39,26 +34,6 @@ internal static class EncryptionCollector
             .Append(isCollecting ? EncryptionState.Unknown : EncryptionState.Current)
             .Max();
         return new(state, brokers, topics, [.. brokers.SelectMany(StepsOf), .. StepsOf(topics, isCollecting)]);
-    }
-
-    private static async Task<Answer> AskAsync(
-        ClusterAccess access, int id, BrokerAddress address, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var call = access.CallAsync<DescribeEncryptionRequest, DescribeEncryptionResponse>(
-                address, new(), cancellationToken);
-            return new(id, await call.WaitAsync(Timeout, access.Time, cancellationToken).ConfigureAwait(false), null);
-        }
-        catch (ClusterLogException error) when (error.Code is ErrorCode.UnknownApi or ErrorCode.UnsupportedVersion)
-        {
-            return new(id, null, "its version is too old");
-        }
-        catch (Exception error)
-            when (error is TimeoutException or ClusterLogException { Code: not ErrorCode.AccessDenied })
-        {
-            return new(id, null, error.Message);
-        }
     }
 
     private static BrokerEncryption BrokerOf(Answer answer)

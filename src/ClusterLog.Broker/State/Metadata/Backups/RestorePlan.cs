@@ -4,6 +4,7 @@ using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Push;
 using ClusterLog.Protocol.Redrives;
 using ClusterLog.Raft;
 
@@ -30,9 +31,13 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
     public IEnumerable<SubscriptionInfo> Subscriptions =>
         Source.Subscriptions.Values.Where(one => one.Patterns is null ? Names.Contains(one.Topic) : IsWhole);
 
-    /// <summary>The catalog without redrive jobs. A restore must not start to deliver dead letters by itself.</summary>
+    /// <summary>
+    /// The catalog without redrive jobs and reports on the former cluster. A restore must not start to deliver dead
+    /// letters by itself.
+    /// </summary>
     public IEnumerable<CatalogEntry> Definitions =>
         Source.Catalog.Entries.Where(static entry => entry.Key.Kind is not (StoredRedrive.Kind or LiveSessions.Kind))
+            .Where(static entry => entry.Key.Kind is not (BackupHistory.Kind or PushFailure.Kind))
             .Where(static entry => !BackupSecrets.IsNote(entry))
             .UnionBy(BackupSecrets.DetachedQueues(Source), static entry => entry.Key);
 
