@@ -2,7 +2,6 @@ using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Services.Registry;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Tracking;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
