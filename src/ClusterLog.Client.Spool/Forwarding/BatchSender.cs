@@ -1,5 +1,4 @@
 using System.Buffers;
-using ClusterLog.Client.Connections;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Producing;
 using ClusterLog.Client.Spool.Files;
@@ -77,37 +76,12 @@ internal sealed class BatchSender(
         };
         try
         {
-            await CallLeaderAsync(request, indexes.Count, cancellationToken).ConfigureAwait(false);
+            await DirectProduce.SendAsync(access, request, indexes.Count, cancellationToken).ConfigureAwait(false);
             builder.Dispose();
         }
         catch (ClusterLogException error) when (builder.IsCompressed && error.Code == ErrorCode.UnsupportedCompression)
         {
             await ProduceAsync(indexes, epoch, CompressionType.None, cancellationToken).ConfigureAwait(false);
         }
-    }
-
-    private async Task CallLeaderAsync(ProduceRequest request, int records, CancellationToken cancellationToken)
-    {
-        var snapshot = access.Metadata.Current;
-        var leader = snapshot.FindLeader(partition) ?? throw snapshot.NoLeader(partition);
-        var lane = request.Batch.Length > ProtocolLimits.LargeBytesMin ? Lane.LargeProduce : Lane.Produce;
-        var connection = await access.Connections.GetAsync(leader.Address, lane)
-            .WaitAsync(cancellationToken).ConfigureAwait(false);
-        var bytesMax = connection.Handshake.FrameBytesMaxFor(records) - ProtocolLimits.ProduceOverheadBytesMax;
-        if (request.Batch.Length > bytesMax)
-        {
-            // A broker closes the connection on an oversized frame, so its FrameTooLarge says nothing about any one request.
-            throw new ClusterLogException(
-                ErrorCode.RecordTooLarge,
-                $"A batch for {partition} is {request.Batch.Length} bytes, but the request limit is {bytesMax}.");
-        }
-
-        if (ExpirySupport.Refuse(connection, request.Batch.FirstSpan) is { } refusal)
-        {
-            // The forwarder retries, so the records stay in the spool until the broker is upgraded.
-            throw refusal;
-        }
-
-        await connection.SendAsync<ProduceRequest, ProduceResponse>(request, access.Options.RequestTimeout, cancellationToken).ConfigureAwait(false);
     }
 }
