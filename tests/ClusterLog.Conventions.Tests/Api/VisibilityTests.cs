@@ -10,6 +10,7 @@ public class VisibilityTests
     internal static string[] PublicProjects =>
     [
         "ClusterLog.Client",
+        "ClusterLog.Client.EntityFrameworkCore",
         "ClusterLog.Client.Hosting",
         "ClusterLog.Client.Provisioning",
         "ClusterLog.Client.Spool",
@@ -36,6 +37,9 @@ public class VisibilityTests
     public void Classes_AreSealedStaticOrAbstract() => Report.None(
         "A class is sealed unless it is made to be derived from (exceptions are):",
         from file in SourceFile.All
+
+        // EF Core's proxies derive from entity types.
+        where !file.Path.StartsWith("src/ClusterLog.Client.EntityFrameworkCore/Model/", StringComparison.Ordinal)
         from type in file.Nodes<TypeDeclarationSyntax>()
         where type is ClassDeclarationSyntax || type.IsKind(SyntaxKind.RecordDeclaration)
         let modifiers = type.Modifiers.Select(m => m.Kind()).ToHashSet()

@@ -9,6 +9,7 @@ public class LogEventTests
     {
         ["ClusterLog.Client"] = (1000, 1999),
         ["ClusterLog.Client.Spool"] = (2600, 2699),
+        ["ClusterLog.Client.EntityFrameworkCore"] = (2700, 2749),
         ["ClusterLog.Client.Hosting"] = (2500, 2599),
         ["ClusterLog.Storage"] = (3000, 3999),
         ["ClusterLog.Broker"] = (4000, 5999),

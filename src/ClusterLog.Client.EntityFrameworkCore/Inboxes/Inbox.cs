@@ -1,0 +1,141 @@
+using System.Security.Cryptography;
+using System.Text;
+using ClusterLog.Client.EntityFrameworkCore.Model;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Client.EntityFrameworkCore.Inboxes;
+
+/// <summary>
+/// Runs a handler in one transaction with the row that marks its record as handled. One per delivery.
+/// </summary>
+internal sealed class Inbox<TContext, THandler>
+    where TContext : DbContext
+    where THandler : class
+{
+    private readonly IServiceProvider _services;
+    private readonly string _consumer;
+    private readonly TContext _context;
+    private readonly THandler _handler;
+
+    /// <summary>Resolves its dependencies now, so that the host's start-up check finds a missing one.</summary>
+    public Inbox(IServiceProvider services, string consumer)
+    {
+        (_services, _consumer) = (services, consumer);
+        _context = services.GetRequiredService<TContext>();
+        _handler = services.GetRequiredService<THandler>();
+        ClusterLogModel.Require<InboxRow>(_context, nameof(ClusterLogModel.AddClusterLogInbox));
+    }
+
+    public Task HandleOnceAsync(ConsumedRecord record, Func<THandler, Task> handle, CancellationToken cancellationToken)
+    {
+        var attempts = 0;
+        return _context.Database.CreateExecutionStrategy().ExecuteAsync(
+            token => attempts++ == 0 ? AttemptAsync(record, handle, token) : RetryAsync(record, handle, token),
+            cancellationToken);
+    }
+
+    /// <summary>
+    /// The message id, else the outbox's copy of it, else the position. A recovery can reuse offsets.
+    /// </summary>
+    private static string IdOf(ConsumedRecord record)
+    {
+        if (record.MessageId is { } id)
+        {
+            return id;
+        }
+
+        var prefix = record.Topic + "/";
+        return record.GetHeader(OutboxRecords.IdHeader) is { } copy && copy.StartsWith(prefix, StringComparison.Ordinal)
+            ? copy[prefix.Length..]
+            : FormattableString.Invariant(
+                $"@{record.TopicId}/{record.Partition.Partition}/{record.Offset.Value}/{record.Timestamp.UtcTicks}");
+    }
+
+    /// <summary>
+    /// A new scope, because the context still tracks the entities of the attempt that was rolled back.
+    /// </summary>
+    private async Task RetryAsync(
+        ConsumedRecord record, Func<THandler, Task> handle, CancellationToken cancellationToken)
+    {
+        var scope = _services.CreateAsyncScope();
+        await using var disposal = scope.ConfigureAwait(false);
+        await scope.ServiceProvider.GetRequiredService<Inbox<TContext, THandler>>()
+            .AttemptAsync(record, handle, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task AttemptAsync(
+        ConsumedRecord record, Func<THandler, Task> handle, CancellationToken cancellationToken)
+    {
+        var messageId = IdOf(record);
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{_consumer}\n{record.Topic}\n{messageId}"));
+        var row = new InboxRow
+        {
+            Id = new Guid(hash.AsSpan(0, 16)),
+            Consumer = _consumer,
+            MessageId = StoredText.Of(messageId, ClusterLogModel.TextLengthMax),
+            HandledAt = (_services.GetService<TimeProvider>() ?? TimeProvider.System).GetUtcNow().UtcDateTime,
+        };
+
+        var transaction = await _context.Database.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
+        await using var disposal = transaction.ConfigureAwait(false);
+        if (!await TryInsertAsync(row, cancellationToken).ConfigureAwait(false))
+        {
+            var logger = _services.GetRequiredService<ILoggerFactory>().CreateLogger(OutboxLog.Category);
+            OutboxLog.DuplicateSkipped(logger, row.MessageId, _consumer);
+            return;
+        }
+
+        await handle(_handler).ConfigureAwait(false);
+        await SaveAsync(cancellationToken).ConfigureAwait(false);
+        await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Inserts the row before the handler runs. A concurrent duplicate waits here for this transaction.
+    /// </summary>
+    private async Task<bool> TryInsertAsync(InboxRow row, CancellationToken cancellationToken)
+    {
+        // Looking first spares the usual duplicate a failed statement, which EF Core and the database log as an error.
+        var id = row.Id;
+        var existing = _context.Set<InboxRow>().Where(one => one.Id == id);
+        if (await existing.AnyAsync(cancellationToken).ConfigureAwait(false))
+        {
+            return false;
+        }
+
+        try
+        {
+            _context.Add(row);
+            await SaveAsync(cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+        catch (DbUpdateException)
+        {
+            // Providers report a unique violation in their own ways, so look for the row instead.
+            await _context.Database.RollbackTransactionAsync(cancellationToken).ConfigureAwait(false);
+            if (await existing.AnyAsync(cancellationToken).ConfigureAwait(false))
+            {
+                return false;
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>Saves without a savepoint: a failure here rolls the whole transaction back anyway.</summary>
+    private async Task SaveAsync(CancellationToken cancellationToken)
+    {
+        var usesSavepoints = _context.Database.AutoSavepointsEnabled;
+        _context.Database.AutoSavepointsEnabled = false;
+        try
+        {
+            await _context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _context.Database.AutoSavepointsEnabled = usesSavepoints;
+        }
+    }
+}

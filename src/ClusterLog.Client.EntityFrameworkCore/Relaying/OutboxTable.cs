@@ -1,0 +1,80 @@
+using ClusterLog.Client.EntityFrameworkCore.Model;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+using Microsoft.EntityFrameworkCore;
+
+namespace ClusterLog.Client.EntityFrameworkCore.Relaying;
+
+/// <summary>The relay's statements. Each commits by itself, and is safe to repeat.</summary>
+internal sealed class OutboxTable(DbContext context)
+{
+    /// <summary>Stands for all partitions of a topic.</summary>
+    public const int AllPartitions = -1;
+
+    private const long ReadBytesMax = 16 << 20;
+
+    private DbSet<OutboxRow> Rows => context.Set<OutboxRow>();
+
+    /// <summary>
+    /// Reads the oldest rows that are not in a busy partition or of a blocked key. It always starts at the lowest id,
+    /// because transactions do not commit in id order.
+    /// </summary>
+    public async Task<List<OutboxRow>> ReadAsync(
+        IEnumerable<TopicPartition> busy, int countMax, CancellationToken cancellationToken)
+    {
+        var blocked = Rows.Where(row => row.IsBlocked).Select(row => row.OrderingKey);
+        var query = Rows.AsNoTracking().Where(row => !blocked.Contains(row.OrderingKey));
+        foreach (var group in busy.GroupBy(static one => one.Topic, static one => one.Partition))
+        {
+            var (topic, partitions) = (group.Key, group.ToList());
+            query = partitions.Contains(AllPartitions)
+                ? query.Where(row => row.Topic != topic)
+                : query.Where(row =>
+                    row.Topic != topic || row.Partition == null || !partitions.Contains(row.Partition.Value));
+        }
+
+        query = query.OrderBy(row => row.Id);
+        var sizes = await query.Take(countMax).Select(row => row.Size).ToListAsync(cancellationToken)
+            .ConfigureAwait(false);
+        var (count, bytes) = (0, 0L);
+        while (count < sizes.Count && bytes < ReadBytesMax)
+        {
+            bytes += sizes[count++];
+        }
+
+        return count == 0 ? [] : await query.Take(count).ToListAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Fixes the partition of rows that have none for this topic yet.</summary>
+    /// <param name="partition">Their partition, or null to take it from each row's hash.</param>
+    /// <returns>False if another relay has changed some of them.</returns>
+    public async Task<bool> FixPartitionAsync(
+        IReadOnlyList<OutboxRow> rows, MetadataTopic topic, int? partition, CancellationToken cancellationToken)
+    {
+        var (topicId, count) = (topic.TopicId, topic.Partitions.Count);
+        var changed = await Where(rows).Where(row => row.TopicId != topicId).ExecuteUpdateAsync(
+            set => set
+                .SetProperty(row => row.TopicId, topicId)
+                .SetProperty(row => row.Partition, row => partition ?? row.PartitionHash % count),
+            cancellationToken).ConfigureAwait(false);
+        foreach (var row in rows)
+        {
+            (row.TopicId, row.Partition) = (topicId, partition ?? row.PartitionHash % count);
+        }
+
+        return changed == rows.Count;
+    }
+
+    public Task DeleteAsync(IEnumerable<OutboxRow> rows, CancellationToken cancellationToken) =>
+        Where(rows).ExecuteDeleteAsync(cancellationToken);
+
+    public Task BlockAsync(IEnumerable<OutboxRow> rows, string error, CancellationToken cancellationToken) =>
+        Where(rows).ExecuteUpdateAsync(
+            set => set.SetProperty(row => row.IsBlocked, true).SetProperty(row => row.Error, error), cancellationToken);
+
+    private IQueryable<OutboxRow> Where(IEnumerable<OutboxRow> rows)
+    {
+        var ids = rows.Select(static row => row.Id).ToList();
+        return Rows.Where(row => ids.Contains(row.Id));
+    }
+}

@@ -1,0 +1,120 @@
+using ClusterLog.Client.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using static ClusterLog.Client.Testing.Tests.Outboxes.Shop;
+
+namespace ClusterLog.Client.Testing.Tests.Outboxes;
+
+[Collection(nameof(OutboxCluster))]
+public sealed class OutboxLeaseTests(OutboxCluster fixture) : IAsyncDisposable
+{
+    private const string Acquired = "Acquired the outbox lease";
+
+    private readonly Shop _shop = new(fixture.Cluster);
+
+    public ValueTask DisposeAsync() => _shop.DisposeAsync();
+
+    [Fact]
+    public async Task Relay_StalledUntilAnotherHasSentMore_IsFencedEvenWithoutMessageIds()
+    {
+        await _shop.CreateTopicAsync(1, ("cleanup", "compact"));
+        var (stalled, resume) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var faults = new Faults();
+        await _shop.StartRelayAsync(faults: faults);
+        await _shop.CommitAsync("a1");
+        await _shop.WaitForStatusAsync(0);
+
+        // It stalls between the lease's renewal and the send.
+        faults.AfterBulk = text => text.Contains("Lease", StringComparison.Ordinal) && stalled.TrySetResult()
+            ? resume.Task
+            : Task.CompletedTask;
+        await _shop.CommitAsync("a2");
+        await stalled.Task.WaitAsync(Token);
+        await _shop.CommitAsync("a3");
+        await _shop.StartRelayAsync(Options with { LeaseDuration = TimeSpan.FromMilliseconds(90) });
+        await _shop.WaitForStatusAsync(0);
+
+        // The old relay sends a2, and notices its loss when it next finds work.
+        resume.SetResult();
+        await UntilAsync(async () =>
+        {
+            await _shop.CommitAsync("b");
+            return _shop.Logs.Warnings.Any(static line => line.StartsWith("Lost the outbox", StringComparison.Ordinal));
+        });
+
+        Assert.Equal(["a1", "a2", "a3"], (await _shop.DrainAsync()).Where(static value => value[0] == 'a'));
+    }
+
+    [Fact]
+    public async Task Lease_AnInstanceWithAClockFarAhead_TakesOverOnlyAfterTheRelease()
+    {
+        await _shop.CreateTopicAsync();
+        var first = await _shop.StartRelayAsync();
+        await _shop.WaitForLogAsync(Acquired);
+        var polls = 0;
+        await _shop.StartAsync(
+            static (services, clusterLog) =>
+            {
+                services.AddSingleton<TimeProvider, NextYear>();
+                clusterLog.AddOutbox<ShopContext>(Options);
+            },
+            new Faults { BeforeReader = _ => Interlocked.Increment(ref polls) });
+        await UntilAsync(() => Task.FromResult(Volatile.Read(ref polls) > 3));
+        Assert.Single(_shop.Logs.Messages, static line => line.StartsWith(Acquired, StringComparison.Ordinal));
+
+        await first.StopAsync(Token);
+        await _shop.CommitAsync("a1");
+
+        Assert.Equal(["a1"], await _shop.DrainAsync());
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Relay_FailsBeforeTheDeleteAndTheTopicGrows_StoresEachRecordOnce()
+    {
+        await _shop.CreateTopicAsync();
+        string[] values = ["a", "b", "c", "d", "e", "f"];
+        await _shop.CommitAsync(values);
+        var first = await _shop.StartRelayAsync(faults: new Faults
+        {
+            BeforeBulk = static text => Assert.DoesNotContain("DELETE", text, StringComparison.Ordinal),
+        });
+        await _shop.WaitForLogAsync("failed and will retry");
+        await first.StopAsync(Token);
+
+        await _shop.Client.Admin.ForceResizeTopicAsync(_shop.Topic, 5, cancellationToken: Token);
+        await _shop.StartRelayAsync();
+
+        Assert.Equal(values, await _shop.DrainAsync());
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(-1)]
+    public async Task Lease_EpochRestoredFromABackupOrExhausted_LosesNothing(int back)
+    {
+        await _shop.CreateTopicAsync(1, ("deduplication.window", "0"));
+        await using var context = _shop.Open();
+        await _shop.CommitAsync("a1");
+        var first = await _shop.StartRelayAsync();
+        await _shop.WaitForStatusAsync(0);
+        await _shop.CommitAsync("a2");
+        await _shop.WaitForStatusAsync(0);
+        await first.StopAsync(Token);
+
+        // The takeover uses one epoch. So with 1, the next round has the very epoch under which a2 was sent.
+        await (back > 0
+            ? context.Database.ExecuteSqlAsync($"UPDATE ClusterLogOutboxLease SET Epoch = Epoch - 1 - {back}", Token)
+            : context.Database.ExecuteSqlAsync($"UPDATE ClusterLogOutboxLease SET Epoch = {int.MaxValue - 1}", Token));
+        await _shop.CommitAsync("a3");
+        await _shop.StartRelayAsync();
+
+        Assert.Equal(["a1", "a2", "a3"], await _shop.DrainAsync());
+    }
+
+    private sealed class NextYear : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddYears(1);
+    }
+}
