@@ -1,4 +1,5 @@
-// An app host that has only the package. Once the cluster is healthy, the CLI (the argument) must find what it declares.
+// An app host that has only the package. Once the cluster is healthy, the CLI (the argument) must find what it
+// declares.
 var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true });
 var clusterLog = builder.AddClusterLog("clusterlog").WithTopic("orders", partitions: 2).WithQueue("emails");
 var kafka = clusterLog.AddKafkaConnection("kafka");
