@@ -19,7 +19,14 @@ internal static partial class DocumentReader
             throw new SyntaxException(new(file, 0, 0), $"the file is over {HumanFormat.Bytes(Limits.FileBytesMax)}");
         }
 
-        var text = Decode(content, out var isDamaged);
+        // A snippet that was copied from Markdown keeps its line numbers.
+        var text = CodeFence().Replace(Decode(content, out var isDamaged), string.Empty);
+        if (string.IsNullOrWhiteSpace(text))
+        {
+            // A failed export leaves such a file, and a check for drift must not pass with it.
+            throw new SyntaxException(new(file, 0, 0), "the file is empty");
+        }
+
         var documents = text.AsSpan().TrimStart() is ['{' or '[' or '/', ..]
             ? ReadJson(text, file) : ReadYaml(text, file);
         if (isDamaged)
@@ -48,7 +55,7 @@ internal static partial class DocumentReader
             .Replace('\r', '\n')
             .TrimEnd('\0', '\u001A');
 
-        // Concatenated files have a byte order mark each, and text from web pages is indented with no-break spaces.
+        // Concatenated files have a byte order mark each, and text from web pages has no-break spaces.
         return Indentation().Replace(text, static match => match.Value.Replace('\u00A0', ' ').Replace("\uFEFF", ""));
     }
 
@@ -131,11 +138,14 @@ internal static partial class DocumentReader
         }
     }
 
-    [GeneratedRegex(@"^(?> *)[\u00A0\uFEFF][ \u00A0\uFEFF]*", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^(?>[ \u00A0\uFEFF-]*)([\w.-]+:\u00A0+)?", RegexOptions.Multiline)]
     private static partial Regex Indentation();
 
     [GeneratedRegex(@"^(?>[ -]*)\t[ \t-]*", RegexOptions.Multiline)]
     private static partial Regex TabIndentation();
+
+    [GeneratedRegex(@"^```\w* *$", RegexOptions.Multiline)]
+    private static partial Regex CodeFence();
 
     [GeneratedRegex(@"(^|\s)/[/*]")]
     private static partial Regex JsonComment();

@@ -106,7 +106,7 @@ internal sealed class YamlReader(Parser parser, string file)
         var isPlain = scalar.Style == ScalarStyle.Plain;
         return isPlain && scalar.Value is ['\u201C' or '\u201D' or '\u201E' or '\u2018', ..]
             ? throw new SyntaxException(at, "this value has typographic quotes; replace them with \" or '")
-            : new(at, scalar.Value, isQuoted: !isPlain || !scalar.Tag.IsEmpty);
+            : new(at, isPlain ? scalar.Value.Trim('\u00A0') : scalar.Value, isQuoted: !isPlain || !scalar.Tag.IsEmpty);
     }
 
     private ListNode ReadList(Location at, int depth)

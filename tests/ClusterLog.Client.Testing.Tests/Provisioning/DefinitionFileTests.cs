@@ -18,7 +18,8 @@ public sealed class DefinitionFileTests
         { "utf-16BE", Yaml },
         { "latin1", "# caf\u00E9\n" + Yaml },
         { "utf-8", Yaml.Replace("  ", "\t") },
-        { "utf-8", Yaml.Replace(" ", "\u00A0").Replace(":\u00A0", ": ").Replace("-\u00A0", "- ") },
+        { "utf-8", Yaml.Replace(" ", "\u00A0") },
+        { "utf-8", $"```yaml\n{Yaml}```\n" },
         { "utf-8", $"---\nqueues: []\n---\n{Yaml}---\n{Yaml}" },
         { "utf-8", "x-a: &a {partitions: 7, name: b}\ntopics: [{<<: *a, name: no, settings: {cleanup: 1e3}}]" },
         { "utf-8", """/* a */ {"Topics": [{"name": "no", "partitions": 7, "settings": {"cleanup": 1e3},},]} {}""" },
@@ -36,6 +37,7 @@ public sealed class DefinitionFileTests
 
     [Theory]
     [InlineData("topics:\n- name: a\n  name: b", "f:3:3: topic 'a': 'name' is repeated; it is also on line 2")]
+    [InlineData(" \n", "f: the file is empty")]
     [InlineData("topcs: []", "f:1:1: unknown key 'topcs'; did you mean 'topics'?")]
     [InlineData("topics:\n- {name: a, partitions: 1e3}", "f:2:25: topic 'a': 'partitions' must be a whole number")]
     [InlineData("topics: [a, {name: a, replicas: 1}]", "f:1:13: topic 'a': it is declared differently at f:1")]
