@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Protocol.Text;
-using ClusterLog.Server.Configuration;
 
 namespace ClusterLog.Server.Commands;
 
