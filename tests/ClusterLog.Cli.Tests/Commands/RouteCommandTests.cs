@@ -23,6 +23,7 @@ public sealed class RouteCommandTests : BackupTestBase
         var missing = await RunAsync("sns subscription create news no");
         Assert.Contains("not exist", missing.Error, StringComparison.Ordinal);
         Assert.Contains(Arguments, (await RunAsync("binding list")).Output, StringComparison.Ordinal);
+        Assert.Contains("to queue shared, key ''", (await RunAsync("catalog")).Output, StringComparison.Ordinal);
         var json = string.Concat((await RunAsync("binding list -o json")).Output.Split(' ', '\n'));
         Assert.Contains($"\"arguments\":{Arguments},\"needsRepair\":false", json, StringComparison.Ordinal);
         await RunAsync($"binding delete {Binding}");
