@@ -34,7 +34,7 @@ public sealed class ClusterDefinition
             using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
             var bytes = new MemoryStream();
             var chunk = new byte[1 << 16];
-            while (bytes.Length <= Limits.FileBytesMax && stream.Read(chunk) is > 0 and var count)
+            while (bytes.Length <= FileLimits.FileBytesMax && stream.Read(chunk) is > 0 and var count)
             {
                 bytes.Write(chunk, 0, count);
             }

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Services.Admin;
+using ClusterLog.Broker.Services.Previews;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Native;

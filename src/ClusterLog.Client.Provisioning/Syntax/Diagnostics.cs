@@ -30,7 +30,7 @@ internal sealed class Diagnostics
 
     public void Error(Location at, string message)
     {
-        if (_errors.Count <= Limits.ErrorsMax)
+        if (_errors.Count <= FileLimits.ErrorsMax)
         {
             _errors.Add(at.With(message));
         }
@@ -38,7 +38,7 @@ internal sealed class Diagnostics
 
     public void Warn(Location at, string message)
     {
-        if (_warnings.Count < Limits.ErrorsMax)
+        if (_warnings.Count < FileLimits.ErrorsMax)
         {
             _warnings.Add(at.With(message).ToString());
         }
@@ -56,11 +56,11 @@ internal sealed class Diagnostics
 
         var errors = _errors.GroupBy(static error => error.File)
             .SelectMany(static file => file.OrderBy(static error => (error.Line, error.Column)))
-            .Take(Limits.ErrorsMax)
+            .Take(FileLimits.ErrorsMax)
             .ToList();
-        if (_errors.Count > Limits.ErrorsMax)
+        if (_errors.Count > FileLimits.ErrorsMax)
         {
-            errors.Add(new(string.Empty, 0, 0, $"only {Limits.ErrorsMax} errors are shown"));
+            errors.Add(new(string.Empty, 0, 0, $"only {FileLimits.ErrorsMax} errors are shown"));
         }
 
         throw new DefinitionException(errors);

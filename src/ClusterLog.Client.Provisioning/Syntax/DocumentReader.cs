@@ -14,9 +14,10 @@ internal static partial class DocumentReader
     /// <exception cref="SyntaxException">The file is neither YAML nor JSON, or exceeds a limit.</exception>
     public static List<Node> Read(byte[] content, string file)
     {
-        if (content.Length > Limits.FileBytesMax)
+        if (content.Length > FileLimits.FileBytesMax)
         {
-            throw new SyntaxException(new(file, 0, 0), $"the file is over {HumanFormat.Bytes(Limits.FileBytesMax)}");
+            throw new SyntaxException(
+                new(file, 0, 0), $"the file is over {HumanFormat.Bytes(FileLimits.FileBytesMax)}");
         }
 
         // A snippet that was copied from Markdown keeps its line numbers.

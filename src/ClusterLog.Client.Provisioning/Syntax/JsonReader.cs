@@ -52,7 +52,7 @@ internal sealed class JsonReader(byte[] bytes, string file)
         var at = MoveTo((int)reader.TokenStartIndex);
         switch (reader.TokenType)
         {
-            case JsonTokenType.StartArray or JsonTokenType.StartObject when reader.CurrentDepth >= Limits.DepthMax:
+            case JsonTokenType.StartArray or JsonTokenType.StartObject when reader.CurrentDepth >= FileLimits.DepthMax:
                 throw SyntaxException.TooDeep(at);
             case JsonTokenType.StartArray:
                 List<Node> items = [];

@@ -8,7 +8,7 @@ internal readonly record struct Location(string File, int Line, int Column)
 }
 
 /// <summary>The limits of a definition file. docs/operations/apply.md states them.</summary>
-internal static class Limits
+internal static class FileLimits
 {
     public const int FileBytesMax = 8 << 20;
     public const int DepthMax = 32;
@@ -22,13 +22,13 @@ internal static class Limits
 
 /// <summary>A value of a YAML or JSON document. An alias shares the node of its anchor.</summary>
 /// <param name="at">Where it starts.</param>
-/// <param name="size">Its size as <see cref="Limits.ExpandedBytesMax"/> counts it.</param>
+/// <param name="size">Its size as <see cref="FileLimits.ExpandedBytesMax"/> counts it.</param>
 /// <param name="depth">The number of nested lists and mappings, including itself.</param>
 internal abstract class Node(Location at, long size, int depth)
 {
     public Location At => at;
 
-    public long Size => size + Limits.BytesPerValue;
+    public long Size => size + FileLimits.BytesPerValue;
 
     public int Depth => depth;
 }
@@ -67,5 +67,5 @@ internal sealed class SyntaxException(Location at, string message) : Exception(m
     public Location At => at;
 
     public static SyntaxException TooDeep(Location at) =>
-        new(at, $"lists and mappings are nested more than {Limits.DepthMax} deep");
+        new(at, $"lists and mappings are nested more than {FileLimits.DepthMax} deep");
 }

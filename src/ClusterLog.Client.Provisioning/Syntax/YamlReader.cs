@@ -74,7 +74,7 @@ internal sealed class YamlReader(Parser parser, string file)
         Node node = start switch
         {
             Scalar scalar => ReadScalar(scalar, at),
-            _ when depth >= Limits.DepthMax => throw SyntaxException.TooDeep(at),
+            _ when depth >= FileLimits.DepthMax => throw SyntaxException.TooDeep(at),
             SequenceStart => ReadList(at, depth + 1),
             _ => ReadMap(at, depth + 1),
         };
@@ -96,9 +96,9 @@ internal sealed class YamlReader(Parser parser, string file)
         }
 
         _aliasedBytes += node.Size;
-        return _aliasedBytes > Limits.ExpandedBytesMax
-            ? throw new SyntaxException(at, $"aliases expand to over {HumanFormat.Bytes(Limits.ExpandedBytesMax)}")
-            : depth + node.Depth > Limits.DepthMax ? throw SyntaxException.TooDeep(at) : node;
+        return _aliasedBytes > FileLimits.ExpandedBytesMax
+            ? throw new SyntaxException(at, $"aliases expand to over {HumanFormat.Bytes(FileLimits.ExpandedBytesMax)}")
+            : depth + node.Depth > FileLimits.DepthMax ? throw SyntaxException.TooDeep(at) : node;
     }
 
     private static ScalarNode ReadScalar(Scalar scalar, Location at)

@@ -55,7 +55,7 @@ public sealed class DefinitionFileTests
         Assert.Contains("aliases expand to over", ErrorsOf("x-0: &a0 x\n" + string.Concat(bomb)));
         Assert.Contains("nested more than 32 deep", ErrorsOf("a: " + new string('[', 5_000)));
         Assert.Contains("nested more than 32 deep", ErrorsOf(new string('[', 5_000)));
-        Assert.Contains("the file is over", ErrorsOf(new string('#', Limits.FileBytesMax + 1)));
+        Assert.Contains("the file is over", ErrorsOf(new string('#', FileLimits.FileBytesMax + 1)));
     }
 
     [Fact]

@@ -64,11 +64,7 @@ internal sealed class ProduceService(ClientServices services)
         var length = (int)records.Length;
         if (!services.BytesWaiting.TryTake(length))
         {
-            request.Fail(
-                ErrorCode.TooManyRequests,
-                $"{services.BytesWaiting.Taken} bytes are waiting to be committed on this broker; "
-                + $"Limits.BytesWaitingMax is {services.Options.Limits.BytesWaitingMax}.",
-                BusyRetryMs);
+            FailAsBusy(request);
             return;
         }
 
@@ -102,6 +98,12 @@ internal sealed class ProduceService(ClientServices services)
         work.MustNotWait = GatewayName.IsRouting(request.Caller.ClientName);
         Post(work, reply);
     }
+
+    private void FailAsBusy(ServiceRequest request) => request.Fail(
+        ErrorCode.TooManyRequests,
+        $"{services.BytesWaiting.Taken} bytes are waiting to be committed on this broker; "
+        + $"Limits.BytesWaitingMax is {services.Options.Limits.BytesWaitingMax}.",
+        BusyRetryMs);
 
     private void Post(ProduceWork work, ProduceReply reply)
     {

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
@@ -6,7 +7,7 @@ using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 using Pairs = System.Collections.Generic.IReadOnlyList<System.Collections.Generic.KeyValuePair<string, string>>;
 
-namespace ClusterLog.Broker.Services.Admin;
+namespace ClusterLog.Broker.Services.Previews;
 
 /// <summary>
 /// Tells a client what creating or changing a topic or subscription would do. Clients cannot compare settings
