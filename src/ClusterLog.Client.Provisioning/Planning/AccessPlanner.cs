@@ -135,7 +135,7 @@ internal sealed class AccessPlanner(Plan plan)
             var exists = _quotas.TryGetValue(user, out var old);
             PropertyChange[] changes =
             [
-                .. from one in AccessReader.QuotaKeys.Skip(1).Zip(old.FileLimits(), quota.FileLimits())
+                .. from one in AccessReader.QuotaKeys.Skip(1).Zip(old.Limits(), quota.Limits())
                    where one.Third is not null && one.Third != one.Second
                    select new PropertyChange(one.First, one.Second is null ? null : $"{one.Second}", $"{one.Third}"),
             ];

@@ -50,7 +50,7 @@ test('a read-only user sees what it may, and changes nothing', async ({ page, cl
   await expect(page.getByRole('heading', { name: 'Access denied' })).toBeVisible();
   await screenshot(page, 'denied');
 
-  await page.getByRole('link', { name: 'Topics' }).click();
+  await page.getByRole('link', { name: 'Topics', exact: true }).click();
   await expect(row(page, 'viewer.news')).toBeVisible();
   await expect(row(page, 'payroll')).toBeHidden();
   await page.getByRole('link', { name: 'viewer.news' }).click();

@@ -4,9 +4,9 @@ import { expect, row, screenshot, submit, test } from '../support/fixtures.js';
 const badge = (scope) => scope.getByText('Paused', { exact: true });
 
 test('a paused queue delivers nothing until it is resumed', async ({ page, cluster, logIn }) => {
-  await post(cluster, 'topics', { name: 'parcels', partitions: 1 });
-  await post(cluster, 'subscriptions', { name: 'couriers', topic: 'parcels' });
-  await post(cluster, 'topics/parcels/records', { records: [{ value: 'box' }] });
+  await post(cluster, 'topics', { name: 'letters', partitions: 1 });
+  await post(cluster, 'subscriptions', { name: 'couriers', topic: 'letters' });
+  await post(cluster, 'topics/letters/records', { records: [{ value: 'box' }] });
   const receive = async () => (await post(cluster, 'subscriptions/couriers/receive', { waitMs: 0 })).items;
   await logIn('/queues/view?name=couriers');
 

@@ -46,7 +46,7 @@ test('create, produce to, search, tail, configure and delete a topic', async ({ 
 
   await page.getByRole('main').getByRole('link', { name: 'partitions' }).click();
   await expect(row(page, 'Broker')).toContainText('72');
-  await page.getByRole('link', { name: 'settings' }).click();
+  await page.getByRole('link', { name: 'settings', exact: true }).click();
   await submit(page, {}, 'Edit settings');
   await submit(dialog, { 'retention.time': '3d' }, 'Save');
   await confirmByName(page, 'Change retention', 'shop.json');
