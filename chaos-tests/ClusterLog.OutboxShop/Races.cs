@@ -65,7 +65,10 @@ internal sealed class Races(IHost host)
         Check(order is ["first", "second"], $"The outbox's order is {string.Join(", ", order)}.");
     }
 
-    /// <summary>One delivery's handler waits until all the others are blocked on its inbox row.</summary>
+    /// <summary>
+    /// The first handler swallows an error that dooms its transaction, so its delivery must fail. The second waits
+    /// until all the other deliveries are blocked on its inbox row.
+    /// </summary>
     private async Task CheckConcurrentDuplicatesAsync()
     {
         var client = host.Services.GetRequiredService<ClusterLogClient>();
@@ -87,16 +90,22 @@ internal sealed class Races(IHost host)
         }
 
         await host.StopAsync();
-        Check(_handlerCalls == 1, $"The handler ran {_handlerCalls} times for one message id.");
+        Check(_handlerCalls == 2, $"The handler ran {_handlerCalls} times for one message id, instead of twice.");
     }
 
     internal sealed class Handler(ShopContext context) : IWorkHandler
     {
-        public Task HandleAsync(LeasedRecord work, CancellationToken cancellationToken)
+        public async Task HandleAsync(LeasedRecord work, CancellationToken cancellationToken)
         {
-            Interlocked.Increment(ref _handlerCalls);
+            if (Interlocked.Increment(ref _handlerCalls) == 1)
+            {
+                var failing = context.Database.ExecuteSqlAsync($"SELECT 1/0", cancellationToken);
+                await ((Task)failing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                return;
+            }
+
             context.Add(new Order(2, 0));
-            return WaitForLockWaitsAsync(context, Deliveries - 1);
+            await WaitForLockWaitsAsync(context, Deliveries - 1);
         }
     }
 }

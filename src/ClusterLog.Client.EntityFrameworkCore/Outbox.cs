@@ -44,6 +44,7 @@ public sealed class Outbox
                 $"Call AddOutbox<{_context.GetType().Name}>() at start-up, or UseClusterLogOutbox() on its options.");
         }
 
+        using var send = ClientTracing.StartSend(record.Topic);
         record = record with { Headers = TraceHeaders.With(record.Headers, Activity.Current) };
         var entry = _context.Add(OutboxRecords.ToRow(record, _time.GetUtcNow()));
         if (entry.Entity.Id != 0)

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace ClusterLog.Client.Hosting;
 
-/// <summary>Checks the hosted handlers and the cluster. The health check service reports exceptions and timeouts as failures.</summary>
+/// <summary>Checks the hosted handlers and the cluster. The health check service reports exceptions as failures.</summary>
 internal sealed class ClusterHealthCheck(IServiceProvider services, string? key) : IHealthCheck
 {
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
@@ -16,6 +16,20 @@ internal sealed class ClusterHealthCheck(IServiceProvider services, string? key)
         }
 
         var client = ClusterLogServices.Resolve<ClusterLogClient>(services, key);
+        try
+        {
+            return await CheckClusterAsync(client, context, cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            var brokers = string.Join(", ", client.Options.Bootstrap);
+            return new HealthCheckResult(context.Registration.FailureStatus, $"No answer in time from {brokers}.");
+        }
+    }
+
+    private static async Task<HealthCheckResult> CheckClusterAsync(
+        ClusterLogClient client, HealthCheckContext context, CancellationToken cancellationToken)
+    {
         var brokers = await client.Admin.ListBrokersAsync(cancellationToken).ConfigureAwait(false);
         if (!brokers.Any(static broker => broker.IsController))
         {

@@ -21,6 +21,7 @@ internal sealed partial class DeclarationService(IServiceProvider services, ILog
 
             definition.Validate();
             var client = ClusterLogServices.Resolve<ClusterLogClient>(services, declarations.Key);
+            Applying(logger, client.Options.Bootstrap);
             var result = await ApplyAsync(client, definition, cancellationToken).ConfigureAwait(false);
             result.Warnings.ToList().ForEach(warning => Ignored(logger, warning));
             result.Changes.ToList().ForEach(change => Applied(logger, change));
@@ -42,6 +43,9 @@ internal sealed partial class DeclarationService(IServiceProvider services, ILog
 
     [LoggerMessage(2551, LogLevel.Warning, "A declaration has a warning: {Warning}")]
     private static partial void Ignored(ILogger logger, string warning);
+
+    [LoggerMessage(2552, LogLevel.Information, "Applying declarations on {Bootstrap}; the host starts after that")]
+    private static partial void Applying(ILogger logger, IEnumerable<string> bootstrap);
 
     private async Task<ApplyResult> ApplyAsync(
         ClusterLogClient client, ClusterDefinition definition, CancellationToken cancellationToken)

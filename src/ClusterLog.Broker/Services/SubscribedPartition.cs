@@ -32,6 +32,13 @@ internal readonly record struct SubscribedPartition(PartitionInfo Partition, Sub
     public void RecordUse(ServiceRequest request) =>
         request.Caller.Uses?.Record(ResourceUse.Receiver(Partition.Topic, Subscription.Name, request.ShareGroup));
 
+    /// <summary>Records the use, and keeps the subscription from expiring while the receive waits.</summary>
+    public void RecordReceive(ClientServices services, ServiceRequest request, TimeSpan wait)
+    {
+        RecordUse(request);
+        services.CatalogPeers.Activity.Touch(Subscription, (long)wait.TotalMilliseconds);
+    }
+
     /// <summary>Finds both, as this broker knows them now.</summary>
     /// <returns>
     /// Null where they are found; else why nothing can be done here: one of them does not exist, this broker has no replica, or its

@@ -89,8 +89,19 @@ internal sealed class Inbox<TContext, THandler>
 
         await handle(_handler).ConfigureAwait(false);
         await SaveAsync(cancellationToken).ConfigureAwait(false);
+
+        // If the handler has swallowed a database error, the transaction may be doomed or rolled back, and PostgreSQL
+        // would still accept its COMMIT. This query then fails, or misses the row.
+        if (!await ExistsAsync(row.Id, cancellationToken).ConfigureAwait(false))
+        {
+            throw new InvalidOperationException("The database rolled back the handler's transaction.");
+        }
+
         await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    private Task<bool> ExistsAsync(Guid id, CancellationToken cancellationToken) =>
+        _context.Set<InboxRow>().AnyAsync(row => row.Id == id, cancellationToken);
 
     /// <summary>
     /// Inserts the row before the handler runs. A concurrent duplicate waits here for this transaction.
@@ -98,9 +109,7 @@ internal sealed class Inbox<TContext, THandler>
     private async Task<bool> TryInsertAsync(InboxRow row, CancellationToken cancellationToken)
     {
         // Looking first spares the usual duplicate a failed statement, which EF Core and the database log as an error.
-        var id = row.Id;
-        var existing = _context.Set<InboxRow>().Where(one => one.Id == id);
-        if (await existing.AnyAsync(cancellationToken).ConfigureAwait(false))
+        if (await ExistsAsync(row.Id, cancellationToken).ConfigureAwait(false))
         {
             return false;
         }
@@ -115,7 +124,7 @@ internal sealed class Inbox<TContext, THandler>
         {
             // Providers report a unique violation in their own ways, so look for the row instead.
             await _context.Database.RollbackTransactionAsync(cancellationToken).ConfigureAwait(false);
-            if (await existing.AnyAsync(cancellationToken).ConfigureAwait(false))
+            if (await ExistsAsync(row.Id, cancellationToken).ConfigureAwait(false))
             {
                 return false;
             }

@@ -194,7 +194,9 @@ internal sealed partial class Fields
         .ToLowerInvariant();
 
     private static string HintFor(string key, string[] keys) =>
-        Synonyms.GetValueOrDefault(Normalize(key)) is { } synonym && keys.Contains(synonym)
+        key is "rabbit_version" or "rabbitmq_version" or "vhosts"
+            ? "; import RabbitMQ's definitions with POST /api/definitions on the AMQP management port"
+        : Synonyms.GetValueOrDefault(Normalize(key)) is { } synonym && keys.Contains(synonym)
             ? $"; did you mean '{synonym}'?"
         : keys.Contains("settings") && TopicSetting.All.Concat(SubscriptionSetting.All).Contains(key)
             ? "; indent it under 'settings'"

@@ -103,6 +103,12 @@ internal sealed class Exporter(Admin admin, string prefix)
     {
         var (stored, name) = (queue.Name, _state.NameOf(queue.Name));
         var (amqp, sqs) = (AmqpQueue.Find(_state.Catalog, stored), SqsQueue.Find(_state.Catalog, stored));
+        if (sqs?.DeadLetterQueue is { } target && !_state.Topics.ContainsKey(target))
+        {
+            Warnings.Add($"left out the RedrivePolicy of queue '{name}': its dead-letter queue does not exist");
+            sqs = sqs.WithoutRedrive();
+        }
+
         var topic = _state.OwnsTopic(stored) ? _state.Topics.GetValueOrDefault(stored) : null;
         if (queue.Topic != stored || (topic is null && amqp is null && sqs is null && name.Name == stored))
         {

@@ -82,6 +82,9 @@ internal sealed class AmqpQueue(QueueDefinition definition)
         return definition.NeedsDeadLetterBuffer ? new(definition with { DeadLetterBuffer = buffer }) : this;
     }
 
+    public DeadLetterRoute RouteOf(QueueName queue) =>
+        new(queue.VirtualHost, queue.Name, definition.DeadLetterExchange, definition.DeadLetterRoutingKey);
+
     public Task CreateBufferAsync(Admin admin, QueueName queue, int replicas, CancellationToken cancellationToken)
     {
         if (Buffer is not { } buffer)
@@ -89,8 +92,7 @@ internal sealed class AmqpQueue(QueueDefinition definition)
             return Task.CompletedTask;
         }
 
-        var route = new DeadLetterRoute(
-            queue.VirtualHost, queue.Name, definition.DeadLetterExchange, definition.DeadLetterRoutingKey);
+        var route = RouteOf(queue);
         var options = new QueueOptions
         {
             Replicas = replicas,

@@ -30,6 +30,9 @@ internal sealed record SqsQueue(
         [SubscriptionSetting.CrashIsolation] = "false",
     };
 
+    public SqsQueue WithoutRedrive() =>
+        this with { Attributes = Attributes.Where(static one => one.Key != Redrive).ToDictionary() };
+
     public static CatalogKey KeyOf(string stored) => new(QueueNameEntry.SqsKind, AclResourceType.Subscription, stored);
 
     /// <summary>Checks what <see cref="AwsAttributes"/> cannot check by looking at one attribute.</summary>

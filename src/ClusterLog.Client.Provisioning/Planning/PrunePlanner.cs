@@ -16,12 +16,19 @@ internal sealed class PrunePlanner(Plan plan, string prefix)
     {
         // The ends of declared routes, by stored name.
         var needed = plan.Declared.Routes.Values.SelectMany(static one => EndsOf(one.Route)).ToHashSet();
+        needed.UnionWith(new FallbackTargets(plan, IsPruned).Find(needed.Concat(ListRemaining())));
         PruneRoutes(needed);
         var used = PruneQueues(needed);
         foreach (var topic in State.Topics.Values.Where(one => IsPruned(Sections.Topics, one.Name)
             && !plan.Declared.Topics.ContainsKey(one.Name) && !State.IsAutomatic(one)
             && !State.IsDeadLetterTopic(one.Name)))
         {
+            if (IsKafkaToolState(topic.Name))
+            {
+                plan.Diagnostics.Warn($"kept topic {topic.Name}, which looks like a Kafka tool's own topic");
+                continue;
+            }
+
             var change = new ResourceChange(ChangeAction.Delete, TopicPlanner.Kind, topic.Name, []);
             Add(new(change, null, token => plan.Admin.DeleteTopicAsync(topic.Name, token)), used.Contains(topic.Name));
         }
@@ -38,11 +45,25 @@ internal sealed class PrunePlanner(Plan plan, string prefix)
         _ => [],
     };
 
+    /// <summary>The default names of Schema Registry, Kafka Connect, MirrorMaker 2 and Kafka Streams.</summary>
+    private static bool IsKafkaToolState(string topic) =>
+        topic is ['_', ..] or "connect-configs" or "connect-offsets" or "connect-status"
+        || Array.Exists(
+            ["-changelog", "-repartition", ".internal"], suffix => topic.EndsWith(suffix, StringComparison.Ordinal));
+
+    private IEnumerable<(string Section, string Name)> ListRemaining() =>
+        plan.Declared.Queues.Keys
+            .Concat(State.Queues.Values.Where(one => !IsPruned(one)).Select(static one => one.Name))
+            .Concat(plan.UsedTopics.Where(State.OwnsTopic))
+            .Select(static name => (Sections.Queues, name))
+            .Concat(plan.Declared.Routes.Values.Select(static one => one.Route)
+                .Concat(State.Routes.Values.Where(one => !IsPruned(one)))
+                .OfType<ExchangeDefinition>()
+                .Select(static one => (Sections.Exchanges, one.Key.Resource)));
+
     private void PruneRoutes(HashSet<(string, string)> needed)
     {
-        var pruned = State.Routes.Values
-            .Where(one => !plan.Declared.Routes.ContainsKey(one.Key) && !State.IsAutomatic(one))
-            .Where(one => IsPruned(Sections.Of(one), RoutePlanner.StoredNameOf(one)))
+        var pruned = State.Routes.Values.Where(IsPruned)
             .OrderByDescending(static one => Array.IndexOf(Sections.All, Sections.Of(one)));
         foreach (var route in pruned)
         {
@@ -58,7 +79,7 @@ internal sealed class PrunePlanner(Plan plan, string prefix)
     private HashSet<string> PruneQueues(HashSet<(string, string)> needed)
     {
         var undeclared = State.Queues.Values.Where(one => !plan.Declared.Queues.ContainsKey(one.Name)).ToList();
-        var candidates = undeclared.FindAll(one => IsPruned(Sections.Queues, one.Name) && !State.IsAutomatic(one));
+        var candidates = undeclared.FindAll(IsPruned);
         var pruned = candidates.Where(one => !needed.Contains((Sections.Queues, one.Name))).ToHashSet();
         var used = new HashSet<string>(plan.UsedTopics);
 
@@ -87,6 +108,12 @@ internal sealed class PrunePlanner(Plan plan, string prefix)
         plan.Declared.Topics.ContainsKey(queue.Name)
             ? plan.Admin.DeleteSubscriptionAsync(queue.Name, cancellationToken)
             : plan.Admin.Queues.DeleteAsync(queue.Name, cancellationToken);
+
+    private bool IsPruned(RouteDefinition route) => !plan.Declared.Routes.ContainsKey(route.Key)
+        && !State.IsAutomatic(route) && IsPruned(Sections.Of(route), RoutePlanner.StoredNameOf(route));
+
+    private bool IsPruned(ListedSubscription queue) => !plan.Declared.Queues.ContainsKey(queue.Name)
+        && !State.IsAutomatic(queue) && IsPruned(Sections.Queues, queue.Name);
 
     private bool IsPruned(string section, string name) =>
         plan.Declared.Listed.Contains(section) && name.StartsWith(prefix, StringComparison.Ordinal);

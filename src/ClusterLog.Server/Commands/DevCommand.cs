@@ -157,7 +157,10 @@ internal sealed class DevCommand
         using var export = OtlpExport.Start(ConfigurationLoader.Load(telemetry).Options, brokers, logs.Factory);
         using var signals = new StopSignals();
         brokers.ToList().ForEach(broker => EffectiveSettings.Publish(new() { Broker = broker, LogLevel = level }));
-        var runner = new BrokerRunner(brokers, logs, signals, _console) { Prepare = seed is null ? null : seed.ApplyAsync };
+        var runner = new BrokerRunner(brokers, logs, signals, _console)
+        {
+            Prepare = seed is null ? null : seed.ApplyAsync,
+        };
         return await runner.RunAsync(
             () => _console.Output.WriteLine(DevCluster.Welcome(brokers, isSecure ? security.LoginCommand : null)),
             parsed.GetValue(_demo) ? stopping => DemoWorkload.RunAsync(brokers, runner.Logger, stopping) : null);

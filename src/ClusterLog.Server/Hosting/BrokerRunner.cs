@@ -33,7 +33,7 @@ internal sealed class BrokerRunner
 
     public ILogger Logger { get; }
 
-    /// <summary>Runs before the brokers are announced as ready. If it returns false, they are stopped instead.</summary>
+    /// <summary>Runs before the brokers are announced as ready. False stops them instead.</summary>
     public Func<CancellationToken, Task<bool>>? Prepare { get; init; }
 
     private TimeSpan StopTimeout => _options.Max(options => options.ShutdownTimeout);

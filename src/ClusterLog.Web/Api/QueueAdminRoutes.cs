@@ -48,7 +48,7 @@ internal static class QueueAdminRoutes
         }
 
         var stored = await QueueCreation.CreateAsync(
-            call.Admin.Queues, call.Names.Translator, body.Name, virtualHost, options, call.Aborted);
+            call.Admin, call.Names.Translator, body.Name, virtualHost, options, call.Aborted);
         return TypedResults.Created($"{ApiSetup.Root}/queues/{stored}");
     }
 

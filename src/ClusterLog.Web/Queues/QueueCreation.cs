@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Naming;
 
 namespace ClusterLog.Web.Queues;
@@ -8,7 +9,7 @@ internal static class QueueCreation
 {
     /// <returns>The stored name.</returns>
     public static async Task<string> CreateAsync(
-        QueueAdmin queues,
+        Admin admin,
         NameTranslator names,
         string name,
         string? virtualHost,
@@ -16,12 +17,25 @@ internal static class QueueCreation
         CancellationToken cancellationToken)
     {
         var stored = names.Resolve(name, virtualHost);
+        await RequireNoPlainTopicAsync(admin, stored, cancellationToken);
         options = options with { Settings = names.Resolve(options.Settings, virtualHost) };
 
         // This overload also records the given name.
         await (names.Find(stored) is { } given && given.ToStoredName() == stored
-            ? queues.CreateAsync(given, options, cancellationToken)
-            : queues.CreateAsync(stored, options, cancellationToken));
+            ? admin.Queues.CreateAsync(given, options, cancellationToken)
+            : admin.Queues.CreateAsync(stored, options, cancellationToken));
         return stored;
+    }
+
+    // Brokers would make the queue a subscription to that topic, with all its records.
+    private static async Task RequireNoPlainTopicAsync(Admin admin, string name, CancellationToken cancellationToken)
+    {
+        if ((await admin.ListTopicsAsync(cancellationToken)).Any(topic => topic.Name == name)
+            && (await admin.ListSubscriptionsAsync(cancellationToken)).All(queue => queue.Name != name))
+        {
+            throw new ClusterLogException(
+                ErrorCode.TopicAlreadyExists,
+                $"Topic '{name}' already exists. Create a subscription to it, or choose another name.");
+        }
     }
 }

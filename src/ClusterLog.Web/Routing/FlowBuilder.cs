@@ -1,5 +1,6 @@
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Web.Routing;
@@ -78,7 +79,10 @@ internal sealed class FlowBuilder(
         if (topology.DeadLetterRoutes[name].LastOrDefault() is not { Exchange: { } exchange } route)
         {
             var exists = queues.TryGetValue(name.ToStoredName(), out var topic);
-            return (node with { IsMissing = !exists, DeadLetterTopic = topic }, []);
+
+            // A buffer without an exchange drops its letters.
+            var isBuffer = topic?.Contains(DeadLetterRoute.BufferMarker, StringComparison.Ordinal) == true;
+            return (node with { IsMissing = !exists, DeadLetterTopic = isBuffer ? null : topic }, []);
         }
 
         // The default exchange takes the routing key as a queue's name.

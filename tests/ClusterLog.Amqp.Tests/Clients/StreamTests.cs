@@ -47,6 +47,17 @@ public sealed class StreamTests(SharedCluster shared) : AmqpTest(shared)
     }
 
     [Fact]
+    public async Task Purge_ByANativeClient_IsRefused()
+    {
+        await One.DeclareAsync("s", ("x-queue-type", "stream"));
+
+        var error = await Assert.ThrowsAsync<Client.ClusterLogException>(
+            () => Cluster.Client.Admin.Queues.PurgeAsync(Protocol.QueueNames.Of("s", Host)));
+
+        Assert.Contains("is an AMQP stream", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task WhatAStreamCannotDo_GetsRabbitMqsCodes()
     {
         await One.DeclareAsync("s", ("x-queue-type", "stream"));

@@ -127,6 +127,42 @@ public sealed class ApplyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Apply_WithPrune_KeepsFallbackTargetsAndKafkaToolState()
+    {
+        const string Sources = """
+            queues:
+              - {name: a, protocol: amqp, arguments: {x-dead-letter-exchange: "", x-dead-letter-routing-key: direct}}
+              - {name: b, protocol: amqp, arguments: {x-dead-letter-exchange: dlx}}
+            exchanges: [{name: events, alternateExchange: other}]
+            topics: []
+            """;
+        await ApplyAsync(Sources + """
+
+            ---
+            queues: [{name: direct, protocol: amqp}, {name: bound, protocol: amqp}, {name: unused, protocol: amqp}]
+            exchanges: [{name: other, type: fanout}, {name: dlx, alternateExchange: last}, {name: last}, {name: idle}]
+            bindings: [{exchange: last, queue: bound}]
+            topics: [_schemas, connect-offsets, app-store-changelog]
+            """);
+
+        Assert.Equal(["delete exchange idle", "delete queue unused"], await ApplyAsync(Sources, prune: ""));
+    }
+
+    [Fact]
+    public async Task Export_AfterADeadLetterQueueWasDeleted_CanBeApplied()
+    {
+        await ApplyAsync(Everything);
+        await _client.Admin.Queues.DeleteAsync("dead.fifo", Token);
+
+        var export = await ExportAsync(_client);
+
+        await using var empty =
+            await TestCluster.StartAsync(new() { Definition = new ClusterDefinition().Text(export) }, Token);
+        await using var client = empty.CreateClient();
+        Assert.Equal("jobs.fifo", (await client.Admin.DescribeSubscriptionAsync("jobs.fifo", Token)).Topic);
+    }
+
+    [Fact]
     public async Task Declare_WhileTheClusterIsDown_WaitsAndThenCreates()
     {
         await _cluster.StopBrokerAsync();

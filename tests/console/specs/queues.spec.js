@@ -35,6 +35,8 @@ test('a subscription is created on a topic, and deleted without it', async ({ pa
   const dialog = page.getByRole('dialog');
   await post(cluster, 'topics', { name: 'parcels', partitions: 2 });
   await post(cluster, 'topics/parcels/records', RECORDS);
+  const taken = await page.request.post(`${cluster.url()}/api/v1/queues`, { data: { name: 'parcels' } });
+  expect([taken.status(), (await taken.json()).code]).toEqual([409, 'TopicAlreadyExists']);
   await logIn('/queues');
   await submit(page, {}, 'Create queue');
   await dialog.getByLabel('Type').selectOption('Subscription to a topic');

@@ -131,7 +131,7 @@ internal sealed class ChangePreviewService(ClientServices services)
         WantedChange wanted, SubscriptionSettingsChange change, SubscriptionInfo? existing)
     {
         var settings = existing is not null ? change.ApplyTo(existing.Settings)
-            : wanted.Kind == PreviewKind.Queue ? QueueService.SettingsOfNew(change)
+            : wanted.Kind == PreviewKind.Queue ? QueueDefaults.Apply(change)
             : SubscriptionSettingsText.Parse(wanted.Name, wanted.Settings);
         SubscriptionDescriptors.Table.ThrowIfInvalid(existing is null
             ? settings.Refuse()

@@ -1,10 +1,13 @@
+using System.Text.Json;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Services.Queues;
 
@@ -25,6 +28,7 @@ internal sealed class CountService(ClientServices services)
             request.AuditChange($"subscription:{name}", $"purge the records of {target.Topic}/{target.Partition}");
             services.RequireCaughtUp();
             FeatureGate.Require(FeatureLevel.Gateways, "purging a queue", services.Metadata);
+            RequireNoStream(name);
         }
 
         var found = SubscribedPartition.Find(services, name, target.Topic, target.Partition, writes: false);
@@ -49,6 +53,19 @@ internal sealed class CountService(ClientServices services)
         }
 
         return (count, services.Metadata.Snapshot.Catalog.CountConsumers(name));
+    }
+
+    // A stream's consumers read its topic, so purging its subscription would remove nothing.
+    private void RequireNoStream(string name)
+    {
+        if (services.Metadata.Snapshot.Catalog.Find(AmqpValues.QueueKeyOf(name)) is { } entry
+            && JsonText.Parse(entry.Value.Span, int.MaxValue) is { ValueKind: JsonValueKind.Object } queue
+            && queue.TryGetProperty("type", out var type) && type.ToString() == "stream")
+        {
+            throw new BrokerException(
+                ErrorCode.InvalidArgument,
+                $"'{name}' is an AMQP stream, which cannot be purged. Trim its topic, or shorten its retention.");
+        }
     }
 
     private async Task<QueueCount> LookAsync(SubscribedPartition found, bool sweeps)

@@ -27,10 +27,6 @@ internal sealed class QueueService(ClientServices services)
         }
     }
 
-    /// <summary>Without a dead-letter topic, a new queue retries forever.</summary>
-    public static SubscriptionSettings SettingsOfNew(SubscriptionSettingsChange change) =>
-        change.ApplyTo(string.IsNullOrEmpty(change.DeadLetterTopic) ? new() { FailuresMax = 0 } : new());
-
     /// <returns>The queue's id.</returns>
     public async Task<long> CreateAsync(ServiceRequest request, NewQueue body, int timeoutMs)
     {
@@ -38,7 +34,7 @@ internal sealed class QueueService(ClientServices services)
         request.AuditChange(
             $"subscription:{body.Name}",
             AuditDetails.With("create the subscription and its topic", [.. body.TopicConfig, .. body.Settings]));
-        var settings = SettingsOfNew(SubscriptionSettingsText.ParseChange(body.Name, body.Settings));
+        var settings = QueueDefaults.Apply(SubscriptionSettingsText.ParseChange(body.Name, body.Settings));
         if (settings.DeadLetterTopic.Length > 0)
         {
             request.Access.Topic(settings.DeadLetterTopic, AclOperation.Write);

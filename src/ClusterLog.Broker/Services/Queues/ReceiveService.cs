@@ -136,7 +136,7 @@ internal sealed class ReceiveService(ClientServices services)
             }
 
             partition.Found = asked;
-            RecordActivity(request, asked, left);
+            asked.RecordReceive(services, request, left);
             if (isOutranked)
             {
                 nextDueAt = services.Clock.EarliestMs + (ConsumerPriorities.ReservationMs / 2);
@@ -172,12 +172,6 @@ internal sealed class ReceiveService(ClientServices services)
         return refusal is not null ? throw refusal
             : isLast ? AnswerEmpty(body, isBeingSorted, overdue: -left)
             : (null, PauseUntil(nextDueAt, left, holdsSuspect));
-    }
-
-    private void RecordActivity(ServiceRequest request, SubscribedPartition asked, TimeSpan left)
-    {
-        asked.RecordUse(request);
-        services.CatalogPeers.Activity.Touch(asked.Subscription, (long)left.TotalMilliseconds);
     }
 
     private static bool MayHaveMoreSoon(AskedPartition partition, Received received) =>

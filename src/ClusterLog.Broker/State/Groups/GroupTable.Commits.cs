@@ -41,7 +41,8 @@ internal sealed partial class GroupTable
                 + "Stop them first.");
         }
 
-        return Store(command, group, member);
+        var isReset = member is null && command.Transaction is null;
+        return (isReset ? PauseRules.RefuseReset(this, group, command.Offsets) : null) ?? Store(command, group, member);
     }
 
     /// <summary>Stores the offsets that the member owns, or all of them if there is no member.</summary>

@@ -42,6 +42,19 @@ internal static class PauseRules
         return GroupResult.Done;
     }
 
+    /// <summary>Refuses offsets that an open transaction of a member would overwrite when it commits.</summary>
+    public static GroupResult? RefuseReset(GroupTable table, ConsumerGroup? group, IEnumerable<CommittedOffset> offsets)
+    {
+        static (string, int) PartitionOf(CommittedOffset offset) => (offset.Topic, offset.Partition);
+
+        return group is { IsPaused: true }
+            && table.PendingOf(group.Name).IntersectBy(offsets.Select(PartitionOf), PartitionOf).Any()
+                ? new(
+                    ErrorCode.GroupNotEmpty,
+                    $"Group '{group.Name}' has offsets in an open transaction. Wait until it ends, or abort it.")
+                : null;
+    }
+
     /// <summary>Keeps out a member that would fail on an empty assignment. Clients retry this error.</summary>
     public static GroupResult? RefuseJoin(ConsumerGroup? group, MemberInfo joiner) =>
         group is { IsPaused: true } && !CanBePaused(joiner)

@@ -123,7 +123,7 @@ internal sealed class ApplyCommand
             }
 
             // One byte more than the limit is enough to report it.
-            var buffer = GC.AllocateUninitializedArray<byte>(Limits.FileBytesMax + 1);
+            var buffer = GC.AllocateUninitializedArray<byte>(FileLimits.FileBytesMax + 1);
             var count = await context.Console.Input.ReadAtLeastAsync(buffer, buffer.Length, false, cancellationToken)
                 .AsTask().WaitAsync(cancellationToken);
             definition.Add(buffer[..count], "<stdin>");

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.Tests.State.Groups;
@@ -71,6 +72,23 @@ public sealed class GroupPauseTests
         Pause(true, new("t", createdAt, 0, 0, 0, ""), new("t", createdAt, 1, 0, 0, ""));
 
         Assert.Equal([7L, 0L], _script.Group.Topics["t"].Partitions.Select(static one => one.Offset));
+    }
+
+    [Fact]
+    public void Reset_WhileATransactionHoldsThePartitionsOffset_IsRefusedUntilItEnds()
+    {
+        var (producer, createdAt) = (new ProducerEpoch(7, 0), _script.Group.Topics["t"].CreatedAt);
+        var offset = new CommittedOffset("t", createdAt, 0, _script.Grant("a", 0).Epoch, 3, "");
+        _script.Apply(new GroupParticipantCommand(new(producer, 1, IsCommitted: null)));
+        _script.Apply(new CommitCommand("g", "a", _script.Now, _script.Limits, [offset]) { Transaction = producer });
+        Pause(true);
+        _script.Obey("a");
+
+        Assert.Equal(ErrorCode.GroupNotEmpty, _script.Commit("", 0, 0));
+        Assert.Equal(ErrorCode.None, _script.Commit("", 1, 0));
+        _script.Apply(new GroupParticipantCommand(new(producer, 1, IsCommitted: true)));
+        Assert.Equal(ErrorCode.None, _script.Commit("", 0, 0));
+        Assert.Equal(0, _script.Group.Topics["t"].Partitions[0].Offset);
     }
 
     private void Pause(bool isPaused, params CommittedOffset[] starts) => Assert.Equal(

@@ -16,7 +16,9 @@ internal static class KafkaCommands
             case SyncCommand sync:
                 return KafkaRules.RefuseSync(group, sync.Claim) ?? group!.Classic!.Sync(sync, table.SizeBytes, index);
             case KafkaCommitCommand commit:
+                var isReset = commit is { Claim.Generation: < 0, Transaction: null };
                 return KafkaRules.RefuseCommit(group, commit)
+                    ?? (isReset ? PauseRules.RefuseReset(table, group, commit.Offsets) : null)
                     ?? table.Store(new(commit.Group, string.Empty, commit.At, commit.Limits, commit.Offsets) { Transaction = commit.Transaction }, group, member: null);
             case DeleteOffsetsCommand delete:
                 return group is null ? GroupTable.Unknown(delete.Group) : DeleteOffsets(group, delete);
