@@ -4,7 +4,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace ClusterLog.Client.Hosting;
 
-/// <summary>Checks the hosted handlers and the cluster. The health check service reports exceptions as failures.</summary>
+/// <summary>Checks the hosted handlers and the cluster. An exception counts as a failure.</summary>
 internal sealed class ClusterHealthCheck(IServiceProvider services, string? key) : IHealthCheck
 {
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)

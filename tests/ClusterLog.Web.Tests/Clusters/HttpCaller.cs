@@ -51,6 +51,7 @@ internal sealed class HttpCaller(Uri root, string from, X509Certificate2? ca, Fu
     private static SocketsHttpHandler CreateHandler(string from, X509Certificate2? ca) => new()
     {
         AllowAutoRedirect = false,
+        MaxConnectionsPerServer = 32,
         MaxResponseDrainSize = 0,
         ResponseDrainTimeout = TimeSpan.Zero,
         UseProxy = false,
