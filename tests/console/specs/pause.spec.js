@@ -5,19 +5,19 @@ const badge = (scope) => scope.getByText('Paused', { exact: true });
 
 test('a paused queue delivers nothing until it is resumed', async ({ page, cluster, logIn }) => {
   await post(cluster, 'topics', { name: 'letters', partitions: 1 });
-  await post(cluster, 'subscriptions', { name: 'couriers', topic: 'letters' });
+  await post(cluster, 'subscriptions', { name: 'postmen', topic: 'letters' });
   await post(cluster, 'topics/letters/records', { records: [{ value: 'box' }] });
-  const receive = async () => (await post(cluster, 'subscriptions/couriers/receive', { waitMs: 0 })).items;
-  await logIn('/queues/view?name=couriers');
+  const receive = async () => (await post(cluster, 'subscriptions/postmen/receive', { waitMs: 0 })).items;
+  await logIn('/queues/view?name=postmen');
 
   await submit(page, {}, 'Pause');
   await expect(badge(page)).toBeVisible();
   await screenshot(page, 'queue-paused');
   expect(await receive()).toEqual([]);
   await page.goto('/queues');
-  await expect(badge(row(page, 'couriers'))).toBeVisible();
+  await expect(badge(row(page, 'postmen'))).toBeVisible();
 
-  await page.getByRole('link', { name: 'couriers', exact: true }).click();
+  await page.getByRole('link', { name: 'postmen', exact: true }).click();
   await submit(page, {}, 'Resume');
   await expect(badge(page)).toBeHidden();
   expect(await receive()).toHaveLength(1);

@@ -33,24 +33,23 @@ test('create, purge and delete a queue with any name', async ({ page, cluster, l
 
 test('a subscription is created on a topic, and deleted without it', async ({ page, cluster, logIn }) => {
   const dialog = page.getByRole('dialog');
-  await post(cluster, 'topics', { name: 'parcels', partitions: 2 });
-  await post(cluster, 'topics/parcels/records', RECORDS);
-  const taken = await page.request.post(`${cluster.url()}/api/v1/queues`, { data: { name: 'parcels' } });
-  expect([taken.status(), (await taken.json()).code]).toEqual([409, 'TopicAlreadyExists']);
+  await post(cluster, 'topics', { name: 'crates', partitions: 2 });
+  await post(cluster, 'topics/crates/records', RECORDS);
+  await expect(post(cluster, 'queues', { name: 'crates' })).rejects.toThrow('TopicAlreadyExists');
   await logIn('/queues');
   await submit(page, {}, 'Create queue');
   await dialog.getByLabel('Type').selectOption('Subscription to a topic');
-  await submit(dialog, { Name: 'couriers', Topic: 'parcels' }, 'Create');
+  await submit(dialog, { Name: 'porters', Topic: 'crates' }, 'Create');
   await expect(page.getByRole('group', { name: 'Depth' }).locator('strong')).toHaveText('2');
   await page.goto('/queues?sort=-Depth');
-  await expect(row(page, 'couriers')).toContainText('parcels');
+  await expect(row(page, 'porters')).toContainText('crates');
   await screenshot(page, 'queues');
 
-  await page.getByRole('link', { name: 'couriers' }).click();
+  await page.getByRole('link', { name: 'porters' }).click();
   await submit(page, {}, 'Delete queue');
-  await confirmByName(page, 'Delete queue', 'couriers');
+  await confirmByName(page, 'Delete queue', 'porters');
   await expect(page).toHaveURL('/queues');
-  await page.goto('/topics/view?name=parcels');
+  await page.goto('/topics/view?name=crates');
   await expect(page.getByRole('group', { name: 'Records' }).locator('strong')).toHaveText('2');
   await screenshot(page, 'topic-records');
 });
