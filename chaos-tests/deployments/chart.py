@@ -30,6 +30,8 @@ def check(sandbox, plane, kubelet, is_quick):
     assert 'type="password"' in inside.get(f"https://{SERVICE}:9402/")
     assert 'type="password"' in outside.get("https://console.example.com/")
     say("native clients, Kafka clients and the console work from inside and outside")
+    assert "orders" in inside.cli("subscription", "describe", "billing")
+    say("the chart's Job has applied its definition")
     check_object_storage(plane, inside, store)
     autoscaling.check(plane, inside)
 

@@ -51,12 +51,12 @@ class Kubelet:
             self._terminate(name, uid, process, container)
         elif "nodeName" not in pod["spec"]:
             self.plane.call(f"pods/{name}/binding", "POST", {"metadata": {"name": name}, "target": {"name": "node"}})
-        elif container["name"] == "rollout":
-            self.processes[uid] = process or self._start_job(pod["spec"]["serviceAccountName"], container)
+        elif container["name"] in ("rollout", "apply"):
+            self.processes[uid] = process or self._start_job(pod, container)
             self._report(pod, {None: "Running", 0: "Succeeded"}.get(self.processes[uid].poll(), "Failed"), False)
         elif container["name"] == "broker":
             if name not in self.down:
-                self.processes[uid] = process or self._start_broker(pod, container)
+                self.processes[uid] = process or self._start_container(pod, container)
             elif process:
                 self.processes.pop(uid).kill()
             self._update_readiness(name, uid, container)
@@ -99,11 +99,14 @@ class Kubelet:
         except OSError:
             return False
 
-    def _start_job(self, account, container):
+    def _start_job(self, pod, container):
+        if container["name"] == "apply":
+            return self._start_container(pod, container)
+        account = pod["spec"]["serviceAccountName"]
         token = self.plane.call(f"serviceaccounts/{account}/token", "POST", {"spec": {}})["status"]["token"]
         return self.sandbox.start(account, [expand(part, {}) for part in container["command"]], {"KUBECONFIG": self.plane.kubeconfig(account, token)})
 
-    def _start_broker(self, pod, container):
+    def _start_container(self, pod, container):
         env = {}
         for source in container.get("envFrom", []):
             env |= self._secret(source["secretRef"]["name"]) if "secretRef" in source else self.plane.call(f"configmaps/{source['configMapRef']['name']}")["data"]
@@ -111,8 +114,11 @@ class Kubelet:
             env[variable["name"]] = expand(variable["value"], env) if "value" in variable else self._resolve(pod["metadata"], variable["valueFrom"])
         volumes = {volume["name"]: self._prepare(pod["metadata"]["uid"], volume) for volume in pod["spec"]["volumes"]}
         mounts = {mount["mountPath"]: volumes[mount["name"]] for mount in container["volumeMounts"]}
-        server = cluster.launcher(self.servers.get(container["image"]) or cluster.SERVER)
-        return self.sandbox.start_container(pod["metadata"]["name"], [*server, "run"], env, mounts)
+        if container["name"] == "apply":
+            command = [*cluster.launcher(cluster.CLI), *container["command"][1:], *container.get("args", [])]
+        else:
+            command = [*cluster.launcher(self.servers.get(container["image"]) or cluster.SERVER), "run"]
+        return self.sandbox.start_container(pod["metadata"]["name"], command, env, mounts)
 
     def _resolve(self, metadata, source):
         if reference := source.get("secretKeyRef"):
@@ -126,6 +132,9 @@ class Kubelet:
             data = self._secret(secret["secretName"])
             for item in secret.get("items") or [{"key": key, "path": key} for key in data]:
                 self.sandbox.write(f"{folder}/{item['path']}", data[item["key"]]).chmod(secret["defaultMode"])
+        if config := volume.get("configMap"):
+            for key, text in self.plane.call(f"configmaps/{config['name']}")["data"].items():
+                self.sandbox.write(f"{folder}/{key}", text)
         return self.sandbox.folder / folder
 
     def _secret(self, name):

@@ -74,8 +74,10 @@ class Sandbox(contextlib.ExitStack):
         """Binds the container's own loopback address instead of 0.0.0.0, and uses the volumes' directories instead of their mount points."""
         def localize(text):
             mount = next((path for path in mounts if text.startswith(path)), None)
-            return f"{mounts[mount]}{text.removeprefix(mount)}" if mount else text.replace("0.0.0.0", self.hosts[name])
+            address = self.hosts.get(name, "127.0.0.1")
+            return f"{mounts[mount]}{text.removeprefix(mount)}" if mount else text.replace("0.0.0.0", address)
 
+        command = [localize(str(part)) for part in command]
         return self.start(name, [*self.inside, *command], {key: localize(value) for key, value in (IMAGE_ENV | env).items()})
 
     def forward(self, source, target):
