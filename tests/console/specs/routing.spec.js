@@ -41,7 +41,9 @@ test('an exchange is created, bound, tested and deleted', async ({ page, cluster
   await expect(reached(page)).toHaveText(['<b>by size</b>', 'rt-large', 'rt-europe']);
   await screenshot(page, 'exchange');
 
+  // The exchange's page has the same row, so wait until it has been replaced.
   await reached(page).last().click();
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('rt-europe');
   await row(page, 'orders.eu.*').getByRole('button', { name: 'Unbind' }).scrollIntoViewIfNeeded();
   await screenshot(page, 'queue-bindings');
   await row(page, 'orders.eu.*').getByRole('button', { name: 'Unbind' }).click();
