@@ -43,6 +43,7 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// 25     Kafka's topic settings; share groups; the range assignor, and groups that change their protocol
 /// 26     batches stored in Kafka's record format; the limit of replicas per broker
 /// 27     bundles of Raft messages between peers; paused subscriptions and groups
+/// 28     the schema registry, ACLs on subjects, and schema validation on topics
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -138,6 +139,9 @@ internal static class FeatureLevel
     /// <summary>Enables peer frames with many Raft messages, and the replicated state for operators' tools.</summary>
     public const int Operations = 27;
 
+    /// <summary>Enables the schema registry and schema validation.</summary>
+    public const int Schemas = 28;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, Operations);
+    public static FeatureLevels Spoken { get; } = new(First, Schemas);
 }
