@@ -10,6 +10,7 @@ public class VisibilityTests
     internal static string[] PublicProjects =>
     [
         "ClusterLog.Client",
+        "ClusterLog.Client.Confluent",
         "ClusterLog.Client.EntityFrameworkCore",
         "ClusterLog.Client.Hosting",
         "ClusterLog.Client.Provisioning",
