@@ -308,4 +308,57 @@ public enum ErrorCode : short
 
     /// <summary>No open client connection has this id.</summary>
     UnknownConnection = 173,
+
+    /// <summary>The schema subject does not exist, or all its versions are deleted.</summary>
+    UnknownSubject = 180,
+
+    /// <summary>The subject has no such version.</summary>
+    UnknownSchemaVersion = 181,
+
+    /// <summary>No schema has this id or GUID, or the subject has no version with this schema.</summary>
+    UnknownSchema = 182,
+
+    /// <summary>The subject is already soft-deleted.</summary>
+    /// <remarks>Delete it permanently to remove it.</remarks>
+    SubjectSoftDeleted = 183,
+
+    /// <summary>The subject must be soft-deleted before it is deleted permanently.</summary>
+    SubjectNotSoftDeleted = 184,
+
+    /// <summary>The version is already soft-deleted.</summary>
+    /// <remarks>Delete it permanently to remove it.</remarks>
+    SchemaVersionSoftDeleted = 185,
+
+    /// <summary>The version must be soft-deleted before it is deleted permanently.</summary>
+    SchemaVersionNotSoftDeleted = 186,
+
+    /// <summary>The subject has no configuration of its own.</summary>
+    SubjectConfigNotSet = 187,
+
+    /// <summary>The subject has no mode of its own.</summary>
+    SubjectModeNotSet = 188,
+
+    /// <summary>The schema violates the subject's compatibility level.</summary>
+    /// <remarks>Change the fields that the message names, or the level.</remarks>
+    IncompatibleSchema = 189,
+
+    /// <summary>The schema cannot be parsed, exceeds a limit, or has a reference that does not exist.</summary>
+    InvalidSchema = 190,
+
+    /// <summary>A version must be positive, or -1 for the latest.</summary>
+    InvalidSchemaVersion = 191,
+
+    /// <summary>The mode of the subject or registry forbids the change, or an imported id or version is taken.</summary>
+    SchemaOperationNotPermitted = 192,
+
+    /// <summary>Another schema references the version.</summary>
+    /// <remarks>Delete the schemas that reference it first.</remarks>
+    SchemaReferenced = 193,
+
+    /// <summary>A subject's name must have 1 to 1,024 bytes and no control characters.</summary>
+    InvalidSubject = 194,
+
+    /// <summary>The schema registry or the subject has reached its limit.</summary>
+    /// <remarks>Permanently delete unused versions.</remarks>
+    SchemaRegistryFull = 195,
 }

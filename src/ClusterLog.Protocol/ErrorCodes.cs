@@ -79,6 +79,22 @@ public static class ErrorCodes
             [ErrorCode.TenantLimitExceeded] = (false, "the tenant has reached one of its limits"),
             [ErrorCode.UnknownTenant] = (false, "the tenant does not exist"),
             [ErrorCode.TenantAlreadyExists] = (false, "the tenant already exists"),
+            [ErrorCode.UnknownSubject] = (false, "the subject does not exist"),
+            [ErrorCode.UnknownSchemaVersion] = (false, "the subject has no such version"),
+            [ErrorCode.UnknownSchema] = (false, "the schema is not registered"),
+            [ErrorCode.SubjectSoftDeleted] = (false, "the subject is already soft-deleted"),
+            [ErrorCode.SubjectNotSoftDeleted] = (false, "the subject is not soft-deleted"),
+            [ErrorCode.SchemaVersionSoftDeleted] = (false, "the version is already soft-deleted"),
+            [ErrorCode.SchemaVersionNotSoftDeleted] = (false, "the version is not soft-deleted"),
+            [ErrorCode.SubjectConfigNotSet] = (false, "the subject has no configuration of its own"),
+            [ErrorCode.SubjectModeNotSet] = (false, "the subject has no mode of its own"),
+            [ErrorCode.IncompatibleSchema] = (false, "the schema is incompatible with an earlier version"),
+            [ErrorCode.InvalidSchema] = (false, "the schema is invalid"),
+            [ErrorCode.InvalidSchemaVersion] = (false, "the version number is invalid"),
+            [ErrorCode.SchemaOperationNotPermitted] = (false, "the registry does not permit this change"),
+            [ErrorCode.SchemaReferenced] = (false, "another schema references the version"),
+            [ErrorCode.InvalidSubject] = (false, "the subject's name is invalid"),
+            [ErrorCode.SchemaRegistryFull] = (false, "the schema registry is full"),
         }.ToFrozenDictionary();
 
     /// <summary>

@@ -59,7 +59,11 @@ public class VocabularyTests
     public void ErrorCodes_DescribeEachCode()
     {
         var codes = Enum.GetValues<ErrorCode>();
-        int[] numbers = [.. Enumerable.Range(0, 39), .. Enumerable.Range(41, 24), 67, 71, 72, 73, 124, 125, 126, 173];
+        int[] numbers =
+        [
+            .. Enumerable.Range(0, 39), .. Enumerable.Range(41, 24), 67, 71, 72, 73, 124, 125, 126, 173,
+            .. Enumerable.Range(180, 16),
+        ];
         Assert.Equal(numbers, codes.Select(code => (int)code));
         var texts = codes.Select(ErrorCodes.Describe).ToList();
         Assert.Equal(codes.Length, texts.Distinct().Count());

@@ -1,8 +1,8 @@
 namespace ClusterLog.Protocol.Security;
 
 /// <summary>
-/// The type of resource that an ACL protects. The numeric values match Kafka's, except for subscriptions, which Kafka
-/// does not have.
+/// The type of resource that an ACL protects. The numeric values match Kafka's, except for subscriptions and subjects,
+/// which Kafka does not have.
 /// </summary>
 public enum AclResourceType : byte
 {
@@ -20,4 +20,7 @@ public enum AclResourceType : byte
 
     /// <summary>A subscription.</summary>
     Subscription = 100,
+
+    /// <summary>A subject of the schema registry.</summary>
+    Subject = 101,
 }

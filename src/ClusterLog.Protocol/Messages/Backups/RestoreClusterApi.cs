@@ -17,7 +17,12 @@ internal sealed partial record RestoreClusterRequest(
     IReadOnlyList<string> Topics,
     string NewName,
     int Replicas,
-    bool Finish);
+    bool Finish)
+{
+    /// <summary>Whether the client restores the backup's schemas, with RestoreSchemas.</summary>
+    [WireOptional]
+    public bool RestoresSchemas { get; init; }
+}
 
 /// <summary>The progress of a restore in the metadata.</summary>
 /// <param name="Pending">Changes that need another request.</param>
