@@ -1,0 +1,28 @@
+using System.Text.Json;
+
+namespace ClusterLog.Schemas.Formats.Avro;
+
+/// <summary>A field of a record. It does not change after parsing.</summary>
+internal sealed class AvroField(string name, AvroType type)
+{
+    public string Name { get; } = name;
+
+    public AvroType Type { get; } = type;
+
+    public string? Doc { get; init; }
+
+    /// <summary>The sort order, or null for ascending.</summary>
+    public string? Order { get; init; }
+
+    public string[] Aliases { get; init; } = [];
+
+    public KeyValuePair<string, JsonElement>[] Properties { get; init; } = [];
+
+    public JsonElement? Default { get; init; }
+
+    /// <summary>
+    /// Whether a reader can use <see cref="Default"/>. Java's parser accepts some that it cannot, such as a string that
+    /// is not a symbol of the enum.
+    /// </summary>
+    public bool HasUsableDefault { get; set; }
+}
