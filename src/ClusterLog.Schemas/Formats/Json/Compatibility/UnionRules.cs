@@ -1,0 +1,85 @@
+using ClusterLog.Schemas.Formats.Json.Model;
+
+namespace ClusterLog.Schemas.Formats.Json.Compatibility;
+
+/// <summary>Compares a writer's values of one type with a reader's anyOf, oneOf, not and if.</summary>
+internal sealed class UnionRules(CompatibilityCheck check, ValueSet writer, SchemaNode reader, JsonTypes type)
+{
+    public IEnumerable<Problem> Compare()
+    {
+        var problems = CompareUnion(reader.AnyOf, "anyOf").Concat(CompareUnion(reader.OneOf, "oneOf"));
+        foreach (var problem in problems.Concat(CompareCondition()))
+        {
+            yield return problem;
+        }
+
+        if (reader.Not is { } forbidden && !Avoids(forbidden))
+        {
+            yield return new("the writer may allow values that the reader forbids (not)");
+        }
+    }
+
+    private Problem[] CompareUnion(SchemaNode[] union, string keyword)
+    {
+        if (union.Length == 0 || writer.Nodes.Any(node => HasSameBranches(node.OneOf, union)))
+        {
+            return [];
+        }
+
+        check.Sets.Budget.Spend(union.Length / 8);
+        var branches = union.Where(branch => branch.PossibleTypes.HasFlag(type) && !writer.Excludes(branch)).ToList();
+        var match = branches.FindIndex(writer.Implies) is >= 0 and var same ? same : branches.FindIndex(Fits);
+        if (match < 0)
+        {
+            var closest = branches.Count == 1 ? branches : branches.Where(branch => !IsDisjoint(branch));
+            return closest.Select(branch => check.Compare(writer, branch, type)).MinBy(found => found.Length) switch
+            {
+                [_, ..] found when branches.Count == 1 => found,
+                var found => [NoBranch(keyword), .. found ?? []],
+            };
+        }
+
+        branches.RemoveAt(match);
+        return keyword == "oneOf" && branches.Any(AlsoMatches)
+            ? [new($"the writer's {JsonValues.Describe(type)} values can match several of the reader's branches (oneOf)")]
+            : [];
+    }
+
+    private Problem NoBranch(string keyword) =>
+        new($"no branch of the reader accepts all of the writer's {JsonValues.Describe(type)} values ({keyword})");
+
+    private bool HasSameBranches(SchemaNode[] first, SchemaNode[] second) =>
+        first.Length == second.Length && first.Select(check.Sets.ClassOf).SequenceEqual(second.Select(check.Sets.ClassOf));
+
+    /// <summary>
+    /// Open objects without a tag always overlap in theory, yet adding an event type to a oneOf is an everyday change
+    /// that Confluent documents as compatible. So objects conflict only if all of them match a second branch.
+    /// </summary>
+    private bool AlsoMatches(SchemaNode branch) => !Avoids(branch) && (type != JsonTypes.Object || Fits(branch));
+
+    private IEnumerable<Problem> CompareCondition()
+    {
+        if (reader.If is not { } condition)
+        {
+            return [];
+        }
+
+        var conditionClass = check.Sets.ClassOf(condition);
+        var same = writer.Nodes.Where(node => node.If is not null && check.Sets.ClassOf(node.If) == conditionClass);
+        var whenTrue = reader.Then is null || IsDisjoint(condition)
+            ? []
+            : check.Compare(writer.And(same.Select(node => node.Then).Append(condition)), reader.Then, type);
+        var whenFalse = reader.Else is null || Fits(condition)
+            ? []
+            : check.Compare(writer.And(same.Select(node => node.Else)), reader.Else, type);
+        return whenTrue.Concat(whenFalse);
+    }
+
+    private bool Fits(SchemaNode schema) => check.Compare(writer, schema, type).Length == 0;
+
+    private bool IsDisjoint(SchemaNode schema) => writer.And(schema).IsEmpty(type, depth: 2);
+
+    /// <summary>Whether no value of the writer matches the schema.</summary>
+    private bool Avoids(SchemaNode schema) => IsDisjoint(schema) || writer.Nodes.Any(node =>
+        node.Not is not null && check.Compare(check.Sets.Of(schema), node.Not, type).Length == 0);
+}

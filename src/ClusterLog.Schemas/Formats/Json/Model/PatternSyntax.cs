@@ -1,0 +1,128 @@
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace ClusterLog.Schemas.Formats.Json.Model;
+
+/// <summary>
+/// Translates an ECMA-262 regular expression to .NET's syntax. <see cref="RegexOptions.ECMAScript"/> does not work with
+/// the non-backtracking engine, and lets <c>$</c> match before a final line break.
+/// </summary>
+internal static partial class PatternSyntax
+{
+    private const string Spaces = @"\t-\r \u00A0\u1680\u2000-\u200A\u2028\u2029\u202F\u205F\u3000\uFEFF";
+
+    /// <exception cref="SchemaException">The pattern exceeds a limit.</exception>
+    public static string Translate(string pattern)
+    {
+        if (pattern.Length > JsonSchemaLimits.PatternLengthMax)
+        {
+            throw new SchemaException($"a pattern is longer than {JsonSchemaLimits.PatternLengthMax} characters");
+        }
+
+        var tokens = Token().Matches(pattern).Select(match => match.Value).ToList();
+        CheckRepeats(tokens);
+        return string.Concat(tokens.Select(token => token switch
+        {
+            "$" => @"\z",
+            "[]" => @"[^\s\S]",
+            "[^]" => @"[\s\S]",
+            ['[', .., ']'] => TranslateClass(token),
+            ['\\', ..] => Shorthand(token) is { } set ? $"[{set}]" : TranslateEscape(token),
+            "(?#" or ['(', '?', .., 'x' or 'X'] => throw new SchemaException("a pattern cannot have comments"),
+            _ => token,
+        }));
+    }
+
+    /// <summary>The backtracking engine does not check its timeout while it repeats a group that matches nothing.</summary>
+    private static void CheckRepeats(List<string> tokens)
+    {
+        var outer = new Stack<double>();
+        var repeats = 0.0;
+        foreach (var (index, token) in tokens.Index())
+        {
+            if (token == "(")
+            {
+                outer.Push(repeats);
+                repeats = 0;
+            }
+            else if (token == ")" && outer.TryPop(out var before))
+            {
+                repeats = before + ((repeats + 1) * RequiredCount(tokens.ElementAtOrDefault(index + 1)));
+            }
+            else if (token[0] == '\\')
+            {
+                // Like a group, a backreference can match nothing.
+                var isBackreference = token is [_, 'k' or (>= '1' and <= '9'), ..];
+                repeats += isBackreference ? RequiredCount(tokens.ElementAtOrDefault(index + 1)) : 0;
+            }
+
+            if (repeats > JsonSchemaLimits.PatternRepeatsMax)
+            {
+                throw new SchemaException(
+                    $"a pattern repeats groups more than {JsonSchemaLimits.PatternRepeatsMax} times");
+            }
+        }
+    }
+
+    private static double RequiredCount(string? token) => token is ['{', _, ..]
+        ? Math.Max(1, token.Skip(1).Aggregate(0.0, (count, digit) => (count * 10) + (digit - '0')))
+        : 1;
+
+    private static string TranslateClass(string token)
+    {
+        var members = ClassMember().Matches(token[1..^1]).Select(match => match.Value).ToList();
+        var output = new StringBuilder("[");
+        foreach (var (index, member) in members.Index())
+        {
+            // Next to a shorthand, as in [\w-.], a hyphen is not a range.
+            var isHyphen = member == "-"
+                && (Shorthand(members.ElementAtOrDefault(index - 1)) ?? Shorthand(members.ElementAtOrDefault(index + 1)))
+                    is not null;
+            output.Append(isHyphen || member == "[" ? $@"\{member}" : Shorthand(member) ?? TranslateEscape(member));
+        }
+
+        return output.Append(']').ToString();
+    }
+
+    private static string? Shorthand(string? escape) => escape switch
+    {
+        @"\d" => "0-9",
+        @"\D" => @"\u0000-/:-\uFFFF",
+        @"\w" => "0-9A-Z_a-z",
+        @"\W" => @"\u0000-/:-@\[-\^`{-\uFFFF",
+        @"\s" => Spaces,
+        @"\S" => @"\u0000-\u0008\u000E-\u001F!-\u009F\u00A1-\u167F\u1681-\u1FFF\u200B-\u2027\u202A-\u202E"
+            + @"\u2030-\u205E\u2060-\u2FFF\u3001-\uFEFE\uFF00-\uFFFF",
+        _ => null,
+    };
+
+    private static string TranslateEscape(string escape) => escape switch
+    {
+        @"\_" or @"\<" or @"\'" => escape[1..],
+        ['\\', 'p' or 'P', '{', .. var name, '}'] => $"{escape[..3]}{Category(name)}}}",
+        _ => escape,
+    };
+
+    private static string Category(string name) => name switch
+    {
+        "Letter" => "L",
+        "Lowercase_Letter" => "Ll",
+        "Uppercase_Letter" => "Lu",
+        "Mark" => "M",
+        "Number" => "N",
+        "Decimal_Number" or "digit" => "Nd",
+        "Punctuation" => "P",
+        "Symbol" => "S",
+        "Separator" => "Z",
+        _ => name,
+    };
+
+    /// <summary>An escape, a character class, the start of a count or a comment, or one character.</summary>
+    [GeneratedRegex(
+        @"\\[pP]\{\w+\}|\\k<\w+>|\\[1-9][0-9]*|\\c?.|\[(?>\\c?.|[^\]\\])*\]|\{[0-9]+|\(\?#|\(\?[a-zA-Z+-]*[xX]|.",
+        RegexOptions.Singleline)]
+    private static partial Regex Token();
+
+    [GeneratedRegex(@"\\[pP]\{\w+\}|\\c?.|.", RegexOptions.Singleline)]
+    private static partial Regex ClassMember();
+}

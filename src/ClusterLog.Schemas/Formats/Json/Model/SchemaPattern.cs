@@ -1,0 +1,117 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+
+namespace ClusterLog.Schemas.Formats.Json.Model;
+
+/// <summary>
+/// A regular expression of a schema. It starts on the backtracking engine, which is cheap to set up, and moves to the
+/// non-backtracking engine for good after its first slow match. Thread safe.
+/// </summary>
+internal sealed class SchemaPattern
+{
+    private const int AttemptsMax = 3;
+    private static readonly TimeSpan SlowMatch = TimeSpan.FromMilliseconds(1);
+
+    private Regex _regex;
+    private bool _switched;
+
+    /// <exception cref="SchemaException">The pattern is invalid or exceeds a limit.</exception>
+    public SchemaPattern(string source)
+    {
+        Source = source;
+        try
+        {
+            _regex = new(PatternSyntax.Translate(source), RegexOptions.CultureInvariant, SchemaLimits.PatternTimeMax);
+        }
+        catch (RegexParseException exception)
+        {
+            throw new SchemaException(
+                $"{JsonText.Quote(source)} is not a valid regular expression ({exception.Error})", exception);
+        }
+    }
+
+    public string Source { get; }
+
+    /// <exception cref="SchemaException">The budget's steps or pattern time are used up.</exception>
+    public bool IsMatch(string text, WorkBudget budget)
+    {
+        budget.Spend(1 + (text.Length / 64));
+
+        // The clock also runs while this thread is paused. So a slow match is repeated, and the fastest attempt counts.
+        var fastest = TimeSpan.MaxValue;
+        bool? matches = null;
+        for (var attempt = 0; attempt < AttemptsMax && (matches is null || fastest > SlowMatch); attempt++)
+        {
+            if (attempt > 0)
+            {
+                SwitchEngine(budget);
+            }
+
+            var start = Stopwatch.GetTimestamp();
+            matches = TryMatch(text) ?? matches;
+            fastest = TimeSpan.FromTicks(Math.Min(fastest.Ticks, Stopwatch.GetElapsedTime(start).Ticks));
+        }
+
+        budget.PatternTime += fastest;
+        if (matches is null || budget.PatternTime > SchemaLimits.PatternTimeMax)
+        {
+            throw new SchemaException(
+                $"matching patterns took more than {SchemaLimits.PatternTimeMax.TotalMilliseconds} ms, "
+                + $"at the pattern {JsonText.Quote(Source)}");
+        }
+
+        return matches.Value;
+    }
+
+    /// <summary>False if no text can match both patterns, because they demand different prefixes.</summary>
+    public bool MayOverlap(SchemaPattern other)
+    {
+        var mine = LiteralPrefix();
+        var theirs = other.LiteralPrefix();
+        return mine.StartsWith(theirs, StringComparison.Ordinal) || theirs.StartsWith(mine, StringComparison.Ordinal);
+    }
+
+    private bool? TryMatch(string text)
+    {
+        try
+        {
+            return _regex.IsMatch(text);
+        }
+        catch (RegexMatchTimeoutException)
+        {
+            return null;
+        }
+    }
+
+    private void SwitchEngine(WorkBudget budget)
+    {
+        if (_switched || budget.EngineSwitchesLeft == 0)
+        {
+            return;
+        }
+
+        budget.EngineSwitchesLeft--;
+        try
+        {
+            _regex = new(_regex.ToString(), _regex.Options | RegexOptions.NonBacktracking, _regex.MatchTimeout);
+        }
+        catch (NotSupportedException)
+        {
+            // Lookarounds, backreferences and very large automata need backtracking, which the timeout bounds.
+        }
+
+        _switched = true;
+    }
+
+    private string LiteralPrefix()
+    {
+        if (!Source.StartsWith('^') || Source.Contains('|', StringComparison.Ordinal))
+        {
+            return "";
+        }
+
+        var length = Source.Skip(1).TakeWhile(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-').Count();
+        var lastIsOptional = length > 0 && Source.ElementAtOrDefault(length + 1) is '?' or '*' or '{';
+        return Source.Substring(1, lastIsOptional ? length - 1 : length);
+    }
+}
