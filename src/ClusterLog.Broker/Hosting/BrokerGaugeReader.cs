@@ -2,6 +2,7 @@ using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Schemas;
 
 namespace ClusterLog.Broker.Hosting;
 
@@ -48,6 +49,7 @@ internal sealed class BrokerGaugeReader(BrokerParts parts, MetricsSurvey survey,
             DamageFound = parts.Storage.Sum(static figures => figures.DamageFound),
             Compaction = parts.Compactor.Counters,
             FeatureLevel = metadata.FeatureLevel,
+            Registry = GaugeSchemas(metadata.Schemas),
             Moves = metadata.ByGroup.Values.Count(static partition => partition.IsMoving),
             CatchUpBytes = catchUp.Used,
             CatchUpWaits = catchUp.Refusals,
@@ -66,6 +68,9 @@ internal sealed class BrokerGaugeReader(BrokerParts parts, MetricsSurvey survey,
                 peer.Counters.DroppedNotConnected + peer.Counters.DroppedOutboundFull))],
         };
     }
+
+    private static (int, int, long, long) GaugeSchemas(SchemaStore store) =>
+        (store.ById.Count, store.Subjects.Count, store.SizeBytes, SchemaStoreLimits.BytesMax);
 
     private TenantGauges[] GaugeTenants(MetadataSnapshot metadata)
     {

@@ -38,6 +38,7 @@ internal sealed class ApiTable
             .. Moves(new(services)),
             .. Brokers(new(services), new(services)),
             .. Security(new(services)),
+            .. SchemaRoutes.Of(new(services)),
             .. TenantRoutes.Of(new(services)),
             .. TransactionRoutes.Of(new(services)),
             .. ConnectionRoutes.Of(new(services)),

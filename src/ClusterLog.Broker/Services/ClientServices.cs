@@ -18,6 +18,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Quotas;
+using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Protocol;
@@ -87,6 +88,8 @@ internal sealed class ClientServices
         LazyInitializer.EnsureInitialized(ref field, () => new(Options.BrokerId, Time));
 
     public LeaseOwners LeaseOwners { get; } = new();
+
+    public ParsedSchemaCache ParsedSchemas { get; } = new();
 
     /// <summary>First used while the broker is built, on one thread.</summary>
     public CatalogPeers CatalogPeers => field ??= new(Metadata, Peers, Shards, Time);

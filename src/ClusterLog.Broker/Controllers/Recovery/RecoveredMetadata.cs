@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Controllers.Recovery;
@@ -33,6 +34,9 @@ internal static class RecoveredMetadata
             Brokers = brokers,
             MetadataReplicas = members.ToImmutableSortedDictionary(
                 static broker => broker, broker => new MetadataReplica((uint)version.Value, brokers.GetValueOrDefault(broker)?.DirectoryId ?? 0)),
+            Schemas = before.FeatureLevel < FeatureLevel.Schemas
+                ? before.Schemas
+                : before.Schemas with { NextId = before.Schemas.NextId + SchemaStoreLimits.IdGap },
             NextGroupId = new(before.NextGroupId.Value + GroupIdGap),
             FeatureLevel = Math.Max(before.FeatureLevel, FeatureLevel.ObjectStorage),
             FeatureLevelSince = before.FeatureLevel < FeatureLevel.ObjectStorage ? version : before.FeatureLevelSince,

@@ -105,6 +105,9 @@ internal sealed record BrokerGauges
     /// <summary>Partitions of the whole cluster that move, as far as this broker knows.</summary>
     public int Moves { get; init; }
 
+    /// <summary>The size of the schema registry, and its limit.</summary>
+    public (int Schemas, int Subjects, long Bytes, long BytesMax) Registry { get; init; }
+
     /// <summary>The cluster's feature level.</summary>
     public int FeatureLevel { get; init; }
 

@@ -42,6 +42,7 @@ internal sealed partial class BrokerMetrics
         ObserveMoves(gauges);
         ObserveCompaction(gauges);
         ObservePeers(gauges);
+        ObserveSchemas(gauges);
         Gauge(
             "consumer_groups", "{group}", "Consumer groups that this broker coordinates.", () => gauges.Read().ConsumerGroups.Groups);
         Gauge("consumer_groups.members", "{member}", "Members of the consumer groups that this broker coordinates.", () => gauges.Read().ConsumerGroups.Members);
@@ -50,6 +51,14 @@ internal sealed partial class BrokerMetrics
         ObserveGroupLags(gauges);
         ObserveQueues(gauges);
         TenantGauges.Observe(_meter, Prefix, gauges);
+    }
+
+    private void ObserveSchemas(GaugeCache gauges)
+    {
+        Gauge("schemas", "{schema}", "Schema ids in the registry.", () => gauges.Read().Registry.Schemas);
+        Gauge("schemas.subjects", "{subject}", "Subjects in the registry.", () => gauges.Read().Registry.Subjects);
+        Gauge("schemas.size", "By", "Size of the registry, compressed.", () => gauges.Read().Registry.Bytes);
+        Gauge("schemas.limit", "By", "Size at which registrations fail.", () => gauges.Read().Registry.BytesMax);
     }
 
     private void ObserveTls(GaugeCache gauges)

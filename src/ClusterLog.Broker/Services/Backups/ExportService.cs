@@ -3,6 +3,7 @@ using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
@@ -32,8 +33,11 @@ internal sealed class ExportService(ClientServices services)
             .ToList();
         var depths = DeadLetterDepths(topics);
         var (exported, omitted) = omitsSecrets ? BackupSecrets.Remove(snapshot) : (snapshot, 0);
+
+        // The schemas are exported apart: they are read after the records, and would not fit into a restore's request.
+        var nextSchemaId = SchemaStore.Empty with { NextId = snapshot.Schemas.NextId };
         return (
-            MetadataSnapshotCodec.Encode(exported),
+            MetadataSnapshotCodec.Encode(exported with { Schemas = nextSchemaId }),
             services.Options.Encryption.KeyFile.Length > 0,
             CountOf(InternalTopics.Groups),
             CountOf(InternalTopics.Transactions),

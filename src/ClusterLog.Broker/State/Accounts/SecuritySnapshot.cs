@@ -77,11 +77,13 @@ internal sealed record SecuritySnapshot
         this with { RecentChanges = [.. RecentChanges.TakeLast(SecurityLimits.RecentChangesMax - 1), changeId] };
 
     /// <summary>Decides access without allocating. Deny rules do not apply to admins. The cluster's name is ignored.</summary>
-    public bool Allows(string user, string host, AclResourceType type, string name, AclOperation operation)
+    /// <param name="isImplied">Whether another right allows it, so that only a deny rule refuses.</param>
+    public bool Allows(
+        string user, string host, AclResourceType type, string name, AclOperation operation, bool isImplied = false)
     {
         var query = new AclQuery(user, RolesOf(user), host, operation);
         return query.Roles.Contains(SecurityNames.Admin)
-            || Acls.Allows(query, type, name, Administers(query, type, name));
+            || Acls.Allows(query, type, name, isImplied || Administers(query, type, name));
     }
 
     /// <summary>Whether the operation is allowed on at least one name of the type. Scans all ACLs.</summary>

@@ -75,9 +75,10 @@ internal sealed partial class MetadataService
         await WaitUntilKnownAsync(result, $"Subscription '{name}' is deleted", Left(timeout, started), cancellationToken);
     }
 
-    /// <summary>Commits a catalog command and waits until this broker has applied it.</summary>
+    /// <summary>Commits a command and waits until this broker has applied it.</summary>
     /// <exception cref="BrokerException">Why it was rejected, or what <see cref="MetadataProposer.ProposeAsync"/> throws.</exception>
-    public async Task<MetadataResult> CommitAsync(CatalogCommand command, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<MetadataResult> CommitAsync(
+        MetadataCommand command, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var started = _time.GetTimestamp();
         var (result, _) = await _proposer.ProposeAsync(command, timeout, cancellationToken);

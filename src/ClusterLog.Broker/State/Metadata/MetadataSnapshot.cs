@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Accounts;
+using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Raft;
 
@@ -74,6 +75,9 @@ internal sealed record MetadataSnapshot
 
     /// <summary>The gateways' definitions and the attachments of queues.</summary>
     public CatalogSnapshot Catalog { get; init; } = CatalogSnapshot.Empty;
+
+    /// <summary>The schema registry.</summary>
+    public SchemaStore Schemas { get; init; } = SchemaStore.Empty;
 
     /// <summary>The latest catalog updates, oldest first, by which retries are recognized.</summary>
     public ImmutableList<(long Id, long Version)> CatalogUpdates { get; init; } = [];

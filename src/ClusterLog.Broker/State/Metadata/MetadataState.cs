@@ -114,6 +114,7 @@ internal sealed class MetadataState
         AlterCredentialsCommand alter => alter.ApplyTo(before),
         AlterQuotaCommand alter => alter.ApplyTo(before),
         AlterTenantCommand alter => alter.ApplyTo(before),
+        SchemaCommand change => change.ApplyTo(before),
 
         _ => Applied.Refuse(before, ErrorCode.Internal, $"No rule applies {command.GetType().Name}."),
     };

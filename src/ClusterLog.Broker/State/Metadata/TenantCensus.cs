@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Accounts;
+using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Redrives;
@@ -12,7 +13,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// </summary>
 internal static class TenantCensus
 {
-    /// <summary>A catalog entry counts as one definition for each started unit of this size.</summary>
+    /// <summary>A catalog entry or schema version counts as one definition for each started unit of this size.</summary>
     public const int DefinitionBytes = 1 << 10;
 
     /// <summary>One tenant's usage, without stored bytes. Scans the metadata.</summary>
@@ -44,6 +45,14 @@ internal static class TenantCensus
             }
         }
 
+        foreach (var subject in snapshot.Schemas.Subjects.Values)
+        {
+            if (table.Of(subject.Name) is { } owner)
+            {
+                Add(owner, Weigh(subject));
+            }
+        }
+
         foreach (var acl in security.Acls.Entries)
         {
             Add(table.Of(acl.ResourceName), new(Definitions: 1));
@@ -68,6 +77,10 @@ internal static class TenantCensus
             }
         }
     }
+
+    // A shared schema counts for each of its versions, so that no tenant's count depends on another's subjects.
+    private static Counts Weigh(StoredSubject subject) => new(Definitions: Math.Max(
+        1, subject.Versions.Sum(static version => (version.Schema.SizeBytes + DefinitionBytes - 1L) / DefinitionBytes)));
 
     private static Counts Weigh(CatalogEntry entry) => entry.Key.Kind switch
     {

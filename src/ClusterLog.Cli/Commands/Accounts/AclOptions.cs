@@ -14,14 +14,15 @@ internal sealed class AclOptions
     private readonly Option<string[]> _topics = Names("topic");
     private readonly Option<string[]> _groups = Names("group");
     private readonly Option<string[]> _subscriptions = Names("subscription");
+    private readonly Option<string[]> _subjects = Names("subject");
     private readonly Option<string[]> _transactionalIds =
         new("--transactional-id") { Description = "A transactional id, 'PREFIX*' or '*'. Repeatable", HelpName = "ID" };
 
     private readonly Option<bool> _cluster = new("--cluster") { Description = "Apply to the cluster" };
     private readonly Option<string[]> _operations = new("--operation") { Description = $"{OperationNames}. Repeatable", HelpName = "NAME" };
-    private readonly Option<bool> _producer = new("--producer") { Description = "Write on the topics and transactional ids" };
-    private readonly Option<bool> _consumer = new("--consumer") { Description = "Read on the topics and groups" };
-    private readonly Option<bool> _worker = new("--worker") { Description = "Read on the topics and subscriptions" };
+    private readonly Option<bool> _producer = new("--producer") { Description = "Write on the topics, subjects and transactional ids" };
+    private readonly Option<bool> _consumer = new("--consumer") { Description = "Read on the topics, groups and subjects" };
+    private readonly Option<bool> _worker = new("--worker") { Description = "Read on the topics, subscriptions and subjects" };
     private readonly Option<bool> _deny = new("--deny") { Description = "Deny instead of allow" };
     private readonly Option<string?> _host = Options.Text("--host", "IP", "Apply only to clients at this address");
     private readonly Option<string?> _virtualHost =
@@ -32,6 +33,7 @@ internal sealed class AclOptions
         command.Add(_principal);
         Array.ForEach<Option>([_topics, _groups, _subscriptions, _transactionalIds, _cluster, _operations, _producer, _consumer, _worker, _deny, _host], command.Add);
         command.Add(_virtualHost);
+        command.Add(_subjects);
     }
 
     /// <summary>Reads the rules, with stored names in place of the given names of queues.</summary>
@@ -66,9 +68,13 @@ internal sealed class AclOptions
             .. Rules(parse, AclResourceType.Group, parse.GetValue(_groups) ?? [], reads: consumer),
             .. Rules(parse, AclResourceType.Subscription, subscriptions, reads: worker),
             .. Rules(parse, AclResourceType.TransactionalId, parse.GetValue(_transactionalIds) ?? [], writes: producer),
+            .. Rules(parse, AclResourceType.Subject, parse.GetValue(_subjects) ?? [], consumer || worker, producer),
             .. Rules(parse, AclResourceType.Cluster, parse.GetValue(_cluster) ? [SecurityNames.Any] : []),
         ];
-        return acls.Length > 0 ? acls : throw new UsageException("Give --topic, --group, --subscription, --transactional-id or --cluster.");
+        return acls.Length > 0
+            ? acls
+            : throw new UsageException(
+                "Give --topic, --group, --subscription, --subject, --transactional-id or --cluster.");
     }
 
     private IEnumerable<AclEntry> Rules(ParseResult parse, AclResourceType type, string[] names, bool reads = false, bool writes = false)

@@ -28,6 +28,7 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
             .. plan.Topics.SelectMany(OfTopic),
             .. OfSubscriptions(),
             .. OfRedrives(),
+            .. OfSchemas(),
             .. plan.IsWhole ? OfOtherTopics().Concat(OfAccounts()).Concat(OfCatalog()) : OfCluster(),
         ];
         return found.Count <= ListedMax
@@ -110,6 +111,10 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
             && plan.Subscriptions.Any(one => one.Name == entry.OwnerSubscription)
         select $"Redrive job {entry.Key.Name} of '{entry.Key.Resource}' is not resumed. "
             + "Its remaining dead letters stay.";
+
+    private IEnumerable<string> OfSchemas() => Source.Schemas.NextId > 1 && !plan.RestoresSchemas
+        ? ["Schemas are not restored: both the backup and the restore need a CLI of version 0.3.0 or later."]
+        : [];
 
     private IEnumerable<string> OfOtherTopics() => Source.Topics.Values
         .Where(topic => !plan.Names.Contains(topic.Name) && !IsTemporary(topic.Name))

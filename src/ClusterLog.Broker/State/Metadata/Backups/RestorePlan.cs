@@ -2,10 +2,12 @@ using System.Collections.Immutable;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Accounts;
+using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Push;
 using ClusterLog.Protocol.Redrives;
+using ClusterLog.Protocol.Schemas;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -23,6 +25,9 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
     private const int CatalogBytesPerCommand = 256 << 10;
 
     public FinishRestoreCommand Finish => new(Id, IsWhole ? Source.Security : SecuritySnapshot.Empty);
+
+    /// <summary>Whether the client restores the schemas, which <see cref="Source"/> does not hold.</summary>
+    public bool RestoresSchemas { get; init; }
 
     public bool IsWhole => NewName.Length == 0;
 
@@ -92,12 +97,22 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
             .Select(one => new CreateTopicCommand(one.Settings.DeadLetterTopic, 1, Replicas, Id, []));
         return topics.Concat(deadLetters).DistinctBy(static topic => topic.Name).Where(topic => !target.Topics.ContainsKey(topic.Name))
             .Concat(subscriptions.Select(Recreate))
-            .Concat(PendingCatalog(target));
+            .Concat(PendingCatalog(target))
+            .Concat(PendingSchemaIds(target));
     }
 
     public long CreationIdOf(SubscriptionInfo original) => Id ^ (long)original.Id.Value;
 
     public string NameOf(string topic) => IsWhole ? topic : NewName;
+
+    // The restored records may carry any id of the source. A lost cluster may have assigned more after the backup.
+    private IEnumerable<MetadataCommand> PendingSchemaIds(MetadataSnapshot target)
+    {
+        var nextId = Source.Schemas.NextId + (IsWhole ? SchemaStoreLimits.IdGap : 0);
+        return Source.Schemas != SchemaStore.Empty && target.Schemas.NextId < nextId
+            ? [new RestoreSchemasCommand(SchemaArchive.Empty with { NextId = nextId })]
+            : [];
+    }
 
     private IEnumerable<MetadataCommand> PendingCatalog(MetadataSnapshot target)
     {

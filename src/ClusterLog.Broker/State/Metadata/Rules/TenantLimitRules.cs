@@ -56,6 +56,8 @@ internal static class TenantLimitRules
             AlterSecurityCommand { Change.Action: SecurityAction.CreateUser or SecurityAction.CreateAccessKey } alter =>
                 [tenants.OfAccount(alter.Change.User)],
             AlterCredentialsCommand alter => [tenants.OfAccount(alter.User)],
+            RegisterSchemaCommand register => [tenants.Of(register.Subject)],
+            AlterSchemaSettingsCommand alter => [tenants.Of(alter.Settings.Subject)],
             _ => [],
         };
     }
@@ -87,7 +89,7 @@ internal static class TenantLimitRules
                 static counts => counts.Definitions,
                 limits.Definitions,
                 "definitions",
-                "Delete unused topics, queues, subscriptions, routes, ACLs, users or access keys")
+                "Delete unused topics, queues, subscriptions, routes, schemas, ACLs, users or access keys")
             ?? Check(
                 static counts => counts.WorkingBytes,
                 workingBytesMax,

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Accounts;
+using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
@@ -22,7 +23,8 @@ namespace ClusterLog.Broker.State.Metadata;
 ///  featureLevelSince?,                            absent at the first level
 ///  [subscription ...]?,                           <see cref="SubscriptionCodec"/>; by name; absent where there is none
 ///  security?,                                     <see cref="SecurityCodec"/>; absent until it first changes
-///  catalog?]                                      <see cref="CatalogCodec"/>; absent while it is unused
+///  catalog?,                                      <see cref="CatalogCodec"/>; absent while it is unused
+///  schemas?]                                      <see cref="SchemaStoreCodec"/>; absent while it is unused
 ///  config: <see cref="TopicConfigCodec"/>; absent where it is the default; partition: <see cref="PartitionInfoCodec"/>
 /// </code>
 /// </summary>
@@ -39,6 +41,7 @@ internal static partial class MetadataSnapshotCodec
     private const int FieldCountWithSubscriptions = 10;
     private const int FieldCountWithSecurity = 11;
     private const int FieldCountWithCatalog = 12;
+    private const int FieldCountWithSchemas = 13;
     private const int TopicFieldCount = 5;
 
     public static ReadOnlyMemory<byte> Encode(MetadataSnapshot snapshot)
@@ -62,6 +65,13 @@ internal static partial class MetadataSnapshotCodec
             WriteTopic(ref writer, topic);
         }
 
+        WriteOptional(ref writer, snapshot, fields);
+        writer.Flush();
+        return output.Seal(StateEnvelope.Metadata, checked((byte)snapshot.FeatureLevel));
+    }
+
+    private static void WriteOptional(ref WireWriter writer, MetadataSnapshot snapshot, int fields)
+    {
         if (fields >= FieldCountWithReplicas)
         {
             WriteMetadataReplicas(ref writer, snapshot.MetadataReplicas);
@@ -97,8 +107,10 @@ internal static partial class MetadataSnapshotCodec
             CatalogCodec.WriteState(ref writer, snapshot);
         }
 
-        writer.Flush();
-        return output.Seal(StateEnvelope.Metadata, checked((byte)snapshot.FeatureLevel));
+        if (fields >= FieldCountWithSchemas)
+        {
+            SchemaStoreCodec.Write(ref writer, snapshot.Schemas);
+        }
     }
 
     /// <exception cref="InvalidDataException">The bytes are no metadata, or are damaged.</exception>
@@ -132,14 +144,15 @@ internal static partial class MetadataSnapshotCodec
             : snapshot.Subscriptions;
         snapshot = count >= FieldCountWithSecurity ? snapshot with { Security = SecurityCodec.Read(ref reader) } : snapshot;
         snapshot = count >= FieldCountWithCatalog ? CatalogCodec.ReadState(ref reader, snapshot) : snapshot;
-        StateFields.SkipRest(ref reader, count, FieldCountWithCatalog);
+        var schemas = count >= FieldCountWithSchemas ? SchemaStoreCodec.Read(ref reader) : SchemaStore.Empty;
+        StateFields.SkipRest(ref reader, count, FieldCountWithSchemas);
         if (reader.Ok && !reader.End)
         {
             reader.Fail("the end of the metadata", $"{reader.Remaining} more bytes");
         }
 
         return reader.Ok
-            ? snapshot.With(subscriptions)
+            ? snapshot.With(subscriptions) with { Schemas = schemas }
             : throw new InvalidDataException($"The captured metadata cannot be read. {reader.Error}");
     }
 
@@ -149,7 +162,8 @@ internal static partial class MetadataSnapshotCodec
         + $"The level cannot be lowered; run a version that supports level {level}");
 
     private static int FieldCountOf(MetadataSnapshot snapshot) =>
-        CatalogCodec.HasState(snapshot) ? FieldCountWithCatalog
+        snapshot.Schemas != SchemaStore.Empty ? FieldCountWithSchemas
+        : CatalogCodec.HasState(snapshot) ? FieldCountWithCatalog
         : snapshot.Security != SecuritySnapshot.Empty ? FieldCountWithSecurity
         : !snapshot.Subscriptions.IsEmpty ? FieldCountWithSubscriptions
         : snapshot.FeatureLevel > FeatureLevel.First ? FieldCountWithLevel

@@ -1,0 +1,173 @@
+using System.Buffers;
+using System.Security.Cryptography;
+using System.Text;
+using ClusterLog.Broker.State.Schemas;
+using ClusterLog.Protocol.Compression;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Schemas;
+using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Schemas;
+
+namespace ClusterLog.Broker.Services.Schemas;
+
+/// <summary>
+/// A schema that a client has sent, with its references resolved. It is parsed only when needed. Every member may throw
+/// <see cref="SchemaException"/>. Not thread safe.
+/// </summary>
+internal sealed class SchemaCandidate
+{
+    /// <summary>How many of a subject's newest versions are parsed to find one that differs only in form.</summary>
+    private const int EquivalentsMax = 50;
+
+    private readonly SchemaDefinition _definition;
+    private readonly List<StoredSchema> _dependencies;
+    private readonly bool _normalizes;
+
+    /// <param name="allowsDeleted">Whether it may reference soft-deleted versions.</param>
+    public SchemaCandidate(
+        SubjectAccess access, SchemaStore store, SchemaDefinition sent, bool normalizes, bool allowsDeleted)
+    {
+        ValidateSize(sent.Text);
+        if (sent.References.Count > SchemaLimits.ReferencesMax)
+        {
+            throw new SchemaException($"It has more than {SchemaLimits.ReferencesMax} references.");
+        }
+
+        var references = sent.References.Distinct().ToList();
+        if (references.CountBy(static one => one.Name).FirstOrDefault(static name => name.Value > 1).Key is { } twice)
+        {
+            throw new SchemaException($"It has two references named {SchemaOutcome.Quote(twice)}.");
+        }
+
+        references = normalizes ? [.. references.OrderBy(static one => one.Name, StringComparer.Ordinal)] : references;
+        var versions = references.ConvertAll(one => Resolve(access, store, one, sent.Format, allowsDeleted));
+        _dependencies = versions.ConvertAll(static version => version.Schema);
+        _normalizes = normalizes;
+        _definition = sent with
+        {
+            References =
+            [
+                .. references.Zip(versions, static (one, found) => new SchemaReference(one.Name, found.Subject, found.Number)),
+            ],
+            Metadata = SchemaMetadata.Normalize(sent.Metadata),
+        };
+    }
+
+    public SchemaFormat Format => _definition.Format;
+
+    public ParsedSchema Parsed => field ??= SchemaParser.Parse(_definition, _dependencies, out _);
+
+    /// <summary>The GUID of the schema as it would be stored.</summary>
+    public Guid Guid => GuidOf(Text);
+
+    private string Text => _normalizes ? Parsed.NormalizedText : Parsed.Text;
+
+    /// <summary>The version of a subject that has this schema; a soft-deleted one only if there is no other.</summary>
+    public StoredVersion? FindIn(SchemaStore store, string subject, ParsedSchemaCache cache)
+    {
+        // Most clients send the stored text, which then needs no parsing.
+        var found = store.FindVersion(subject, GuidOf(_definition.Text));
+        found = found is { IsDeleted: false } ? found : store.FindVersion(subject, Guid) ?? found;
+        return found is { IsDeleted: false }
+            ? found
+            : store.SubjectOf(subject).Versions.Reverse().Where(static version => !version.IsDeleted)
+                .Take(EquivalentsMax)
+                .FirstOrDefault(version => IsEquivalent(version.Schema, cache)) ?? found;
+    }
+
+    public PackedSchema Pack(int id)
+    {
+        var textBytes = ValidateSize(Text);
+        var plain = Encoding.UTF8.GetBytes(Text + _definition.Metadata);
+        var body = new byte[plain.Length + (plain.Length >> 7) + 128];
+        return ZstdFrame.TryCompress(plain, body, out var length)
+            ? new(
+                id,
+                Guid,
+                Format,
+                _definition.References,
+                _dependencies.ConvertAll(static one => one.Guid),
+                textBytes,
+                plain.Length - textBytes,
+                body[..length])
+            : throw new InvalidOperationException($"{plain.Length} bytes of a schema do not fit into {body.Length}.");
+    }
+
+    private static int ValidateSize(string text) =>
+        Encoding.UTF8.GetByteCount(text) is var bytes && bytes <= SchemaLimits.SchemaBytesMax
+            ? bytes
+            : throw new SchemaException($"It has {bytes} bytes; the limit is {SchemaLimits.SchemaBytesMax}.");
+
+    private static StoredVersion Resolve(
+        SubjectAccess access, SchemaStore store, SchemaReference reference, SchemaFormat format, bool allowsDeleted)
+    {
+        if (!SubjectAccess.IsValidName(reference.Name) || !SubjectAccess.IsValidName(reference.Subject))
+        {
+            throw new SchemaException(
+                $"A reference needs a name and a subject of 1 to {SchemaStoreLimits.NameBytesMax} bytes, without "
+                + "control characters.");
+        }
+
+        var subject = store.SubjectOf(reference.Version > 0
+            ? access.ResolveToRead(store, reference.Subject, reference.Version)
+            : access.Resolve(store, reference.Subject, AclOperation.Read));
+        var version = reference.Version == SubjectVersion.Latest ? subject.Latest : subject.Find(reference.Version);
+        var problem = version is null || (version.IsDeleted && !allowsDeleted) ? "does not exist"
+            : version.Schema.Format != format ? $"has format {version.Schema.Format}, not {format}"
+            : version.Schema.Depth >= SchemaLimits.ReferenceDepthMax
+                ? $"makes a chain of more than {SchemaLimits.ReferenceDepthMax} references"
+            : null;
+        return problem is null ? version! : throw new SchemaException(
+            $"Reference {SchemaOutcome.Quote(reference.Name)} to version {reference.Version} of subject "
+            + $"{SchemaOutcome.Quote(reference.Subject)} {problem}.");
+    }
+
+    /// <summary>
+    /// Matches a version that was registered without normalization. Also matches an Avro version with references to
+    /// the same schema with the referenced types inlined, which is what generated classes hold.
+    /// </summary>
+    private bool IsEquivalent(StoredSchema stored, ParsedSchemaCache cache)
+    {
+        var references = stored.Packed.References;
+        var isInlined = Format == SchemaFormat.Avro && references.Count > 0 && _definition.References.Count == 0;
+        var mayMatch = isInlined || (_normalizes && references.ToHashSet().SetEquals(_definition.References));
+        if (!mayMatch || stored.Format != Format || stored.Unpack().Metadata != _definition.Metadata)
+        {
+            return false;
+        }
+
+        var parsed = cache.TryGet(stored, out var cached) ? cached : ParsedSchemaCache.Parse(stored);
+        if (isInlined && parsed.Format("resolved") is var resolved && resolved != parsed.Text)
+        {
+            parsed = SchemaParser.Parse(new(Format, resolved), [], out _);
+        }
+
+        return parsed.NormalizedText == Parsed.NormalizedText;
+    }
+
+    /// <summary>
+    /// A version 8 UUID from SHA-256. It covers the content of the references, because the number of a permanently
+    /// deleted version can be used again. Stored GUIDs depend on this layout.
+    /// </summary>
+    private Guid GuidOf(string text)
+    {
+        var content = new ArrayBufferWriter<byte>();
+        var writer = new WireWriter(content);
+        writer.Write((long)Format);
+        WireText.Write(ref writer, text);
+        WireText.Write(ref writer, _definition.Metadata);
+        foreach (var (reference, schema) in _definition.References.Zip(_dependencies))
+        {
+            writer.Write(reference.Name);
+            writer.Write(reference.Subject);
+            writer.Write(reference.Version);
+            WireId.Write(ref writer, schema.Guid);
+        }
+
+        writer.Flush();
+        var hash = SHA256.HashData(content.WrittenSpan);
+        (hash[6], hash[8]) = ((byte)(0x80 | (hash[6] & 0x0F)), (byte)(0x80 | (hash[8] & 0x3F)));
+        return new(hash.AsSpan(0, 16), bigEndian: true);
+    }
+}
