@@ -28,7 +28,7 @@ internal sealed class AvroSchemaPrinter
     public static string Print(AvroType root, IEnumerable<AvroName> referenced, bool sorted) =>
         new AvroSchemaPrinter(referenced, sorted, alone: false).Print(root);
 
-    /// <summary>Prints one definition for comparison, with full names in place of the named types in it.</summary>
+    /// <summary>Prints one definition for comparison, with names in place of the named types in it.</summary>
     public static string PrintAlone(AvroType type) => new AvroSchemaPrinter([], sorted: true, alone: true).Print(type);
 
     private string Print(AvroType root)
@@ -50,7 +50,7 @@ internal sealed class AvroSchemaPrinter
         }
         else if (type.Name is { } name && ((_alone && depth > 0) || !_defined.Add(name)))
         {
-            WriteString(_alone ? type.Label : Reference(name, space));
+            WriteString(Reference(name, space));
         }
         else if (type.Kind <= AvroKind.String && type.Properties.Length == 0)
         {
@@ -70,7 +70,7 @@ internal sealed class AvroSchemaPrinter
         }
 
         // A leading dot selects the null namespace when the enclosing one has a type of the same name.
-        var isHidden = name.Namespace.Length == 0 && _defined.Contains(name with { Namespace = space });
+        var isHidden = name.Namespace.Length == 0 && (_alone || _defined.Contains(name with { Namespace = space }));
         return isHidden ? $".{name.Simple}" : name.ToString();
     }
 

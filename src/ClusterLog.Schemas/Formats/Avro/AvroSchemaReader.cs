@@ -29,6 +29,7 @@ internal sealed class AvroSchemaReader
 
     private readonly Dictionary<AvroName, AvroType> _named = [];
     private readonly List<AvroField> _uncheckedDefaults = [];
+    private readonly AvroDeclarations _declarations = new();
     private readonly AvroEncoder _defaults = AvroEncoder.ForDefaults();
 
     /// <summary>The fields that enclose the current position. They stay after an error, for its message.</summary>
@@ -43,7 +44,7 @@ internal sealed class AvroSchemaReader
         AvroType root;
         try
         {
-            root = ReadType(JsonElement.Parse(text, Options), "");
+            root = ReadType(JsonElement.Parse(text.TrimStart('\uFEFF'), Options), "");
         }
         catch (JsonException error)
         {
@@ -206,9 +207,9 @@ internal sealed class AvroSchemaReader
         return field;
     }
 
-    private static void Complete(AvroType type, IEnumerable<string> members)
+    private void Complete(AvroType type, IEnumerable<string> members)
     {
-        AvroDeclarations.Check(type);
+        _declarations.Check(type);
         type.Positions = members.Index().ToDictionary(member => member.Item, member => member.Index);
     }
 }
