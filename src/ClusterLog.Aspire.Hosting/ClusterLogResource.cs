@@ -28,6 +28,9 @@ public sealed class ClusterLogResource : ExecutableResource, IResourceWithConnec
     /// <summary>The service URL for SQS and SNS clients.</summary>
     public EndpointReference AwsEndpoint => new(this, Ports.Aws.Name);
 
+    /// <summary>The <c>schema.registry.url</c> for Confluent's serializers.</summary>
+    public EndpointReference SchemaRegistryEndpoint => new(this, Ports.SchemaRegistry.Name);
+
     /// <summary>The brokers' addresses, as <c>host:port,host:port,host:port</c>.</summary>
     public ReferenceExpression ConnectionStringExpression => Published?.ConnectionStringExpression
         ?? ReferenceExpression.Create($"{AddressOf(0)},{AddressOf(1)},{AddressOf(2)}");

@@ -18,6 +18,6 @@ public enum ConnectionProtocol
     /// <summary>SQS and SNS.</summary>
     Aws = 4,
 
-    /// <summary>The HTTP API, or RabbitMQ's management API.</summary>
+    /// <summary>The HTTP API, RabbitMQ's management API, or the schema registry's REST API.</summary>
     Http = 5,
 }

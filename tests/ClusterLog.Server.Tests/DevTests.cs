@@ -56,6 +56,7 @@ public sealed class DevTests : IDisposable
             [
                 line, $"Console: http://127.0.0.1:{ports + 2}/ (HTTP API at /api/v1/topics)", $"Kafka: bootstrap.servers=127.0.0.1:{ports + 3}",
                 $"AMQP: amqp://127.0.0.1:{ports + 4}", $"SQS and SNS: http://127.0.0.1:{ports + 5}",
+                $"Schema registry: http://127.0.0.1:{ports + 6}",
                 $"RabbitMQ management API: http://127.0.0.1:{ports + 9}",
             ],
             dev.Output);

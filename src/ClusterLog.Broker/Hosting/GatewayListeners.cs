@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace ClusterLog.Broker.Hosting;
 
-/// <summary>The AMQP and AWS listeners: connection limits and TLS in front of handlers that the hosting process provides.</summary>
+/// <summary>The gateways' listeners: connection limits and TLS in front of the hosting process's handlers.</summary>
 internal sealed class GatewayListeners(BrokerParts parts)
 {
     /// <summary>A message of 1 MiB can grow sixfold when JSON escapes it.</summary>
@@ -25,13 +25,17 @@ internal sealed class GatewayListeners(BrokerParts parts)
     private readonly IPEndPoint[] _management =
         [.. parts.Options.Amqp.Management.Addresses.Select(static one => one.ToEndPoint())];
 
-    public EndPoint[] EndPoints => [.. _amqp, .. _management, .. _aws];
+    private readonly IPEndPoint[] _registry =
+        [.. parts.Options.SchemaRegistry.Addresses.Select(static one => one.ToEndPoint())];
+
+    public EndPoint[] EndPoints => [.. _amqp, .. _management, .. _aws, .. _registry];
 
     public void Configure(KestrelServerOptions kestrel)
     {
         Listen(kestrel, "Amqp", _options.Amqp, _amqp, AmqpTlsRequired, _ => _options.Gateways.AmqpHandler!(kestrel.ApplicationServices));
         Listen(kestrel, "Amqp.Management", _options.Amqp.Management, _management, null, Mark(_options.Amqp.Management));
         Listen(kestrel, "Aws", _options.Aws, _aws, null, Mark(_options.Aws));
+        Listen(kestrel, "SchemaRegistry", _options.SchemaRegistry, _registry, null, Mark(_options.SchemaRegistry));
     }
 
     /// <summary>
@@ -40,13 +44,14 @@ internal sealed class GatewayListeners(BrokerParts parts)
     /// </summary>
     public void Map(WebApplication application)
     {
-        if (_aws.Length == 0 && _management.Length == 0)
+        if (_aws.Length == 0 && _management.Length == 0 && _registry.Length == 0)
         {
             return;
         }
 
         var aws = _options.Gateways.AwsHandler?.Invoke(application.Services);
         var management = _options.Gateways.ManagementHandler?.Invoke(application.Services);
+        var registry = _options.Gateways.SchemaRegistryHandler?.Invoke(application.Services);
         application.Use(next => context =>
         {
             if (context.Features.Get<GatewayListenerOptions>() is not { } listener)
@@ -57,6 +62,11 @@ internal sealed class GatewayListeners(BrokerParts parts)
             if (listener == _options.Amqp.Management)
             {
                 return management!(context);
+            }
+
+            if (listener == _options.SchemaRegistry)
+            {
+                return registry!(context);
             }
 
             context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = AwsBodyBytesMax;
@@ -80,7 +90,9 @@ internal sealed class GatewayListeners(BrokerParts parts)
         byte[]? tlsRequired,
         Func<ConnectionDelegate, ConnectionDelegate> serve)
     {
-        var name = listener == _options.Amqp.Management ? "RabbitMQ management" : section.ToUpperInvariant();
+        var name = listener == _options.Amqp.Management ? "RabbitMQ management"
+            : listener == _options.SchemaRegistry ? "schema registry"
+            : section.ToUpperInvariant();
         var protocol = listener == _options.Amqp ? ConnectionProtocol.Amqp
             : listener == _options.Aws ? ConnectionProtocol.Aws
             : ConnectionProtocol.Http;
@@ -94,7 +106,8 @@ internal sealed class GatewayListeners(BrokerParts parts)
             {
                 listen.Use(next => async connection => await (await TryPaceAsync(connection) ? next(connection) : Task.CompletedTask));
                 var (tls, timeout) = (_options.Tls, _options.Limits.HandshakeTimeout);
-                var hasLogin = listener == _options.Amqp && tls.Login.Amqp;
+                var hasLogin = (listener == _options.Amqp && tls.Login.Amqp)
+                    || (listener == _options.SchemaRegistry && tls.Login.SchemaRegistry);
                 HttpsSetup.Configure(listen, parts.Certificates!, tls.ClientMode, timeout, hasLogin, tlsRequired);
             }
 

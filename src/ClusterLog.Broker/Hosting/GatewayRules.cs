@@ -23,6 +23,7 @@ internal static class GatewayRules
         new("Aws.AccountId", o => $"\"{o.Aws.AccountId}\"", _ => "12 digits", o => o.Aws.AccountId.Length == 12 && o.Aws.AccountId.All(char.IsAsciiDigit)),
         BaseUrl("Aws.PublicUrl", o => o.Aws.PublicUrl),
         BaseUrl("Aws.SigningCertUrl", o => o.Aws.SigningCertUrl),
+        .. Listener("SchemaRegistry", o => o.SchemaRegistry),
         new("Push.AllowedDestinations", o => $"\"{o.Push.AllowedDestinations}\"", _ => DestinationList.Expected,
             o => DestinationList.Parse(o.Push.AllowedDestinations) is not null),
         OptionRule.Number("Gateways.ClientsMax", o => o.Gateways.ClientsMax, 1, 4096),

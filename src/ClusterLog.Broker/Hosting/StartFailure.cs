@@ -31,5 +31,6 @@ internal static class StartFailure
         + (options.Kafka.Listen is { } kafka ? $", Kafka {kafka}" : "")
         + (options.Amqp.Listen is { } amqp ? $", AMQP {amqp}" : "")
         + (options.Amqp.Management.Listen is { } management ? $", RabbitMQ management {management}" : "")
-        + (options.Aws.Listen is { } aws ? $", SQS and SNS {aws}" : "");
+        + (options.Aws.Listen is { } aws ? $", SQS and SNS {aws}" : "")
+        + (options.SchemaRegistry.Listen is { } registry ? $", schema registry {registry}" : "");
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ClusterLog.Client.Administration;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
@@ -194,6 +195,10 @@ public sealed partial class SchemaAdmin
             async batch => (await CallAsync<EncodePayloadsRequest, EncodePayloadsResponse>(
                 new(batch), cancellationToken).ConfigureAwait(false)).Results);
 
+    /// <summary>As <see cref="ListAsync"/>, but holds only one page in memory.</summary>
+    internal IAsyncEnumerable<SubjectVersion> EnumerateAsync(SchemaQuery query, CancellationToken cancellationToken) =>
+        EnumeratePagesAsync(new(query, null, "", 0), cancellationToken);
+
     private static void Validate(string subject, SchemaDefinition schema)
     {
         ArgumentNullException.ThrowIfNull(subject);
@@ -204,24 +209,31 @@ public sealed partial class SchemaAdmin
         (await CallAsync<GetSchemaRequest, GetSchemaResponse>(request, cancellationToken).ConfigureAwait(false)).Found;
 
     private async Task<IReadOnlyList<SubjectVersion>> ListPagesAsync(
-        ListSchemasRequest request, CancellationToken cancellationToken)
+        ListSchemasRequest request, CancellationToken cancellationToken) =>
+        await EnumeratePagesAsync(request, cancellationToken).ToListAsync(cancellationToken).ConfigureAwait(false);
+
+    private async IAsyncEnumerable<SubjectVersion> EnumeratePagesAsync(
+        ListSchemasRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var versions = new List<SubjectVersion>();
         while (true)
         {
             var page = await CallAsync<ListSchemasRequest, ListSchemasResponse>(request, cancellationToken)
                 .ConfigureAwait(false);
-            versions.AddRange(page.Versions);
+            foreach (var version in page.Versions)
+            {
+                yield return version;
+            }
+
             if (!page.HasMore)
             {
-                return versions;
+                yield break;
             }
 
             request = request with
             {
                 Query = request.Query with { Offset = 0, Limit = request.Query.Limit - page.Versions.Count },
-                AfterSubject = versions[^1].Subject,
-                AfterVersion = versions[^1].Version,
+                AfterSubject = page.Versions[^1].Subject,
+                AfterVersion = page.Versions[^1].Version,
             };
         }
     }

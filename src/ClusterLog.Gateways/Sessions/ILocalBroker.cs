@@ -1,6 +1,7 @@
 using System.Net;
 using ClusterLog.Client;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Transports;
 
@@ -14,6 +15,9 @@ internal interface ILocalBroker
 
     /// <summary>Connects to the brokers with TLS and without a client certificate; null for plaintext.</summary>
     Dialer? Dialer { get; }
+
+    /// <summary>The random id that the cluster got when it was founded.</summary>
+    long ClusterId { get; }
 
     /// <summary>Whether its metadata has caught up since the start, and it is not stopping.</summary>
     bool IsServing { get; }
@@ -75,6 +79,12 @@ internal interface ILocalBroker
 
     /// <summary>A topic's max.record.bytes; null or -1 if it has none.</summary>
     long? MaxRecordBytesOf(string topic);
+
+    /// <summary>
+    /// Resolves a schema id from this broker's memory, with the caller's rights. Null if that does not succeed at once:
+    /// then a native request decides, and reports and audits any failure.
+    /// </summary>
+    SubjectVersion? FindSchema(GatewayCaller caller, int id);
 
     /// <summary>Whether a resource with this name belongs to a tenant.</summary>
     bool HasTenant(string resource);

@@ -24,7 +24,7 @@ internal static class OpenListeners
         ListenAddress?[] others =
         [
             options.Kafka.Listen, options.Amqp.Listen, options.Amqp.Management.Listen, options.Aws.Listen,
-            .. options.External.Enabled.Select(static one => one.Listen),
+            options.SchemaRegistry.Listen, .. options.External.Enabled.Select(static one => one.Listen),
         ];
         foreach (var address in others.OfType<ListenAddress>())
         {

@@ -8,7 +8,8 @@ internal static class WebSettingTable
         Setting.Choice("Web.Mode", "--web", "Api serves the HTTP API on the HTTP port. Console serves the API and the web console.",
             o => o.Broker.Web.Mode, (o, v) => o.Broker.Web.Mode = v),
         Setting.Text("Web.AllowedHosts", null,
-            "Comma-separated host names of the API, the console and RabbitMQ's management API, such as *.example.com. "
+            "Comma-separated host names of the API, the console, RabbitMQ's management API and, for callers without "
+            + "a login, the schema registry, such as *.example.com. "
             + "IP addresses, localhost and the advertised host are always allowed.",
             o => o.Web.AllowedHosts, (o, v) => o.Web.AllowedHosts = v),
         Setting.Number("Web.ClientsMax", null, "Maximum callers that the API and console serve at once. Further ones get 429.",

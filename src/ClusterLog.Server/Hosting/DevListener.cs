@@ -13,6 +13,7 @@ internal sealed record DevListener(string Name, int PortOffset, int UsualPort, (
         new("Kafka", 3, 9092, ("bootstrap.servers=", "bootstrap.servers="), static broker => broker.Kafka),
         new("AMQP", 4, 5672, ("amqp://", "amqps://"), static broker => broker.Amqp),
         new("SQS and SNS", 5, 9324, ("http://", "https://"), static broker => broker.Aws),
+        new("Schema registry", 6, 8081, ("http://", "https://"), static broker => broker.SchemaRegistry),
         new("RabbitMQ management API", 9, 15672, ("http://", "https://"), static broker => broker.Amqp.Management),
     ];
 

@@ -3,6 +3,7 @@ using ClusterLog.Aws;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Gateways;
 using ClusterLog.Gateways.Sessions;
+using ClusterLog.SchemaRegistry;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Server.Hosting;
@@ -13,7 +14,8 @@ internal static class GatewayHosting
     public static void AddTo(BrokerOptions options)
     {
         var hasAmqp = (options.Amqp.Listen ?? options.Amqp.Management.Listen) is not null;
-        if (hasAmqp || options.Aws.Listen is not null || options.Push.AllowedDestinations.Length > 0)
+        var hasHttp = (options.Aws.Listen ?? options.SchemaRegistry.Listen) is not null;
+        if (hasAmqp || hasHttp || options.Push.AllowedDestinations.Length > 0)
         {
             options.AddHttpServices += services => GatewaySetup.AddServices(
                 services.AddSingleton<ILocalBroker, LocalBroker>(),
@@ -37,6 +39,13 @@ internal static class GatewayHosting
         }
 
         ManagementHosting.AddTo(options);
+        if (options.SchemaRegistry.Listen is { } registry)
+        {
+            options.AddHttpServices += services =>
+                RegistrySetup.AddServices(services, new(WebHosting.AllowedHostsOf(options, registry)));
+            options.Gateways.SchemaRegistryHandler = static services => RegistrySetup.CreateHandler(services);
+        }
+
         if (options.Aws is { Listen: not null } aws)
         {
             options.AddHttpServices += services =>

@@ -7,6 +7,7 @@ using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Authentication;
+using ClusterLog.Broker.Services.Schemas;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Tiering;
@@ -14,6 +15,7 @@ using ClusterLog.Client;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Transports;
 using ClusterLog.Raft;
@@ -26,6 +28,8 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
     public string ClientAddress => broker.ClientAddress().ToString();
 
     public Dialer? Dialer => broker.Dialer;
+
+    public long ClusterId => Services.Metadata.Snapshot.ClusterId;
 
     public bool IsServing => Services.Metadata.HasCaughtUp && !Services.IsStopping;
 
@@ -88,6 +92,9 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     public long? MaxRecordBytesOf(string topic) =>
         Services.Metadata.Snapshot.Topics.GetValueOrDefault(topic)?.Config.MaxRecordBytes;
+
+    public SubjectVersion? FindSchema(GatewayCaller caller, int id) =>
+        LocalSchemaLookup.Find(Services, caller.Session.User, caller.Address, id);
 
     public bool HasTenant(string resource) => Security.Tenants.Of(resource) is not null;
 

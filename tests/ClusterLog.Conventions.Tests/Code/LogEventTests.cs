@@ -20,6 +20,7 @@ public class LogEventTests
         ["ClusterLog.Amqp"] = (9100, 9199),
         ["ClusterLog.Aws"] = (9200, 9299),
         ["ClusterLog.Backup"] = (9300, 9399),
+        ["ClusterLog.SchemaRegistry"] = (9400, 9499),
     };
 
     private static readonly LogEvent[] Events = SourceFile.All.SelectMany(Find).ToArray();

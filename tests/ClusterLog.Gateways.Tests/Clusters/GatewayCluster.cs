@@ -76,6 +76,7 @@ internal sealed class GatewayCluster : IAsyncDisposable
                 Management = { Listen = new(Host, cluster.ReservePort()) },
             },
             Aws = { Listen = new(Host, cluster.ReservePort()) },
+            SchemaRegistry = { Listen = new(Host, cluster.ReservePort()) },
         });
         if (isSecure)
         {
@@ -117,6 +118,9 @@ internal sealed class GatewayCluster : IAsyncDisposable
 
     public string ManagementUrl(int broker = 1) =>
         $"{(CaFile is null ? "http" : "https")}://{Brokers[broker - 1].Options.Amqp.Management.Listen}";
+
+    public string RegistryUrl(int broker = 1) =>
+        $"{(CaFile is null ? "http" : "https")}://{Brokers[broker - 1].Options.SchemaRegistry.Listen}";
 
     public string AwsUrl(int broker = 1) => $"{(CaFile is null ? "http" : "https")}://{Brokers[broker - 1].Options.Aws.Listen}";
 

@@ -67,6 +67,19 @@ public sealed class CertificateLoginTests : IDisposable
     }
 
     [Theory]
+    [InlineData(true, HttpStatusCode.OK)]
+    [InlineData(false, HttpStatusCode.Unauthorized)]
+    public async Task Certificate_OnTheSchemaRegistry_LogsInIfThatIsEnabled(bool isEnabled, HttpStatusCode expected)
+    {
+        await using var cluster = await StartClusterAsync(login => login.SchemaRegistry = isEnabled);
+        using var http = CreateHttp(cluster, Issue("admin", _pki.Ours), _pki.Ours);
+
+        using var response = await http.GetAsync($"{cluster.RegistryUrl()}/subjects", Cancellation);
+
+        Assert.Equal(expected, response.StatusCode);
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Certificate_ByDefaultOrWithLoginOff_LogsInOnlyOnTheClientPortOrNowhere(bool isDefault)

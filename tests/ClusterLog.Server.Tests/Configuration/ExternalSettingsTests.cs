@@ -54,6 +54,7 @@ public sealed class ExternalSettingsTests
     [InlineData("Kafka")]
     [InlineData("Amqp")]
     [InlineData("Aws")]
+    [InlineData("SchemaRegistry")]
     public void Load_AddressOfAnotherProtocol_NamesBothSettings(string other)
     {
         var errors = string.Join('\n', Load("Client", "127.0.0.1:9500", "a{id}:1", sharedWith: other).Errors);

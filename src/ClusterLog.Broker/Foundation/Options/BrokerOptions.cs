@@ -124,6 +124,8 @@ internal sealed class BrokerOptions
 
     public AwsSettings Aws { get; } = new();
 
+    public GatewayListenerOptions SchemaRegistry { get; } = new();
+
     public GatewaySettings Gateways { get; } = new();
 
     public PushSettings Push { get; } = new();

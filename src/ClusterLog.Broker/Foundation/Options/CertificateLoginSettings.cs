@@ -12,6 +12,9 @@ internal sealed class CertificateLoginSettings
     /// <summary>Whether the HTTP port asks for a certificate. Browsers may then prompt for one.</summary>
     public bool Http { get; set; }
 
+    /// <summary>Whether the schema registry's port asks for a certificate.</summary>
+    public bool SchemaRegistry { get; set; }
+
     /// <summary>If set, only certificates that one of these CAs issued directly log in.</summary>
     public string IssuersFile { get; set; } = string.Empty;
 
@@ -32,6 +35,11 @@ internal sealed class CertificateLoginSettings
             _ => "true",
             _ => "false, unless Tls.HttpMode, Authentication.Mode and a client CA are set",
             o => !o.Tls.Login.Http || CanLogIn(o, o.Tls.HttpMode)),
+        new(
+            "Tls.Login.SchemaRegistry",
+            _ => "true",
+            _ => "false, unless Tls.ClientMode, Authentication.Mode and a client CA are set",
+            o => !o.Tls.Login.SchemaRegistry || CanLogIn(o, o.Tls.ClientMode)),
         new(
             "Tls.Login.IssuersFile",
             o => $"\"{o.Tls.Login.IssuersFile}\"",

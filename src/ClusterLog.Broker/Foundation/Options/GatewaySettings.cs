@@ -20,4 +20,7 @@ internal sealed class GatewaySettings
 
     /// <summary>Serves SQS and SNS requests. The hosting process sets it; not a setting.</summary>
     internal Func<IServiceProvider, RequestDelegate>? AwsHandler { get; set; }
+
+    /// <summary>Serves the schema registry's REST API. The hosting process sets it; not a setting.</summary>
+    internal Func<IServiceProvider, RequestDelegate>? SchemaRegistryHandler { get; set; }
 }

@@ -15,6 +15,7 @@ internal static class ListenerList
         ("AMQP clients", options.Amqp.Listen),
         ("RabbitMQ management clients", options.Amqp.Management.Listen),
         ("SQS and SNS clients", options.Aws.Listen),
+        ("schema registry clients", options.SchemaRegistry.Listen),
     ];
 
     /// <summary>The rule that an optional listener does not share its address.</summary>

@@ -1,0 +1,97 @@
+using System.Globalization;
+using System.Text.Json;
+
+namespace ClusterLog.SchemaRegistry.Wire;
+
+/// <summary>
+/// A JSON object of a request. As at Confluent, a null field counts as absent and unknown fields are ignored.
+/// </summary>
+internal readonly struct RequestJson(JsonElement element)
+{
+    public const int DepthMax = 64;
+
+    /// <summary>Parses a body, which is valid only while <paramref name="read"/> runs.</summary>
+    public static T Read<T>(ReadOnlyMemory<byte> body, Func<RequestJson, T> read)
+    {
+        try
+        {
+            var content = body.Span is [0xEF, 0xBB, 0xBF, ..] ? body[3..] : body;
+            using var document = JsonDocument.Parse(content, new() { MaxDepth = DepthMax });
+            return read(ObjectOf(document.RootElement, "The body"));
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            // Strings are decoded when they are read, so invalid UTF-8 and lone surrogates fail only then.
+            throw new RegistryException(400, $"The body is not valid JSON: {error.Message}");
+        }
+    }
+
+    public string? Text(string name) => Find(name) switch
+    {
+        null => null,
+        { ValueKind: JsonValueKind.String } value => value.GetString(),
+        _ => throw WrongType($"'{name}'", "a string"),
+    };
+
+    public int? Number(string name) => Find(name) switch
+    {
+        null => null,
+        { ValueKind: JsonValueKind.Number } value when value.TryGetInt32(out var number) => number,
+        { ValueKind: JsonValueKind.String } value
+            when int.TryParse(value.GetString(), CultureInfo.InvariantCulture, out var number) => number,
+        _ => throw WrongType($"'{name}'", "a whole number"),
+    };
+
+    public bool? Flag(string name) => Find(name) switch
+    {
+        null => null,
+        { ValueKind: JsonValueKind.True or JsonValueKind.False } value => value.GetBoolean(),
+        { ValueKind: JsonValueKind.String } value when bool.TryParse(value.GetString(), out var flag) => flag,
+        _ => throw WrongType($"'{name}'", "true or false"),
+    };
+
+    /// <summary>The JSON text of an object; empty if the field is absent.</summary>
+    public string RawObject(string name) => Find(name) switch
+    {
+        null => "",
+        { ValueKind: JsonValueKind.Object } value => value.GetRawText(),
+        _ => throw WrongType($"'{name}'", "an object"),
+    };
+
+    public IEnumerable<RequestJson> Objects(string name) => Find(name) switch
+    {
+        null => [],
+        { ValueKind: JsonValueKind.Array } value =>
+            value.EnumerateArray().Select(item => ObjectOf(item, $"Each item of '{name}'")),
+        _ => throw WrongType($"'{name}'", "an array"),
+    };
+
+    /// <summary>Fails if one of the fields asks for something. Clients also send them with empty values.</summary>
+    public void Refuse(int code, string reason, params ReadOnlySpan<string> names)
+    {
+        foreach (var name in names)
+        {
+            if (Find(name) is { } value && !IsEmpty(value))
+            {
+                throw new RegistryException(code, $"'{name}' is not supported: {reason}");
+            }
+        }
+    }
+
+    private static bool IsEmpty(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Null or JsonValueKind.False => true,
+        JsonValueKind.String => value.ValueEquals(""u8),
+        JsonValueKind.Array => value.GetArrayLength() == 0,
+        JsonValueKind.Object => value.EnumerateObject().All(static member => IsEmpty(member.Value)),
+        _ => false,
+    };
+
+    private static RequestJson ObjectOf(JsonElement value, string what) =>
+        value.ValueKind == JsonValueKind.Object ? new(value) : throw WrongType(what, "a JSON object");
+
+    private static RegistryException WrongType(string what, string expected) => new(400, $"{what} must be {expected}.");
+
+    private JsonElement? Find(string name) =>
+        element.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null ? value : null;
+}
