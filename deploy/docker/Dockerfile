@@ -36,6 +36,7 @@ ENV PATH=/opt/clusterlog:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin
     CLUSTERLOG__HttpListen=0.0.0.0:9402 \
     CLUSTERLOG__DataDirectory=/var/lib/clusterlog
 # For Kafka clients, set CLUSTERLOG__Kafka__Listen=0.0.0.0:9403 and CLUSTERLOG__Kafka__Advertised, and publish that port.
+# For the schema registry, set CLUSTERLOG__SchemaRegistry__Listen=0.0.0.0:9406.
 EXPOSE 9400 9401 9402
 VOLUME /var/lib/clusterlog
 STOPSIGNAL SIGTERM

@@ -33,6 +33,7 @@ security:
     enabled: true
     amqp: false
     http: false
+    schemaRegistry: false
     # commonname (the default), subject, dns, uri or email.
     userFrom: ""
     userRules: ""
@@ -48,6 +49,7 @@ listeners:
   aws: {enabled: false, port: 9405, servicePort: 9324, nodePortBase: 31300, setting: Aws.}
   # RabbitMQ's management API. NServiceBus expects servicePort 15671 with TLS.
   management: {enabled: false, port: 9409, servicePort: 15672, nodePortBase: 31600, setting: Amqp.Management.}
+  schema-registry: {enabled: false, port: 9406, servicePort: 8081, nodePortBase: 31900, setting: SchemaRegistry.}
 
 # One Service per broker, for clients outside Kubernetes. {id} in host and annotations is the broker id.
 external:

@@ -1,4 +1,4 @@
-# ../development with the listeners for AMQP, RabbitMQ's management API, and SQS and SNS.
+# ../development with the listeners for AMQP, RabbitMQ's management API, SQS and SNS, and the schema registry.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 
@@ -8,3 +8,4 @@ resources:
 components:
   - ../gateways
   - ../management
+  - ../schema-registry

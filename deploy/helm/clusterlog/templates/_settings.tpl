@@ -46,6 +46,7 @@ Tls.KeyFile: /etc/clusterlog/tls/tls.key
 Tls.Login.Enabled: {{ eq (toJson .enabled) "false" | ternary "false" "" }}
 Tls.Login.Amqp: {{ .amqp | default "" }}
 Tls.Login.Http: {{ .http | default "" }}
+Tls.Login.SchemaRegistry: {{ .schemaRegistry | default "" }}
 Tls.Login.UserFrom: {{ quote .userFrom }}
 Tls.Login.UserRules: {{ quote .userRules }}
 {{- end }}
@@ -59,7 +60,8 @@ Encryption.KeyFile: /etc/clusterlog/secrets/master.key
 {{- if .Values.console.enabled }}
 Web.Mode: console
 {{- end }}
-{{- if or .Values.console.enabled (dig "management" "enabled" false .Values.listeners) }}
+{{- $hasRegistry := dig "schema-registry" "enabled" false .Values.listeners }}
+{{- if or .Values.console.enabled (dig "management" "enabled" false .Values.listeners) $hasRegistry }}
 {{- $service := print $name ".$(NAMESPACE)" }}
 Web.AllowedHosts: {{ list $name $service (print $service ".svc") (print $service ".svc.cluster.local") .Values.console.ingress.host | compact | join "," }}
 {{- end }}
