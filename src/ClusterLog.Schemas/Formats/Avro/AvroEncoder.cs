@@ -35,18 +35,11 @@ internal sealed class AvroEncoder
         }
     }
 
-    /// <summary>Returns whether a reader can use the field's default. Throws if Java's parser rejects it.</summary>
+    /// <summary>Returns whether a reader can use the field's default.</summary>
     public bool CheckDefault(AvroField field)
     {
         _output.Truncate(0);
-        if (Write(field.Type, field.Default!.Value, AvroJsonForm.Default, 0) is null)
-        {
-            return true;
-        }
-
-        return Write(field.Type, field.Default.Value, AvroJsonForm.LooseDefault, 0) is { } problem
-            ? throw new SchemaException($"A default is invalid. {problem.InField(field.Name)}")
-            : false;
+        return Write(field.Type, field.Default!.Value, AvroJsonForm.Default, 0) is null;
     }
 
     private AvroProblem? Write(AvroType type, JsonElement value, AvroJsonForm form, int depth)
@@ -92,11 +85,10 @@ internal sealed class AvroEncoder
             }
         }
 
-        var defaultForm = form == AvroJsonForm.Value ? AvroJsonForm.Default : form;
         foreach (var (index, field) in record.Fields.Index())
         {
             var problem = given[index] is { } member ? Write(field.Type, member, form, depth)
-                : field.Default is { } fallback ? Write(field.Type, fallback, defaultForm, depth)
+                : field.Default is { } fallback ? Write(field.Type, fallback, AvroJsonForm.Default, depth)
                 : Fail("it is missing and has no default");
             if (problem is not null)
             {

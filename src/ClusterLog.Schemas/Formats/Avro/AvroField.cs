@@ -21,8 +21,8 @@ internal sealed class AvroField(string name, AvroType type)
     public JsonElement? Default { get; init; }
 
     /// <summary>
-    /// Whether a reader can use <see cref="Default"/>. Java's parser accepts some that it cannot, such as a string that
-    /// is not a symbol of the enum.
+    /// Whether a reader can use <see cref="Default"/>. Other registries accept defaults that do not fit the type, such
+    /// as null for a string, so schemas in use have them.
     /// </summary>
     public bool HasUsableDefault { get; set; }
 }

@@ -8,7 +8,4 @@ internal enum AvroJsonForm
 
     /// <summary>A field's default: unions are not wrapped, and logical types have no form of their own.</summary>
     Default,
-
-    /// <summary>A default as Java's parser checks it: any string will do for an enum, bytes or a fixed type.</summary>
-    LooseDefault,
 }

@@ -26,9 +26,6 @@ internal static class AvroScalars
             case (AvroKind.String, JsonValueKind.String):
                 output.WriteWithLength(Encoding.UTF8.GetBytes(value.GetString()!));
                 return true;
-            case (AvroKind.Enum or AvroKind.Bytes or AvroKind.Fixed, JsonValueKind.String)
-                when form == AvroJsonForm.LooseDefault:
-                return true;
             case (AvroKind.Enum, JsonValueKind.String):
                 var index = type.IndexOf(value.GetString()!);
                 return TryWriteInteger(type, index < 0 ? null : index, output);
@@ -77,7 +74,7 @@ internal static class AvroScalars
         }
 
         output.WriteBits(bits ?? 0, AvroFloats.SizeOf(type));
-        return bits is not null || (form == AvroJsonForm.LooseDefault && !isString);
+        return bits is not null;
     }
 
     private static byte[]? ParseBytes(AvroType type, AvroLogicalType? logical, JsonElement value)

@@ -26,10 +26,11 @@ public sealed class AvroSchemaTests
     [Theory]
     [InlineData("'type':['null','string'],'default':'second branch'")]
     [InlineData("'type':'double','default':'NaN'")]
+    [InlineData("'type':'string','default':null")]
     [InlineData("'type':'long','default':9007199254740993,'order':'ignore','aliases':['b'],'logicalType':'date'")]
     [InlineData("'type':{'type':'enum','name':'E','symbols':['A']},'default':'not a symbol'")]
     [InlineData("'type':{'type':'int','connect.parameters':{'b':'1','a':'2'},'connect.default':0},'default':0")]
-    public void Parse_FieldThatJavaAccepts_KeepsIt(string attributes) =>
+    public void Parse_FieldThatOtherRegistriesAccept_KeepsIt(string attributes) =>
         Parse_CanonicalText_KeepsIt(AvroText.Record($"{{'name':'a',{attributes}}}"));
 
     [Theory]
@@ -57,9 +58,6 @@ public sealed class AvroSchemaTests
     [InlineData("{'name':'1a','type':'int'}", "not a valid name")]
     [InlineData("{'name':'a','type':'integer'}", "Field a: The type 'integer'")]
     [InlineData("{'name':'a','type':'int','order':'up'}", "order")]
-    [InlineData("{'name':'a','type':'string','default':null}", "Field a: expected string")]
-    [InlineData("{'name':'a','type':'int','default':2147483648}", "Field a: expected int")]
-    [InlineData("{'name':'a','type':'R','default':{}}", "deeper")]
     [InlineData("{'name':'a','type':{'type':'record','name':'R','fields':[]}}", "two different definitions")]
     public void Parse_InvalidField_SaysWhy(string fields, string reason) =>
         Parse_InvalidType_SaysWhy(AvroText.Record(fields), reason);
