@@ -1,0 +1,83 @@
+using System.Buffers.Text;
+using Google.Protobuf.Reflection;
+
+namespace ClusterLog.Schemas.Formats.Protobuf;
+
+/// <summary>Converts descriptors and their options to and from the binary format.</summary>
+internal static class DescriptorCodec
+{
+    /// <summary>Returns null if the text is not base64.</summary>
+    public static FileDescriptorProto? TryRead(string text)
+    {
+        var trimmed = text.Trim();
+        if (trimmed.Length == 0 || trimmed.Contains(' ') || !Base64.IsValid(trimmed))
+        {
+            return null;
+        }
+
+        // Validation also limits the nesting before the library recurses.
+        var bytes = Convert.FromBase64String(trimmed);
+        var file = new FileDescriptorProto();
+        if (new PayloadValidator(BuiltInFiles.Standard).Validate(TypeOf(file), bytes, depth: 1) is { } problem)
+        {
+            throw new SchemaException($"The schema is neither .proto text nor a base64 file descriptor. {problem}");
+        }
+
+        Merge(bytes, file);
+        return file;
+    }
+
+    /// <summary>The message in descriptor.proto that one of the library's objects stands for.</summary>
+    public static MessageType TypeOf(object value) =>
+        BuiltInFiles.Standard.Find<MessageType>("google.protobuf." + value.GetType().Name)!;
+
+    public static void Merge(ReadOnlySpan<byte> bytes, object target)
+    {
+        try
+        {
+            using var stream = new MemoryStream(bytes.ToArray());
+            FileDescriptorSet.Serializer.Deserialize(stream, target, target.GetType());
+        }
+        catch (Exception e) when (e is ProtoBuf.ProtoException or OverflowException or IOException
+            or InvalidOperationException)
+        {
+            throw new SchemaException("The schema's descriptor has a value that is out of range.", e);
+        }
+    }
+
+    public static byte[] Write(object value)
+    {
+        using var stream = new MemoryStream();
+        FileDescriptorSet.Serializer.Serialize(stream, value);
+        return stream.ToArray();
+    }
+
+    /// <summary>Returns the descriptor for clients.</summary>
+    public static byte[] WriteFile(FileDescriptorProto file)
+    {
+        foreach (var scope in Declarations.Of(file).Where(scope => scope.Fields.Exists(field => field.Proto3Optional)))
+        {
+            NameSyntheticOneofs(scope.Message!);
+        }
+
+        return Write(file);
+    }
+
+    /// <summary>Chooses the names as protoc does, so that they do not collide with a field or another oneof.</summary>
+    private static void NameSyntheticOneofs(DescriptorProto message)
+    {
+        var optional = message.Fields.FindAll(field => field.Proto3Optional);
+        var declared = message.OneofDecls.SkipLast(optional.Count).Select(oneof => oneof.Name);
+        var taken = message.Fields.Select(field => field.Name).Concat(declared).ToHashSet();
+        foreach (var field in optional)
+        {
+            var name = field.Name.StartsWith('_') ? field.Name : "_" + field.Name;
+            while (!taken.Add(name))
+            {
+                name = "X" + name;
+            }
+
+            message.OneofDecls[field.OneofIndex].Name = name;
+        }
+    }
+}

@@ -1,0 +1,106 @@
+using System.Buffers;
+using System.Text.Json;
+
+namespace ClusterLog.Schemas.Formats.Protobuf;
+
+/// <summary>One .proto file with its imports. docs/reference/schemas/protobuf.md describes the rules.</summary>
+internal sealed class ProtobufSchema : ParsedSchema
+{
+    private readonly ProtoFile _file;
+    private readonly TypeSet _types;
+    private readonly byte[] _descriptor;
+
+    private ProtobufSchema(LoadedFile loaded, TypeSet types, string text)
+    {
+        _file = loaded.File;
+        _types = types;
+        _descriptor = DescriptorCodec.WriteFile(loaded.Descriptor);
+        Text = text;
+        var normalized = new SchemaPrinter(loaded, types, normalize: true).Print();
+        NormalizedText = normalized == text ? text : normalized;
+    }
+
+    public override string Text { get; }
+
+    public override string NormalizedText { get; }
+
+    /// <summary>Parses .proto text or a base64 <c>FileDescriptorProto</c>.</summary>
+    /// <exception cref="SchemaException">The schema is invalid or exceeds a limit.</exception>
+    public static ProtobufSchema Parse(string text, IReadOnlyList<ReferencedSchema> references)
+    {
+        if (references.Count > SchemaLimits.ReferencesMax)
+        {
+            throw new SchemaException($"The schema has more than {SchemaLimits.ReferencesMax} references.");
+        }
+
+        var (loaded, types, printed) = Load(text, references);
+        if (printed != text)
+        {
+            // Everything is derived from the printed text, so every broker gets the same result from the stored form.
+            // This also applies the parser's checks to a descriptor.
+            (loaded, types, printed) = Load(printed, references);
+        }
+
+        return new(loaded, types, printed);
+    }
+
+    public override string Format(string format) =>
+        string.Equals(format, "serialized", StringComparison.OrdinalIgnoreCase)
+            ? Convert.ToBase64String(_descriptor)
+            : Text;
+
+    public override IReadOnlyList<string> FindReadProblems(ParsedSchema writer) => writer is ProtobufSchema other
+        ? new Compatibility(_types).FindProblems(_file, other._file)
+        : ["The writer's schema is not a Protobuf schema."];
+
+    public override string? Validate(ReadOnlySpan<byte> payload) => Open(ref payload, out _);
+
+    public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter output)
+    {
+        if (Open(ref payload, out var type) is { } problem)
+        {
+            throw new SchemaException(problem);
+        }
+
+        new JsonDecoder(_types, output).WriteMessage(type!, payload.ToArray(), depth: 1);
+    }
+
+    public override void Encode(JsonElement value, string? messageName, IBufferWriter<byte> output)
+    {
+        var writer = new WireWriter();
+        var type = MessageIndexes.Write(_file, messageName, writer);
+        new JsonEncoder(_types, type, writer).Write(value);
+        output.Write(writer.Written);
+    }
+
+    private static (LoadedFile, TypeSet, string) Load(string text, IReadOnlyList<ReferencedSchema> references)
+    {
+        var loader = new SchemaLoader();
+        foreach (var reference in references)
+        {
+            loader.LoadReference(reference);
+        }
+
+        var loaded = loader.Load(name: "", text);
+        return (loaded, loader.Types, new SchemaPrinter(loaded, loader.Types, normalize: false).Print());
+    }
+
+    /// <summary>Removes the message indexes and validates the rest. Returns null, or the problem.</summary>
+    private string? Open(ref ReadOnlySpan<byte> payload, out MessageType? type)
+    {
+        if (MessageIndexes.Read(_file.Messages, ref payload, out type, out var alternative) is { } invalid)
+        {
+            return invalid;
+        }
+
+        var validator = new PayloadValidator(_types);
+        var problem = validator.Validate(type!, payload, depth: 1);
+        if (problem is not null && alternative is not null && validator.Validate(alternative, payload, 1) is null)
+        {
+            type = alternative;
+            return null;
+        }
+
+        return problem;
+    }
+}

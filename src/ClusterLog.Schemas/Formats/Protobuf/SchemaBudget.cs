@@ -1,0 +1,47 @@
+using System.Text;
+
+namespace ClusterLog.Schemas.Formats.Protobuf;
+
+/// <summary>Counts the work for one schema and its references, and throws at a limit.</summary>
+internal sealed class SchemaBudget
+{
+    private long _bytes;
+    private long _pairs;
+    private long _nameChars;
+
+    public static SchemaException TooLarge() => new($"The schema is larger than {SchemaLimits.SchemaBytesMax} bytes.");
+
+    public void AddFile(string text)
+    {
+        var bytes = Encoding.UTF8.GetByteCount(text);
+        if (bytes > SchemaLimits.SchemaBytesMax)
+        {
+            throw TooLarge();
+        }
+
+        if ((_bytes += bytes) > SchemaLimits.ResolvedBytesMax)
+        {
+            throw new SchemaException(
+                $"The schema and its references are larger than {SchemaLimits.ResolvedBytesMax} bytes.");
+        }
+    }
+
+    public void AddDeclarationPairs(long count)
+    {
+        if ((_pairs += count) > ProtobufLimits.DeclarationPairsMax)
+        {
+            throw new SchemaException(
+                "The schema has too many declarations in one message or file. "
+                + "The limit equals one message of 10,000 fields, or 100 messages of 1,000.");
+        }
+    }
+
+    public void AddName(string fullName)
+    {
+        if ((_nameChars += fullName.Length) > ProtobufLimits.NameCharsTotalMax)
+        {
+            throw new SchemaException(
+                $"The schema's full names have more than {ProtobufLimits.NameCharsTotalMax} characters in total.");
+        }
+    }
+}
