@@ -27,7 +27,7 @@ internal sealed class JsonSchemaDocument : ParsedSchema
 
     public override string NormalizedText => _normalizedText ??= JsonText.SortKeys(_source);
 
-    /// <exception cref="SchemaException">The schema is invalid, exceeds a limit or has an unknown reference.</exception>
+    /// <exception cref="SchemaException">The schema is invalid or exceeds a limit.</exception>
     public static JsonSchemaDocument Parse(string text, IReadOnlyList<ReferencedSchema> references)
     {
         var bytes = references.Sum(reference => (long)Encoding.UTF8.GetByteCount(reference.Text));

@@ -87,9 +87,10 @@ internal sealed class CompatibilityCheck
     private static Problem WrongType(JsonTypes refused, SchemaNode reader)
     {
         var allowed = refused == JsonTypes.All ? "any value" : JsonValues.Describe(refused);
+        var accepted = JsonValues.Describe(reader.PossibleTypes);
         return reader.PossibleTypes == JsonTypes.None
             ? new("the writer allows a value here, but the reader does not")
-            : new($"the writer allows {allowed}, but the reader only {JsonValues.Describe(reader.PossibleTypes)} (type)");
+            : new($"the writer allows {allowed}, but the reader only {accepted} (type)");
     }
 
     /// <summary>Splits the writer's unions only if its other keywords are not enough.</summary>

@@ -90,7 +90,7 @@ internal sealed class SchemaClasses
         return _entries[node.Resolved];
     }
 
-    /// <summary>Splits the classes of nodes whose subschemas changed class, and returns the nodes to look at next.</summary>
+    /// <summary>Splits the classes of nodes whose subschemas changed class. Returns the nodes to check next.</summary>
     private HashSet<Entry> Refine(HashSet<Entry> changed)
     {
         _budget.Spend(changed.Sum(entry => 1L + (entry.Children.Length / 8)));

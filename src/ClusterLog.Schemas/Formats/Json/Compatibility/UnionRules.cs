@@ -5,6 +5,8 @@ namespace ClusterLog.Schemas.Formats.Json.Compatibility;
 /// <summary>Compares a writer's values of one type with a reader's anyOf, oneOf, not and if.</summary>
 internal sealed class UnionRules(CompatibilityCheck check, ValueSet writer, SchemaNode reader, JsonTypes type)
 {
+    private string TypeName => JsonValues.Describe(type);
+
     public IEnumerable<Problem> Compare()
     {
         var problems = CompareUnion(reader.AnyOf, "anyOf").Concat(CompareUnion(reader.OneOf, "oneOf"));
@@ -28,28 +30,39 @@ internal sealed class UnionRules(CompatibilityCheck check, ValueSet writer, Sche
 
         check.Sets.Budget.Spend(union.Length / 8);
         var branches = union.Where(branch => branch.PossibleTypes.HasFlag(type) && !writer.Excludes(branch)).ToList();
+        if (type == JsonTypes.Object)
+        {
+            branches.RemoveAll(branch => writer.HasOtherTagThan(check.Sets.Of(branch)));
+        }
+
         var match = branches.FindIndex(writer.Implies) is >= 0 and var same ? same : branches.FindIndex(Fits);
         if (match < 0)
         {
-            var closest = branches.Count == 1 ? branches : branches.Where(branch => !IsDisjoint(branch));
-            return closest.Select(branch => check.Compare(writer, branch, type)).MinBy(found => found.Length) switch
-            {
-                [_, ..] found when branches.Count == 1 => found,
-                var found => [NoBranch(keyword), .. found ?? []],
-            };
+            return ExplainMiss(union, keyword);
         }
 
         branches.RemoveAt(match);
         return keyword == "oneOf" && branches.Any(AlsoMatches)
-            ? [new($"the writer's {JsonValues.Describe(type)} values can match several of the reader's branches (oneOf)")]
+            ? [new($"the writer's {TypeName} values can match several of the reader's branches (oneOf)")]
             : [];
     }
 
-    private Problem NoBranch(string keyword) =>
-        new($"no branch of the reader accepts all of the writer's {JsonValues.Describe(type)} values ({keyword})");
+    /// <summary>Gives the problems of the branch that was most likely meant for the writer's values.</summary>
+    private Problem[] ExplainMiss(SchemaNode[] union, string keyword)
+    {
+        var branches = Array.FindAll(union, branch => branch.PossibleTypes.HasFlag(type));
+        var closest = branches.Length == 1 ? branches : Array.FindAll(branches, branch => !IsDisjoint(branch));
+        var problems = (closest.Length > 0 ? closest : branches.Take(1))
+            .Select(branch => check.Compare(writer, branch, type))
+            .MinBy(found => found.Length) ?? [];
+        return branches.Length == 1 && problems.Length > 0
+            ? problems
+            : [new($"no branch of the reader accepts all of the writer's {TypeName} values ({keyword})"), .. problems];
+    }
 
     private bool HasSameBranches(SchemaNode[] first, SchemaNode[] second) =>
-        first.Length == second.Length && first.Select(check.Sets.ClassOf).SequenceEqual(second.Select(check.Sets.ClassOf));
+        first.Length == second.Length
+        && first.Select(check.Sets.ClassOf).SequenceEqual(second.Select(check.Sets.ClassOf));
 
     /// <summary>
     /// Open objects without a tag always overlap in theory, yet adding an event type to a oneOf is an everyday change

@@ -9,13 +9,16 @@ namespace ClusterLog.Schemas.Formats.Json.Compatibility;
 /// </summary>
 internal sealed class ValueSet
 {
-    private static readonly JsonElement[] NullAndBooleans = [.. JsonElement.Parse("[null,false,true]").EnumerateArray()];
+    private const int TagsMax = 8;
+    private static readonly JsonElement[] NullAndBooleans =
+        [.. JsonElement.Parse("[null,false,true]").EnumerateArray()];
 
     private readonly ValueSets _sets;
     private readonly HashSet<int> _members;
     private readonly HashSet<int> _excluded = [];
     private readonly Dictionary<JsonTypes, List<JsonElement>?> _values = [];
     private readonly Dictionary<(JsonTypes Type, int Depth), bool> _isEmpty = [];
+    private Dictionary<string, string>? _tags;
 
     public ValueSet(ValueSets sets, SchemaNode[] nodes)
     {
@@ -54,11 +57,22 @@ internal sealed class ValueSet
         .Where(node => node is { AdditionalProperties.PossibleTypes: JsonTypes.None, PatternProperties: [] })
         .MinBy(node => node.Properties.Count)?.Properties.Keys;
 
+    /// <summary>Some of the required properties that have a single value, with that value's key.</summary>
+    private Dictionary<string, string> Tags => _tags ??= Nodes.SelectMany(node => node.Properties)
+        .Where(property => property.Value.Resolved.Values is { Count: 1 } && Required.Contains(property.Key))
+        .DistinctBy(property => property.Key)
+        .Take(TagsMax)
+        .ToDictionary(property => property.Key, property => property.Value.Resolved.Values!.Keys.First());
+
     /// <summary>Whether the schema is one of those that all values match.</summary>
     public bool Implies(SchemaNode schema) => _members.Contains(_sets.ClassOf(schema));
 
     /// <summary>Whether the schema is one that no value matches, because of a <c>not</c> or <c>oneOf</c>.</summary>
     public bool Excludes(SchemaNode schema) => _excluded.Contains(_sets.ClassOf(schema));
+
+    /// <summary>A quick test that two sets share no object. It separates the branches of most unions.</summary>
+    public bool HasOtherTagThan(ValueSet other) => Tags.Any(tag =>
+        other.Tags.TryGetValue(tag.Key, out var value) && value != tag.Value);
 
     public ValueSet And(params IEnumerable<SchemaNode?> schemas) => _sets.Of(schemas.Concat(Nodes));
 
@@ -76,8 +90,14 @@ internal sealed class ValueSet
 
     public NumberBound? Bound(JsonTypes type, bool isMinimum)
     {
-        var bound = Nodes.Select(node => isMinimum ? node.Minimum : node.Maximum).Aggregate((NumberBound?)null, Tighter);
-        _sets.Budget.Spend(bound is null ? 0 : (bound.Value.Digits + Math.Min(Math.Abs(bound.Value.Exponent), 400)) / 8);
+        NumberBound? bound = null;
+        foreach (var next in Nodes.Select(node => isMinimum ? node.Minimum : node.Maximum).OfType<NumberBound>())
+        {
+            // Arithmetic on long numbers is slow.
+            _sets.Budget.Spend(1 + ((next.Value.Digits + Math.Min(Math.Abs(next.Value.Exponent), 400)) / 8));
+            bound = NumberBound.Tighter(bound, next);
+        }
+
         return type == JsonTypes.Integer ? bound?.ForIntegers() : bound;
     }
 
@@ -126,8 +146,8 @@ internal sealed class ValueSet
 
         var numbers = node is { Minimum: null, Maximum: null, MultipleOf: null };
         var strings = node.Pattern is null && node.Length == CountRange.Any;
-        var arrays = node is { PrefixItems: [], Items: null, UnevaluatedItems: null, Contains: null, UniqueItems: false }
-            && node.ItemCount == CountRange.Any;
+        var arrays = node is { PrefixItems: [], Items: null, UnevaluatedItems: null, Contains: null }
+            && !node.UniqueItems && node.ItemCount == CountRange.Any;
         var objects = node is { Properties.Count: 0, PatternProperties: [], Required: [], Dependencies.Count: 0 }
             && node is { AdditionalProperties: null, UnevaluatedProperties: null, PropertyNames: null }
             && node.PropertyCount == CountRange.Any;
@@ -137,12 +157,6 @@ internal sealed class ValueSet
 
     private static int ItemsAllowed(SchemaNode node) =>
         node.Items?.PossibleTypes == JsonTypes.None ? node.PrefixItems.Length : int.MaxValue;
-
-    private NumberBound? Tighter(NumberBound? first, NumberBound? second)
-    {
-        _sets.Budget.Spend(1 + ((second?.Value.Digits ?? 0) / 8));
-        return NumberBound.Tighter(first, second);
-    }
 
     private CountRange Intersect(Func<SchemaNode, CountRange> range) =>
         Nodes.Aggregate(CountRange.Any, (all, node) => all.Intersect(range(node)));

@@ -32,7 +32,7 @@ internal sealed class ValueSets(SchemaClasses classes, WorkBudget budget)
         var key = string.Join(',', members.Keys);
         if (!_sets.TryGetValue(key, out var set))
         {
-            budget.Spend(16 + members.Values.Sum(node => node.Required.Length + (node.OneOf.Length / 4)));
+            budget.Spend(16 + members.Values.Sum(SetupCost));
             _sets[key] = set = new(this, [.. members.Values]);
         }
 
@@ -46,7 +46,8 @@ internal sealed class ValueSets(SchemaClasses classes, WorkBudget budget)
     public List<SchemaNode> PropertySchemas(SchemaNode node, string name)
     {
         List<SchemaNode> schemas = node.Properties.TryGetValue(name, out var declared) ? [declared] : [];
-        schemas.AddRange(node.PatternProperties.Where(each => each.Pattern.IsMatch(name, budget)).Select(p => p.Schema));
+        var matching = node.PatternProperties.Where(each => each.Pattern.IsMatch(name, budget));
+        schemas.AddRange(matching.Select(each => each.Schema));
         return schemas.Count == 0 && node.AdditionalProperties is { } additional ? [additional] : schemas;
     }
 
@@ -69,6 +70,9 @@ internal sealed class ValueSets(SchemaClasses classes, WorkBudget budget)
         return restated;
     }
 
+    private static int SetupCost(SchemaNode node) =>
+        node.Required.Length + (node.OneOf.Length / 4) + (node.Properties.Count / 16);
+
     private SchemaNode Restate(SchemaNode node, bool isWriter)
     {
         var evaluators = new HashSet<SchemaNode> { node };
@@ -90,11 +94,12 @@ internal sealed class ValueSets(SchemaClasses classes, WorkBudget budget)
             each.AdditionalProperties is not null || (each != node && each.UnevaluatedProperties is not null));
         var coversItems = evaluators.Any(each => each.Items is not null || (isWriter && each.Contains is not null)
             || (each != node && each.UnevaluatedItems is not null));
+        var patterns = evaluators.SelectMany(each => each.PatternProperties);
         var any = new SchemaNode();
         return new()
         {
             Properties = evaluators.SelectMany(each => each.Properties.Keys).Distinct().ToDictionary(n => n, _ => any),
-            PatternProperties = [.. evaluators.SelectMany(each => each.PatternProperties).Select(p => (p.Pattern, any))],
+            PatternProperties = [.. patterns.Select(each => (each.Pattern, any))],
             AdditionalProperties = coversProperties ? null : node.UnevaluatedProperties,
             PrefixItems = [.. Enumerable.Repeat(any, evaluators.Max(each => each.PrefixItems.Length))],
             Items = coversItems ? null : node.UnevaluatedItems,

@@ -18,8 +18,8 @@ internal static class JsonSchemaLimits
     /// <summary>The most subschemas that are being evaluated at once, over all levels of a payload.</summary>
     public const int EvaluationDepthMax = 1_000;
 
-    /// <summary>The most distinct patterns of a schema and its references.</summary>
-    public const int PatternsMax = 2_000;
+    /// <summary>The largest sum of <see cref="SchemaPattern.Size"/> in a schema and its references.</summary>
+    public const int PatternSizeMax = 500_000;
 
     /// <summary>The most characters of a pattern.</summary>
     public const int PatternLengthMax = 8_192;

@@ -26,6 +26,7 @@ internal static partial class PatternSyntax
             "$" => @"\z",
             "[]" => @"[^\s\S]",
             "[^]" => @"[\s\S]",
+            [var high, _] when char.IsHighSurrogate(high) => $"(?:{token})",
             ['[', .., ']'] => TranslateClass(token),
             ['\\', ..] => Shorthand(token) is { } set ? $"[{set}]" : TranslateEscape(token),
             "(?#" or ['(', '?', .., 'x' or 'X'] => throw new SchemaException("a pattern cannot have comments"),
@@ -33,7 +34,10 @@ internal static partial class PatternSyntax
         }));
     }
 
-    /// <summary>The backtracking engine does not check its timeout while it repeats a group that matches nothing.</summary>
+    /// <summary>ECMA-262 lacks the flag <c>(?i)</c>, but Java's validators take it, so schemas have it.</summary>
+    public static bool MayIgnoreCase(string pattern) => IgnoreCaseFlag().IsMatch(pattern);
+
+    /// <summary>The backtracking engine ignores its timeout while it repeats a group that matches nothing.</summary>
     private static void CheckRepeats(List<string> tokens)
     {
         var outer = new Stack<double>();
@@ -75,9 +79,8 @@ internal static partial class PatternSyntax
         foreach (var (index, member) in members.Index())
         {
             // Next to a shorthand, as in [\w-.], a hyphen is not a range.
-            var isHyphen = member == "-"
-                && (Shorthand(members.ElementAtOrDefault(index - 1)) ?? Shorthand(members.ElementAtOrDefault(index + 1)))
-                    is not null;
+            var (before, after) = (members.ElementAtOrDefault(index - 1), members.ElementAtOrDefault(index + 1));
+            var isHyphen = member == "-" && (Shorthand(before) ?? Shorthand(after)) is not null;
             output.Append(isHyphen || member == "[" ? $@"\{member}" : Shorthand(member) ?? TranslateEscape(member));
         }
 
@@ -119,10 +122,14 @@ internal static partial class PatternSyntax
 
     /// <summary>An escape, a character class, the start of a count or a comment, or one character.</summary>
     [GeneratedRegex(
-        @"\\[pP]\{\w+\}|\\k<\w+>|\\[1-9][0-9]*|\\c?.|\[(?>\\c?.|[^\]\\])*\]|\{[0-9]+|\(\?#|\(\?[a-zA-Z+-]*[xX]|.",
+        @"\\[pP]\{\w+\}|\\k<\w+>|\\[1-9][0-9]*|\\c?.|\[(?>\\c?.|[^\]\\])*\]"
+            + @"|\{[0-9]+|\(\?#|\(\?[a-zA-Z+-]*[xX]|[\uD800-\uDBFF]?.",
         RegexOptions.Singleline)]
     private static partial Regex Token();
 
     [GeneratedRegex(@"\\[pP]\{\w+\}|\\c?.|.", RegexOptions.Singleline)]
     private static partial Regex ClassMember();
+
+    [GeneratedRegex(@"\(\?[a-zA-Z+-]*[iI]")]
+    private static partial Regex IgnoreCaseFlag();
 }

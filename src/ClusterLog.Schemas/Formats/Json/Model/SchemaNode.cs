@@ -11,7 +11,7 @@ internal sealed class SchemaNode
 {
     public SchemaNode() => Resolved = this;
 
-    /// <summary>The end of the chain of references if this node is nothing but a reference, or else this node.</summary>
+    /// <summary>This node, or the final target if it is nothing but a reference.</summary>
     public SchemaNode Resolved { get; set; }
 
     /// <summary>The <c>type</c> keyword. The schema <c>false</c> has no types.</summary>
@@ -63,7 +63,7 @@ internal sealed class SchemaNode
 
     public SchemaNode? PropertyNames { get; set; }
 
-    /// <summary>The schemas that apply to an object that has a property. A list of names is a <c>required</c>.</summary>
+    /// <summary>What applies to an object that has a property. A list of names is a <c>required</c>.</summary>
     public IReadOnlyDictionary<string, SchemaNode> Dependencies { get; set; } =
         ReadOnlyDictionary<string, SchemaNode>.Empty;
 

@@ -32,6 +32,9 @@ internal sealed class SchemaPattern
 
     public string Source { get; }
 
+    /// <summary>The cost of compiling, in characters. Ignoring case makes the engine expand every range.</summary>
+    public int Size => 200 + (_regex.ToString().Length * (PatternSyntax.MayIgnoreCase(Source) ? 50 : 1));
+
     /// <exception cref="SchemaException">The budget's steps or pattern time are used up.</exception>
     public bool IsMatch(string text, WorkBudget budget)
     {

@@ -13,10 +13,10 @@ internal sealed class WorkBudget(long stepsMax)
     /// <summary>The time that patterns have used.</summary>
     public TimeSpan PatternTime { get; set; }
 
-    /// <summary>How many more patterns may be compiled for the non-backtracking engine, which is slow to set up.</summary>
+    /// <summary>How many more patterns may move to the non-backtracking engine, which is slow to set up.</summary>
     public int EngineSwitchesLeft { get; set; } = 2;
 
-    public static WorkBudget ForPayload(long bytes) => new(Math.Min(50_000 + (16 * bytes), 2_000_000 + bytes));
+    public static WorkBudget ForPayload(long bytes) => new(Math.Min(100_000 + (128 * bytes), 2_000_000 + bytes));
 
     /// <exception cref="SchemaException">The steps or the stack are used up.</exception>
     public void Spend(long steps)

@@ -104,7 +104,8 @@ internal sealed class KeywordReader(SchemaGraphBuilder builder, SchemaLocation s
             }
         }
 
-        if (Keyword("const", Draft.V6) is { } constant)
+        // Draft 4 lacks const, but its users tag the branches of unions with it all the same.
+        if (Keyword("const") is { } constant)
         {
             var key = constant.Read(JsonValues.Key);
             node.Values = node.Values?.ContainsKey(key) == false ? [] : new() { [key] = constant.Value };

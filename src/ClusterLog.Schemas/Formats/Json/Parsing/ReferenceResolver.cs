@@ -141,7 +141,8 @@ internal sealed class ReferenceResolver
 
         var draft = DeclaredDraft(schema) ?? parent?.Draft ?? Draft.V7;
         var ignoresId = parent is not null && draft <= Draft.V7 && schema["$ref"] is not null;
-        var (address, fragment) = SplitFragment((ignoresId ? null : schema.Text(draft == Draft.V4 ? "id" : "$id")) ?? "");
+        var id = ignoresId ? null : schema.Text(draft == Draft.V4 ? "id" : "$id");
+        var (address, fragment) = SplitFragment(id ?? "");
         if (parent is null || address.Length > 0)
         {
             if (++_resources > JsonSchemaLimits.ResourcesMax)

@@ -14,6 +14,7 @@ internal sealed class SchemaGraphBuilder
     private readonly Dictionary<string, SchemaPattern> _patterns = [];
     private readonly Dictionary<SchemaNode, int> _chainLengths = [];
     private long _copiedBytes;
+    private long _patternSize;
 
     private SchemaGraphBuilder(ReferenceResolver resolver) => _resolver = resolver;
 
@@ -75,12 +76,11 @@ internal sealed class SchemaGraphBuilder
             return pattern;
         }
 
-        if (_patterns.Count == JsonSchemaLimits.PatternsMax)
-        {
-            throw location.Error($"there are more than {JsonSchemaLimits.PatternsMax} different patterns");
-        }
-
-        return _patterns[source] = location.Read(_ => new SchemaPattern(source));
+        _patterns[source] = pattern = location.Read(_ => new SchemaPattern(source));
+        _patternSize += pattern.Size;
+        return _patternSize <= JsonSchemaLimits.PatternSizeMax
+            ? pattern
+            : throw location.Error("the schema's patterns are too many or too large");
     }
 
     private static JsonTypes Union(IEnumerable<JsonTypes> types) => types.Aggregate(JsonTypes.None, (a, b) => a | b);

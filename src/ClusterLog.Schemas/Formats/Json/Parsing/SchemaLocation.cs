@@ -31,7 +31,8 @@ internal sealed class SchemaLocation(JsonElement value, SchemaLocation? parent, 
     public SchemaLocation? this[string key] => (_children ??= ReadChildren()).GetValueOrDefault(key);
 
     /// <summary>A keyword's value if it is a string.</summary>
-    public string? Text(string key) => this[key] is { Kind: JsonValueKind.String } child ? child.Value.GetString() : null;
+    public string? Text(string key) =>
+        this[key] is { Kind: JsonValueKind.String } child ? child.Value.GetString() : null;
 
     public SchemaException Error(string reason) => new($"Invalid schema at {JsonText.Quote(Pointer)}: {reason}.");
 

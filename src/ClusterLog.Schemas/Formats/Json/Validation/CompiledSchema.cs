@@ -20,6 +20,7 @@ internal sealed class CompiledSchema
         [
             .. node.Subschemas()
                 .Select(each => new SchemaLink(each.Keyword, each.Name, each.Schema.Resolved))
+                .Select(link => link.Keyword == "dependentSchemas" ? AsConditional(link) : link)
                 .OrderBy(link => link is { Keyword: "properties", Target.Values: not null } ? 0 : 1),
         ];
         FirstPatternLink = Array.FindIndex(Links, link => link.Keyword == "patternProperties");
@@ -46,6 +47,12 @@ internal sealed class CompiledSchema
     /// <summary>Threads that race here compile equal results, and either may be kept.</summary>
     public static CompiledSchema Of(SchemaNode node) => (CompiledSchema)(node.Compiled ??= new CompiledSchema(node));
 
+    /// <summary>Whether a name has characters that the library escapes, and then fails to recognize.</summary>
+    public static bool IsEscaped(string name) => name.AsSpan().ContainsAny('/', '~');
+
+    /// <summary>The library's <c>dependentSchemas</c> skips escaped names.</summary>
+    private static SchemaLink AsConditional(SchemaLink link) => new("allOf", null, link.Target) { Trigger = link.Name };
+
     private static void AddRange(JsonObject keywords, string suffix, CountRange range)
     {
         if (range != CountRange.Any)
@@ -66,7 +73,7 @@ internal sealed class CompiledSchema
                 case "patternProperties":
                     keywords[GuardedDialect.Patterns] = 0;
                     break;
-                case "properties" or "dependentSchemas":
+                case "properties":
                     (keywords[link.Keyword] ??= new JsonObject())[link.Name!] = stub;
                     break;
                 case "prefixItems" or "allOf" or "anyOf" or "oneOf":
@@ -76,6 +83,11 @@ internal sealed class CompiledSchema
                     keywords[link.Keyword] = stub;
                     break;
             }
+        }
+
+        if (Node.Properties.Keys.Any(IsEscaped))
+        {
+            keywords[GuardedDialect.Patterns] = 0;
         }
 
         if (Node.Required.Length > 0)

@@ -4,9 +4,9 @@ using Json.Pointer;
 
 namespace ClusterLog.Schemas.Formats.Json.Validation;
 
-/// <summary>The way to a value in a payload. It becomes text, such as <c>$.lines[2].price</c>, only on demand.</summary>
+/// <summary>The path of a value in a payload. It becomes text, such as <c>$.lines[2].price</c>, on demand.</summary>
 /// <param name="step">A pointer with the one segment that leads here from the parent.</param>
-/// <param name="firstIndex">What to add to an index: the library counts <c>items</c> from the end of the prefix.</param>
+/// <param name="firstIndex">Added to an index, because the library counts <c>items</c> from the prefix's end.</param>
 internal sealed class FieldPath(FieldPath? parent, SchemaLink link, JsonPointer step, int firstIndex)
 {
     public int Depth { get; } = (parent?.Depth ?? 0) + 1;

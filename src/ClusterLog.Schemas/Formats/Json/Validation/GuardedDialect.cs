@@ -20,7 +20,7 @@ internal static class GuardedDialect
     [
         new BeginKeyword(), new LinkKeyword(), new PatternsKeyword(),
         PropertiesKeyword.Instance, AdditionalPropertiesKeyword.Instance, UnevaluatedPropertiesKeyword.Instance,
-        PropertyNamesKeyword.Instance, RequiredKeyword.Instance, DependentSchemasKeyword.Instance,
+        PropertyNamesKeyword.Instance, RequiredKeyword.Instance,
         MinPropertiesKeyword.Instance, MaxPropertiesKeyword.Instance,
         PrefixItemsKeyword.Instance, ItemsKeyword.Instance, UnevaluatedItemsKeyword.Instance,
         MinItemsKeyword.Instance, MaxItemsKeyword.Instance,

@@ -14,6 +14,9 @@ namespace ClusterLog.Schemas.Formats.Json.Validation;
 /// </summary>
 internal sealed class PayloadEvaluation(SchemaNode root, WorkBudget budget) : EvaluationOptions
 {
+    // Under an unevaluated keyword, the library builds and keeps a detailed result for every subschema.
+    private const int AnnotationCost = 24;
+
     private static readonly KeywordEvaluation Passed = new() { Keyword = GuardedDialect.Link, IsValid = true };
 
     // The failed subschemas of the nodes in progress, each with the keyword that holds it.
@@ -61,6 +64,12 @@ internal sealed class PayloadEvaluation(SchemaNode root, WorkBudget budget) : Ev
         }
 
         var link = _current?.Links[index] ?? new SchemaLink("", null, root);
+        var value = context.Instance;
+        if (link.Trigger is { } name && !(value.ValueKind == JsonValueKind.Object && value.TryGetProperty(name, out _)))
+        {
+            return Passed;
+        }
+
         var outerPath = _path;
         if (link.SelectsItem || link.SelectsProperty)
         {
@@ -95,7 +104,10 @@ internal sealed class PayloadEvaluation(SchemaNode root, WorkBudget budget) : Ev
         {
             var name = property.Name;
             var inner = context with { Instance = property.Value, InstanceLocation = JsonPointer.Create(name) };
-            var isMatched = false;
+
+            // Escaped names are wrong in the annotation of properties, so this annotation lists them.
+            budget.Spend(1);
+            var isMatched = CompiledSchema.IsEscaped(name) && _current.Node.Properties.ContainsKey(name);
             for (var i = 0; i < patterns.Length; i++)
             {
                 var matches = patterns[i].Pattern.IsMatch(name, budget);
@@ -148,7 +160,7 @@ internal sealed class PayloadEvaluation(SchemaNode root, WorkBudget budget) : Ev
             return null;
         }
 
-        budget.Spend(Cost(compiled, context.Instance));
+        budget.Spend(Cost(compiled, context.Instance) + (context.CanOptimize ? 0 : AnnotationCost));
         if (++_depth > JsonSchemaLimits.EvaluationDepthMax)
         {
             throw new SchemaException($"more than {JsonSchemaLimits.EvaluationDepthMax} subschemas are nested");

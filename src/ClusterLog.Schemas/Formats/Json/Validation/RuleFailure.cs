@@ -3,7 +3,7 @@ using ClusterLog.Schemas.Formats.Json.Model;
 
 namespace ClusterLog.Schemas.Formats.Json.Validation;
 
-/// <summary>A keyword that a value breaks. Valid payloads fail branches too, so the text is only made on demand.</summary>
+/// <summary>A keyword that a value breaks. Valid payloads fail branches too, so its text is made late.</summary>
 internal sealed record RuleFailure(FieldPath? Path, SchemaNode Node, JsonElement Value, string Keyword)
 {
     /// <summary>The union of which this is the most likely of several failed branches, or null.</summary>

@@ -49,7 +49,7 @@ internal static class ValueRules
         };
     }
 
-    /// <summary>Explains a keyword that <see cref="FindBrokenKeyword"/> returned. It never quotes the payload.</summary>
+    /// <summary>Explains a result of <see cref="FindBrokenKeyword"/>, without quoting the payload.</summary>
     public static string? Describe(string keyword, SchemaNode node, JsonElement value) => keyword switch
     {
         "type" when node.PossibleTypes == JsonTypes.None => "the schema allows no value here",
