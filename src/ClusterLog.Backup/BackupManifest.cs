@@ -7,6 +7,10 @@ namespace ClusterLog.Backup;
 /// <param name="Metadata">Topics, subscriptions and accounts, in the brokers' encoding.</param>
 internal sealed record BackupManifest(byte[] Metadata, IReadOnlyList<BackupPartition> Partitions, IReadOnlyList<ExportedOffset> Offsets)
 {
+    /// <summary>The encoded schema registry; null if it was unused.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public byte[]? Schemas { get; init; }
+
     public IEnumerable<string> TopicNames() => Partitions.Select(static partition => partition.Topic).Distinct();
 
     public IEnumerable<BackupSegment> Segments() => Partitions.SelectMany(static partition => partition.Segments);

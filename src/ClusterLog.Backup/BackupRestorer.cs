@@ -9,6 +9,7 @@ using ClusterLog.Client.Producing;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Schemas;
 
 namespace ClusterLog.Backup;
 
@@ -21,6 +22,7 @@ internal sealed class BackupRestorer(ClusterAccess access, BackupRepository repo
     private const int RequestBatchesMax = 8_192;
 
     private readonly CoordinatorClient _anyBroker = new(access, string.Empty);
+    private readonly SchemaBackup _schemas = new(access);
 
     /// <summary>Makes the records age from when they were first appended, not from the restore.</summary>
     public bool KeepsAges { get; init; }
@@ -37,8 +39,10 @@ internal sealed class BackupRestorer(ClusterAccess access, BackupRepository repo
         }
 
         await repository.VerifyAsync(manifest, run, cancellationToken);
+        var schemas = await SelectSchemasAsync(manifest, newName, cancellationToken);
         run.Begin("Restoring", manifest.Partitions.Sum(static partition => partition.End - partition.Start));
         var request = new RestoreClusterRequest(IdOf(manifest, newName), new(manifest.Metadata), [.. manifest.TopicNames()], newName ?? "", replicas, Finish: false);
+        request = request with { RestoresSchemas = schemas is not null };
         RestoreClusterResponse begun;
         do
         {
@@ -46,6 +50,7 @@ internal sealed class BackupRestorer(ClusterAccess access, BackupRepository repo
         }
         while (begun.Pending > 0);
 
+        var conflicts = schemas is null ? [] : await _schemas.RestoreAsync(schemas, cancellationToken);
         var busyGroups = new ConcurrentQueue<string>();
         var topics = begun.Topics.ToDictionary(static topic => topic.Name);
         var offsets = manifest.Offsets.Select(one => one with { Topic = newName ?? one.Topic, TopicCreatedAt = topics[newName ?? one.Topic].CreatedAt });
@@ -58,7 +63,26 @@ internal sealed class BackupRestorer(ClusterAccess access, BackupRepository repo
             cancellationToken);
         await run.ForEachAsync(manifest.Partitions, (one, token) => ImportAsync(one, topics[newName ?? one.Topic], begun.MetadataVersion, token), cancellationToken);
         await _anyBroker.CallAsync<RestoreClusterRequest, RestoreClusterResponse>(request with { Finish = true }, cancellationToken);
-        return [.. busyGroups.Order(StringComparer.Ordinal), .. begun.Warnings];
+        return [.. busyGroups.Order(StringComparer.Ordinal), .. conflicts, .. begun.Warnings];
+    }
+
+    // One topic may go into a cluster that has its own schemas. Its conflicts are then only reported.
+    private async Task<SchemaArchive?> SelectSchemasAsync(
+        BackupManifest manifest, string? newName, CancellationToken cancellationToken)
+    {
+        if (manifest.Schemas is null)
+        {
+            return null;
+        }
+
+        var all = SchemaBackup.Decode(manifest.Schemas);
+        if (newName is not null)
+        {
+            return SchemaBackup.OfTopic(all, manifest.TopicNames().Single(), newName);
+        }
+
+        await _schemas.RequireFreeIdsAsync(all, cancellationToken);
+        return all;
     }
 
     // Every backup has its own version of the metadata.

@@ -41,12 +41,13 @@ internal sealed class BackupWriter(ClusterAccess access, BackupRepository reposi
         var id = await repository.BeginAsync(clusterId, ScheduledAt ?? access.Time.GetUtcNow(), cancellationToken);
         var catalog = new SegmentCatalog(isFull ? [] : await repository.Store.ListAsync(SegmentCatalog.Folder, cancellationToken).ToHashSetAsync(null, cancellationToken));
         await cut.TakeAsync(cancellationToken);
+        var schemas = await new SchemaBackup(access).ExportAsync(cancellationToken);
         var sources = cut.Partitions.Where(static one => !one.IsDeleted).ToList();
         var copied = await CopyAsync(sources, catalog, clusterId, id, cancellationToken);
 
         // If another cluster has taken over the addresses, every topic seems deleted.
         await ReadSameClusterAsync(clusterId, cancellationToken);
-        var manifest = CreateManifest(cut, copied);
+        var manifest = CreateManifest(cut, copied) with { Schemas = schemas };
         var summary = new BackupSummary(
             ManifestFile.Format,
             id,

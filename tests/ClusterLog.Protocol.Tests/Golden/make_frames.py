@@ -311,6 +311,29 @@ FRAMES["ClusterStatusRequest.Selection"] = FRAMES["ClusterStatusRequest"] + [["o
 FRAMES["ClusterStatusResponse.Health.Lacking.Summary"] = FRAMES["ClusterStatusResponse.Health"] + [[], [*range(1, 14), [100], [14, 15]]]
 FRAMES["ResizeTopicRequest.Ids.Force"] = FRAMES["ResizeTopicRequest.Ids"] + [True]
 
+SCHEMA = [1, b"t", [["n", "r", 2]], b"{}"]
+SUBJECT_VERSION = ["s", 3, 4, bytes(16), SCHEMA, True]
+SETTINGS = ["s", [5, True, None], 3]
+CONVERTED = [30, "m", b"\1", 4, 2, "s", 3]
+PACKED = [4, bytes(16), 1, [["n", "r", 2]], [bytes(16)], 6, 7, b"\1"]
+ARCHIVE = [9, 2, [PACKED], [["s", 3, 4, True]], [SETTINGS], [[5, bytes(16)]]]
+for key, (api, request, response) in enumerate([
+    ("RegisterSchema", ["s", SCHEMA, True, 4, 3, 9], [SUBJECT_VERSION]),
+    ("GetSchema", [4, bytes(16), None, -1, True, "f"], [SUBJECT_VERSION]),
+    ("LookupSchema", ["s", SCHEMA, True, False, "f"], [SUBJECT_VERSION]),
+    ("CheckSchema", ["s", SCHEMA, None, 5], [["p"]]),
+    ("ListSchemas", [["s", "p", 4, 2, True, False, 7, None], 3, "a", 1], [[SUBJECT_VERSION], True]),
+    ("DeleteSchemas", [8, "s", 3, True, 9], [[3]]),
+    ("GetSchemaSettings", ["s"], [SETTINGS, SETTINGS]),
+    ("AlterSchemaSettings", [8, 2, SETTINGS, 9], []),
+    ("DecodePayloads", [[[b"\1", b""]]], [[CONVERTED]]),
+    ("EncodePayloads", [[[b"\1", "s", -1, 0, "m"]]], [[CONVERTED]]),
+    ("ExportSchemas", [], [ARCHIVE]),
+    ("RestoreSchemas", [ARCHIVE, True], [["c"]]),
+], start=185):
+    FRAMES[f"{api}Request"] = [key, 1, key, *request]
+    FRAMES[f"{api}Response"] = [key, 0, *response]
+
 if __name__ == "__main__":
     for name, fields in FRAMES.items():
         print(f"{name} {frame(fields).hex()}")

@@ -43,12 +43,13 @@ internal static class Cluster
         RedriveWorkload.Name => RedriveWorkload.Run,
         SessionWorkload.Name => SessionWorkload.Run,
         TenantWorkload.Name => TenantWorkload.Run,
+        SchemaWorkload.Name => SchemaWorkload.Run,
         TieredWorld.Name => static (seed, text) => RunTiered(seed, text).Result,
         var other => throw new UsageException(
             $"Option --world takes {ExpiryWorkload.Name} or {TransactionWorkload.Name} or {TieredWorld.Name} "
             + $"or {FullDiskWorkload.Name} or {ClockWorkload.Name} or {RedriveWorkload.Name} "
             + $"or {MigrationWorkload.Name} or {MigrationWorkload.PauseName} "
-            + $"or {SessionWorkload.Name} or {TenantWorkload.Name}, found {other}."),
+            + $"or {SessionWorkload.Name} or {TenantWorkload.Name} or {SchemaWorkload.Name}, found {other}."),
     };
 
     /// <summary>Runs a part of what a seed draws.</summary>

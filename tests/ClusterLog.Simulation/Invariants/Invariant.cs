@@ -124,6 +124,12 @@ internal enum Invariant
     /// <summary>A tenant stays within its limits and its prefix, and its neighbour is not refused.</summary>
     TenantsAreContained,
 
+    /// <summary>
+    /// A schema has one id, an id never stands for another schema, a version was checked against its predecessor, and
+    /// replicas agree.
+    /// </summary>
+    SchemaIdsAreUnique,
+
     /// <summary>A generation of a Kafka group has one leader and one assignment, and cannot commit after a later one has.</summary>
     GenerationsAreFenced,
 

@@ -50,6 +50,7 @@ public sealed class MetadataCommandFormatTests
             "23 AlterTenant",
             "24 AlterQueue",
             "25 AlterCredentials AlterQuota PinPartition",
+            "28 AlterSchemaSettings DeleteSchemas RegisterSchema RestoreSchemas",
         ];
         Assert.Equal(expected, gated);
     }

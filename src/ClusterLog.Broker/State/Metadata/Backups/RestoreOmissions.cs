@@ -112,9 +112,10 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
         select $"Redrive job {entry.Key.Name} of '{entry.Key.Resource}' is not resumed. "
             + "Its remaining dead letters stay.";
 
-    private IEnumerable<string> OfSchemas() => Source.Schemas.NextId > 1 && !plan.RestoresSchemas
-        ? ["Schemas are not restored: both the backup and the restore need a CLI of version 0.3.0 or later."]
-        : [];
+    private IEnumerable<string> OfSchemas() =>
+        Source.Schemas.NextId == 1 || (plan.RestoresSchemas && plan.IsWhole) ? []
+        : plan.RestoresSchemas ? ["Of the schemas, only the topic's two subjects and their references are restored."]
+        : ["Schemas are not restored: both the backup and the restore need a CLI of version 0.3.0 or later."];
 
     private IEnumerable<string> OfOtherTopics() => Source.Topics.Values
         .Where(topic => !plan.Names.Contains(topic.Name) && !IsTemporary(topic.Name))
