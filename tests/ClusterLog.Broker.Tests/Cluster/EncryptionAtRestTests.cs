@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Schemas;
 using ClusterLog.Storage.Encryption;
 
 namespace ClusterLog.Broker.Tests.Cluster;
@@ -10,7 +11,7 @@ public sealed class EncryptionAtRestTests : IDisposable
 {
     private const int Records = 20;
 
-    private static readonly string[] Fields = ["key", "value", "header-name", "header-value", "id", "reason"];
+    private static readonly string[] Fields = ["key", "value", "header-name", "header-value", "id", "reason", "subject"];
 
     private readonly DirectoryInfo _keys = Directory.CreateTempSubdirectory("clusterlog-master-");
 
@@ -75,6 +76,10 @@ public sealed class EncryptionAtRestTests : IDisposable
     {
         await client.Admin.CreateTopicAsync(marker, 1, 3, Cancelled);
         await client.Admin.CreateSubscriptionAsync(marker, marker, new SubscriptionOptions(), Cancelled);
+
+        // The schema's text is compressed, but lies in the same entry and checkpoint as its subject.
+        var schema = new SchemaDefinition(SchemaFormat.Avro, "\"string\"");
+        await client.Admin.Schemas.RegisterAsync($"{marker}-subject", schema, cancellationToken: Cancelled);
         await using var producer = client.CreateProducer();
         await using var worker = client.OpenWorker(marker);
         for (var i = 0; i < Records; i++)

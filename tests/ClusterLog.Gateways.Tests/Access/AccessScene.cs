@@ -7,6 +7,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Redrives;
 using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Security;
 using static ClusterLog.Gateways.Tests.Access.AccessCluster;
 
@@ -29,8 +30,11 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
     public static readonly string[] NeighbourRights =
     [
         "All Topic b-shop+", "All Subscription b-shop+", "All Group b-shop+", "All TransactionalId b-shop+",
-        "All Topic sns.b-shop", "All Topic sns.b-shop-link", "All Topic sns.b-shop-hooks",
+        "All Topic sns.b-shop", "All Topic sns.b-shop-link", "All Topic sns.b-shop-hooks", "All Subject b-shop+",
     ];
+
+    /// <summary>Has id 1. It is version 1 of the subject <see cref="Own"/>, and of a canary subject.</summary>
+    public static readonly SchemaDefinition Schema = new(SchemaFormat.Avro, "\"int\"");
 
     /// <summary>The one ACL that the scene's user has before each operation.</summary>
     public static readonly AclEntry UserAcl = new("User:b-shop-user", AclResourceType.Topic, Own, AclOperation.Write);
@@ -64,6 +68,8 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
         await Admin.Push.SetAsync("canary-topic", new(pushUrl), cancellationToken: Token);
         await Admin.SetGroupOffsetsAsync("canary-group", [At("canary-topic")], false, Token);
         await Admin.CreateSubscriptionAsync("b-shop-all", "canary-topic,canary-queue", null, Token);
+        await Admin.Schemas.RegisterAsync("a-canary-subject", Schema, cancellationToken: Token);
+        await Admin.Schemas.RegisterAsync(Own, Schema, cancellationToken: Token);
         foreach (var id in new[] { Own, "canary-transaction" })
         {
             await using var transactional = client.CreateTransactionalProducer(id);
@@ -142,6 +148,7 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
             .. snapshot.Security.Users.Values.Select(static one => (one.Name, one.CredentialVersion, one.Roles.Length)),
             .. snapshot.Security.Acls.Entries,
             .. snapshot.Security.Quotas,
+            (snapshot.Schemas.SizeBytes, snapshot.Schemas.RecentChanges.LastOrDefault().Id),
             .. snapshot.Security.Tenants.All.Select(static one => (one.Name, one.Limits)),
             .. (await Admin.DescribeTopicAsync(Own, Token)).Partitions.Select(static one => one.LatestOffset),
             .. await Admin.ListGroupsAsync(Token),

@@ -6,6 +6,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Sasl;
+using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Security;
 using static ClusterLog.Protocol.ErrorCode;
 
@@ -16,6 +17,7 @@ public sealed class NativeAccessTests(AccessCluster cluster) : IClassFixture<Acc
     private const string Work = "Read Subscription b-shop, Read Topic b-shop";
     private const string Alter = "Alter Cluster *";
     private const string Describe = "Describe Cluster *";
+    private const string ReadSubject = "Read Subject b-shop";
     private const string Transact = "Write TransactionalId b-shop";
 
     private static readonly AccessTable Table = new([nameof(AccessDenied)],
@@ -129,6 +131,27 @@ public sealed class NativeAccessTests(AccessCluster cluster) : IClassFixture<Acc
         Of(_ => new RestoreClusterRequest(1, default, [], "", 0, false), Alter, InvalidArgument),
         Of(n => new ImportPartitionRequest(n, 0, default, 0, [], default, 0), Alter, InvalidArgument),
         Of(n => new ImportOffsetsRequest([new(n, n, 0, 0, 0, "")]), Alter, InvalidArgument),
+        Of(n => new RegisterSchemaRequest(n, AccessScene.Schema, false, 0, 0, 0), "Write Subject b-shop"),
+        Of(n => new RegisterSchemaRequest(n, AccessScene.Schema, false, 1, 0, 0), "Write Subject b-shop, " + Alter,
+            variant: "import"),
+        Of(n => new GetSchemaRequest(0, default, n, 1, false, ""), ReadSubject),
+        Of(_ => new GetSchemaRequest(1, default, null, 0, false, ""), ReadSubject, variant: "id"),
+        Of(n => new LookupSchemaRequest(n, AccessScene.Schema, false, false, ""), ReadSubject),
+        Of(n => new CheckSchemaRequest(n, AccessScene.Schema, null, null), ReadSubject),
+        Of(_ => new ListSchemasRequest(new(), null, "", 0), ReadSubject) with { Lists = "b-shop" },
+        Of(_ => new ListSchemasRequest(new() { Id = 1 }, null, "", 0), ReadSubject, variant: "id"),
+        Of(n => new ListSchemasRequest(new() { Subject = n }, 1, "", 0), ReadSubject, variant: "referrers"),
+        Of(n => new DeleteSchemasRequest(1, n, 999, false, 0), "Delete Subject b-shop", UnknownSchemaVersion),
+        Of(n => new GetSchemaSettingsRequest(n), "DescribeConfigs Subject b-shop"),
+        Of(n => new AlterSchemaSettingsRequest(2, default, SchemaSettings.None(n), 0), "AlterConfigs Subject b-shop"),
+        Of(_ => new AlterSchemaSettingsRequest(3, default, SchemaSettings.None(""), 0), "AlterConfigs Cluster *",
+            variant: "global"),
+        Of(_ => new DecodePayloadsRequest([new(new byte[] { 0, 0, 0, 0, 1, 2 })]), ReadSubject,
+            inner: reply => reply.Body<DecodePayloadsResponse>().Results[0].Error),
+        Of(n => new EncodePayloadsRequest([new("1"u8.ToArray()) { Subject = n, Version = 1 }]), ReadSubject,
+            inner: reply => reply.Body<EncodePayloadsResponse>().Results[0].Error),
+        Of(_ => new ExportSchemasRequest(), Alter),
+        Of(_ => new RestoreSchemasRequest(SchemaArchive.Empty, true), Alter),
     ]);
 
     public static TheoryData<string> Operations => Table.Names;
