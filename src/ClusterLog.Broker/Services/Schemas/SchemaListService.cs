@@ -53,7 +53,7 @@ internal sealed class SchemaListService(SchemaCalls calls)
             return referrersOf is { } number
                 ? store.ReferrersOf(SchemaCalls.FindVersion(store, name, number, includesDeleted: true).Key)
                     .OrderBy(static version => version.Key)
-                : SchemaCalls.FindSubject(store, name, query.Deleted != DeletedSchemas.Exclude).Versions;
+                : VersionsOf(SchemaCalls.FindSubject(store, name, query.Deleted != DeletedSchemas.Exclude));
         }
 
         if (query.Id is { } id)
@@ -65,7 +65,10 @@ internal sealed class SchemaListService(SchemaCalls calls)
         return store.Subjects.Values
             .SkipWhile(subject => string.CompareOrdinal(subject.Name, after.Subject) < 0)
             .Where(subject => subject.Name.StartsWith(query.SubjectPrefix, StringComparison.Ordinal))
-            .SelectMany(subject => query.LatestOnly && LatestOf(subject) is { } latest ? [latest] : subject.Versions);
+            .SelectMany(VersionsOf);
+
+        IEnumerable<StoredVersion> VersionsOf(StoredSubject subject) =>
+            query.LatestOnly && LatestOf(subject) is { } latest ? [latest] : subject.Versions;
     }
 
     private static bool Matches(SchemaStore store, SchemaQuery query, StoredVersion version) =>
