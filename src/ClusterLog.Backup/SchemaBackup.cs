@@ -22,7 +22,9 @@ internal sealed class SchemaBackup(ClusterAccess access)
     {
         var reader = new WireReader(bytes);
         var archive = SchemaArchive.Read(ref reader);
-        return reader.Ok ? archive : throw new InvalidDataException($"The backup's schemas are corrupt. {reader.Error}");
+        return reader.Ok
+            ? archive
+            : throw new InvalidDataException($"The backup's schemas are corrupt. {reader.Error}");
     }
 
     /// <summary>A topic's key and value subjects under its new name, and all that they reference.</summary>

@@ -66,7 +66,9 @@ public sealed partial class SchemaAdmin
         return response.Found;
     }
 
-    /// <summary>Returns a schema, with one of its versions that the caller may read. That may be soft-deleted.</summary>
+    /// <summary>
+    /// Returns a schema, with one of its versions that the caller may read. That may be soft-deleted.
+    /// </summary>
     /// <param name="outputFormat">
     /// Null for the stored text, <c>serialized</c> for a Protobuf file descriptor, or <c>resolved</c> for an Avro
     /// schema that includes its references. Others are ignored.
@@ -106,7 +108,9 @@ public sealed partial class SchemaAdmin
         SchemaQuery? query = null, CancellationToken cancellationToken = default) =>
         ListPagesAsync(new(query ?? new(), null, "", 0), cancellationToken);
 
-    /// <summary>Lists the subjects that the caller may read, in order. One is deleted if all its versions are.</summary>
+    /// <summary>
+    /// Lists the subjects that the caller may read, in order. One is deleted if all its versions are.
+    /// </summary>
     public async Task<IReadOnlyList<string>> ListSubjectsAsync(
         string? prefix = null,
         DeletedSchemas deleted = DeletedSchemas.Exclude,

@@ -4,7 +4,9 @@ namespace ClusterLog.Protocol.Schemas;
 
 /// <summary>The registry's content, or a part of it. Metadata snapshots and backups store this format.</summary>
 /// <param name="NextId">The lowest id that the registry may still assign.</param>
-/// <param name="ForgottenUpTo">Any id up to this one may have been deleted, even if it is not listed as retired.</param>
+/// <param name="ForgottenUpTo">
+/// Any id up to this one may have been deleted, even if it is not listed as retired.
+/// </param>
 /// <param name="Schemas">Each after those that it references.</param>
 /// <param name="Versions">In the order of their schemas.</param>
 /// <param name="Retired">The id and GUID of permanently deleted schemas.</param>

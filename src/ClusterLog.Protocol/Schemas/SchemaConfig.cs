@@ -2,7 +2,9 @@ using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Schemas;
 
-/// <summary>The configuration of the registry or of one subject. Null means not set, or in an update, unchanged.</summary>
+/// <summary>
+/// The configuration of the registry or of one subject. Null means not set, or in an update, unchanged.
+/// </summary>
 [WireRecord]
 public sealed partial record SchemaConfig
 {

@@ -6,7 +6,9 @@ namespace ClusterLog.Protocol.Schemas;
 [WireRecord]
 public sealed partial record SchemaQuery
 {
-    /// <summary>Only this subject. It is an error if it has no versions, or only deleted ones that are excluded.</summary>
+    /// <summary>
+    /// Only this subject. It is an error if it has no versions, or only deleted ones that are excluded.
+    /// </summary>
     [WireField]
     public string? Subject { get; init; }
 

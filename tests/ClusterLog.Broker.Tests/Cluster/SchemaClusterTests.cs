@@ -31,13 +31,15 @@ public sealed class SchemaClusterTests
                 var field = $$"""{"name":"f{{content}}","type":"int","default":0}""";
                 var request = new RegisterSchemaRequest(
                     $"s{content % Subjects}", SchemaRegistryTests.Record("R", field), false, 0, 0, 5_000);
-                var version = (await CallAsync<RegisterSchemaRequest, RegisterSchemaResponse>(broker, request)).Registered;
+                var version =
+                    (await CallAsync<RegisterSchemaRequest, RegisterSchemaResponse>(broker, request)).Registered;
                 Assert.Equal(version.Guid, (await GetAsync(1 + (broker % 3), version.Id)).Guid);
                 results.Add((content, version));
             }
         }).Append(restarts));
 
-        var distinct = results.Select(static one => (one.Content, one.Version.Id, one.Version.Version)).Distinct().ToList();
+        var distinct = results.Select(
+            static one => (one.Content, one.Version.Id, one.Version.Version)).Distinct().ToList();
         Assert.Distinct(distinct.Select(static one => one.Content));
         Assert.Distinct(distinct.Select(static one => one.Id));
         Assert.Equal(distinct.Count, (await client.Admin.Schemas.ListAsync(null, Token)).Count);

@@ -70,7 +70,9 @@ public sealed class SchemaRestoreTests : BackupTestBase
 
     private async Task<string[]> DescribeAsync()
     {
-        var all = await Registry.ListAsync(new() { Deleted = DeletedSchemas.Include, IncludeDefinitions = true }, Token);
-        return [.. all.Select(one => $"{one.Subject} {one.Version} {one.Id} {one.Guid} {one.IsDeleted} {one.Schema.Text}")];
+        var all = await Registry.ListAsync(
+            new() { Deleted = DeletedSchemas.Include, IncludeDefinitions = true }, Token);
+        return [.. all.Select(
+            one => $"{one.Subject} {one.Version} {one.Id} {one.Guid} {one.IsDeleted} {one.Schema.Text}")];
     }
 }

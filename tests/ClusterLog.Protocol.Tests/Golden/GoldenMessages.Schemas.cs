@@ -8,7 +8,8 @@ internal static partial class GoldenMessages
     private static GoldenMessage[] Schemas()
     {
         byte[] one = [1];
-        var schema = new SchemaDefinition(SchemaFormat.Protobuf, "t") { References = [new("n", "r", 2)], Metadata = "{}" };
+        var schema = new SchemaDefinition(
+            SchemaFormat.Protobuf, "t") { References = [new("n", "r", 2)], Metadata = "{}" };
         var version = new SubjectVersion("s", 3, 4, default, schema) { IsDeleted = true };
         var settings = new SchemaSettings(
             "s", new() { Compatibility = SchemaCompatibility.Full, Normalize = true }, SchemaMode.Import);
@@ -27,7 +28,8 @@ internal static partial class GoldenMessages
             .. Pair(new RegisterSchemaRequest("s", schema, true, 4, 3, 9), new RegisterSchemaResponse(version)),
             .. Pair(new GetSchemaRequest(4, default, null, -1, true, "f"), new GetSchemaResponse(version)),
             .. Pair(new LookupSchemaRequest("s", schema, true, false, "f"), new LookupSchemaResponse(version)),
-            .. Pair(new CheckSchemaRequest("s", schema, null, SchemaCompatibility.Full), new CheckSchemaResponse(["p"])),
+            .. Pair(
+                new CheckSchemaRequest("s", schema, null, SchemaCompatibility.Full), new CheckSchemaResponse(["p"])),
             .. Pair(new ListSchemasRequest(query, 3, "a", 1), new ListSchemasResponse([version], true)),
             .. Pair(new DeleteSchemasRequest(8, "s", 3, true, 9), new DeleteSchemasResponse([3])),
             .. Pair(new GetSchemaSettingsRequest("s"), new GetSchemaSettingsResponse(settings, settings)),

@@ -65,7 +65,8 @@ internal sealed class SchemaWorkload(World world) : IWorkload
         if (problem is not null)
         {
             throw new ViolationException(
-                nameof(Invariant.SchemaIdsAreUnique), $"broker {broker.Id} at entry {state.Version}: {problem}: {text}");
+                nameof(Invariant.SchemaIdsAreUnique),
+                $"broker {broker.Id} at entry {state.Version}: {problem}: {text}");
         }
     }
 
@@ -89,7 +90,8 @@ internal sealed class SchemaWorkload(World world) : IWorkload
     private static Guid GuidOf(int content, int predecessor = 0) => new(content, (short)predecessor, 0, new byte[8]);
 
     private static RegisterSchemaCommand Register(SchemaStore store, string subject, Guid guid, int id = 0) => new(
-        subject, new(id, guid, SchemaFormat.Avro, [], [], 0, 0, default), 0, RegistrationRules.Fingerprint(store, subject));
+        subject, new(id, guid, SchemaFormat.Avro, [], [], 0, 0, default), 0,
+        RegistrationRules.Fingerprint(store, subject));
 
     private string? FindProblem(List<StoredVersion> all, StoredVersion version)
     {
@@ -134,7 +136,8 @@ internal sealed class SchemaWorkload(World world) : IWorkload
             0 or 1 or 2 => Register(store, subject, GuidOf(_random.Next(1, Contents))),
             3 => Register(store, Imported, GuidOf(++_lastId), id: _random.Next(1, (int)store.NextId + 2)),
             4 => Extend(store),
-            _ => new DeleteSchemasCommand(++_lastId, subject, null, IsPermanent: store.SubjectOf(subject).Latest is null),
+            _ => new DeleteSchemasCommand(
+                ++_lastId, subject, null, IsPermanent: store.SubjectOf(subject).Latest is null),
         };
     }
 

@@ -12,13 +12,16 @@ namespace ClusterLog.Broker.Services.Schemas;
 /// <param name="Number">Positive to choose the version.</param>
 internal sealed record Registration(string Subject, SchemaDefinition Schema, bool Normalizes, int Id, int Number);
 
-/// <summary>Registers schemas: checks against the current store, commits conditionally, and repeats on a conflict.</summary>
+/// <summary>
+/// Registers schemas: checks against the current store, commits conditionally, and repeats on a conflict.
+/// </summary>
 internal sealed class RegistrationService(SchemaCalls calls)
 {
     private const int LockCount = 64;
 
     // Registrations of one subject conflict with each other, so each broker proposes one at a time.
-    private readonly SemaphoreSlim[] _locks = [.. Enumerable.Range(0, LockCount).Select(static _ => new SemaphoreSlim(1))];
+    private readonly SemaphoreSlim[] _locks =
+        [.. Enumerable.Range(0, LockCount).Select(static _ => new SemaphoreSlim(1))];
 
     private ClientServices Services => calls.Services;
 

@@ -50,7 +50,9 @@ internal sealed class SchemaCalls(ClientServices services)
             : throw ToException(SchemaOutcome.UnknownVersion(name, number));
     }
 
-    /// <summary>Finds a schema by its GUID, or by its id if that is empty, with a version that the caller may read.</summary>
+    /// <summary>
+    /// Finds a schema by its GUID, or by its id if that is empty, with a version that the caller may read.
+    /// </summary>
     /// <exception cref="BrokerException">UnknownSchema or AccessDenied.</exception>
     public static StoredVersion FindSchema(SubjectAccess access, SchemaStore store, int id, Guid guid)
     {
@@ -73,7 +75,9 @@ internal sealed class SchemaCalls(ClientServices services)
         : throw new BrokerException(
             ErrorCode.MetadataNotAvailable, "The schema registry cannot be read: the cluster has no controller.");
 
-    /// <summary>Runs CPU-bound work on the thread pool. A <see cref="SchemaException"/> becomes InvalidSchema.</summary>
+    /// <summary>
+    /// Runs CPU-bound work on the thread pool. A <see cref="SchemaException"/> becomes InvalidSchema.
+    /// </summary>
     public async Task<T> RunAsync<T>(ServiceRequest request, Func<T> work)
     {
         try
@@ -105,7 +109,9 @@ internal sealed class SchemaCalls(ClientServices services)
     public Task<MetadataResult> CommitAsync(ServiceRequest request, SchemaCommand command, TimeSpan timeout) =>
         services.MetadataService.CommitAsync(command, timeout, request.Caller.Closed);
 
-    /// <summary>Waits briefly until the connected brokers have applied a change, because produce reads their copy.</summary>
+    /// <summary>
+    /// Waits briefly until the connected brokers have applied a change, because produce reads their copy.
+    /// </summary>
     public Task SyncAsync(ServiceRequest request, MetadataResult result) =>
         services.CatalogPeers.SyncAsync(result.Index, request.Caller.Closed);
 }

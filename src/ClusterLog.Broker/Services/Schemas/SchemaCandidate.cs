@@ -48,7 +48,8 @@ internal sealed class SchemaCandidate
         {
             References =
             [
-                .. references.Zip(versions, static (one, found) => new SchemaReference(one.Name, found.Subject, found.Number)),
+                .. references.Zip(
+                    versions, static (one, found) => new SchemaReference(one.Name, found.Subject, found.Number)),
             ],
             Metadata = SchemaMetadata.Normalize(sent.Metadata),
         };

@@ -26,7 +26,8 @@ internal sealed class SchemaChangeService(SchemaCalls calls)
     }
 
     /// <summary>Returns the deleted versions.</summary>
-    public async Task<IReadOnlyList<int>> DeleteAsync(ServiceRequest request, DeleteSchemasCommand command, int timeoutMs)
+    public async Task<IReadOnlyList<int>> DeleteAsync(
+        ServiceRequest request, DeleteSchemasCommand command, int timeoutMs)
     {
         new SubjectAccess(request).Require(command.Subject, AclOperation.Delete);
         SchemaCalls.ValidateNumber(command.Number);
@@ -63,8 +64,10 @@ internal sealed class SchemaChangeService(SchemaCalls calls)
             access.Require(target, AclOperation.Read);
         }
 
-        request.AuditChange(settings.Subject.Length == 0 ? "cluster" : $"subject:{settings.Subject}", Describe(command));
-        await calls.SyncAsync(request, await calls.CommitAsync(request, command, calls.Services.AdminTimeout(timeoutMs)));
+        request.AuditChange(
+            settings.Subject.Length == 0 ? "cluster" : $"subject:{settings.Subject}", Describe(command));
+        await calls.SyncAsync(
+            request, await calls.CommitAsync(request, command, calls.Services.AdminTimeout(timeoutMs)));
     }
 
     private static string Describe(AlterSchemaSettingsCommand command)

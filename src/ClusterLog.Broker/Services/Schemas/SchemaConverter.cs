@@ -56,7 +56,8 @@ internal sealed class SchemaConverter(SchemaCalls calls)
         StoredVersion Find(JsonPayload payload) => payload.SchemaId != 0
             ? SchemaCalls.FindSchema(access, store, payload.SchemaId, Guid.Empty)
             : SchemaCalls.FindVersion(
-                store, access.Resolve(store, payload.Subject, AclOperation.Read), payload.Version, includesDeleted: false);
+                store, access.Resolve(store, payload.Subject, AclOperation.Read), payload.Version,
+                includesDeleted: false);
     }
 
     private static bool IsKnown(SubjectAccess access, SchemaStore store, SchemaPayload payload) =>
@@ -117,7 +118,8 @@ internal sealed class SchemaConverter(SchemaCalls calls)
             convert(payload, schema, output);
             return output.WrittenCount <= bytesMax
                 ? result with { Data = output.WrittenSpan.ToArray() }
-                : Fail(ErrorCode.RecordTooLarge, $"The result has {output.WrittenCount} bytes; the limit is {bytesMax}.");
+                : Fail(
+                    ErrorCode.RecordTooLarge, $"The result has {output.WrittenCount} bytes; the limit is {bytesMax}.");
         }
         catch (BrokerException error)
         {
@@ -125,7 +127,8 @@ internal sealed class SchemaConverter(SchemaCalls calls)
         }
         catch (SchemaException error)
         {
-            return Fail(ErrorCode.InvalidArgument, $"The data does not match schema {result.SchemaId}: {error.Message}");
+            return Fail(
+                ErrorCode.InvalidArgument, $"The data does not match schema {result.SchemaId}: {error.Message}");
         }
         catch (JsonException error)
         {

@@ -33,7 +33,8 @@ internal sealed class SchemaListService(SchemaCalls calls)
                 }
 
                 var schema = version.Schema;
-                page.Add(SchemaCalls.Describe(version, query.IncludeDefinitions ? schema.Unpack() : new(schema.Format, "")));
+                page.Add(
+                    SchemaCalls.Describe(version, query.IncludeDefinitions ? schema.Unpack() : new(schema.Format, "")));
                 bytes += SchemaStoreLimits.OverheadBytes + version.Subject.Length
                     + (query.IncludeDefinitions ? schema.UnpackedBytes : 0);
             }

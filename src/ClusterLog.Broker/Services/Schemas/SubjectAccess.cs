@@ -29,7 +29,9 @@ internal sealed class SubjectAccess(ServiceRequest request)
     }
 
     public static bool IsValidName(string name) =>
-        name.Length > 0 && Encoding.UTF8.GetByteCount(name) <= SchemaStoreLimits.NameBytesMax && !name.Any(char.IsControl);
+        name.Length > 0
+        && Encoding.UTF8.GetByteCount(name) <= SchemaStoreLimits.NameBytesMax
+        && !name.Any(char.IsControl);
 
     /// <summary>Whether a listing includes the subject. Omissions are not audited.</summary>
     public bool CanRead(string subject) => Mode != AuthorizationMode.Enforce || Allows(subject, AclOperation.Read);

@@ -87,7 +87,8 @@ internal static class RegistrationRules
             $"The next version of subject {Quote(subject.Name)} is {subject.NextNumber}; found {number}.");
 
     // Importing a soft-deleted version again restores it.
-    private static SchemaOutcome? RefuseImport(SchemaStore store, StoredSubject subject, PackedSchema schema, int number) =>
+    private static SchemaOutcome? RefuseImport(
+        SchemaStore store, StoredSubject subject, PackedSchema schema, int number) =>
         !store.AllowsId(schema.Id, schema.Guid)
             ? NotPermitted($"Id {schema.Id} belongs or belonged to another schema, and ids are never reused.")
         : subject.Find(number) is { } taken && taken.Schema.Id != schema.Id

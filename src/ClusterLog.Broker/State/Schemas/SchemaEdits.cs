@@ -41,9 +41,17 @@ internal static class SchemaEdits
     public static SchemaStore Retire(this SchemaStore store, int id, Guid guid)
     {
         store = store with { Retired = store.Retired.SetItem(id, guid), NextId = Math.Max(store.NextId, id + 1L) };
-        return store.Retired.Count > SchemaStoreLimits.RetiredMax && store.Retired.Keys.First() is var lowest
-            ? store with { Retired = store.Retired.Remove(lowest), ForgottenUpTo = Math.Max(store.ForgottenUpTo, lowest) }
-            : store;
+        if (store.Retired.Count <= SchemaStoreLimits.RetiredMax)
+        {
+            return store;
+        }
+
+        var lowest = store.Retired.Keys.First();
+        return store with
+        {
+            Retired = store.Retired.Remove(lowest),
+            ForgottenUpTo = Math.Max(store.ForgottenUpTo, lowest),
+        };
     }
 
     public static SchemaStore Remember(this SchemaStore store, long changeId, ImmutableArray<int> versions)
@@ -73,7 +81,9 @@ internal static class SchemaEdits
 
     private static SchemaStore With(this SchemaStore store, StoredSubject subject) => store with
     {
-        Subjects = subject.IsEmpty ? store.Subjects.Remove(subject.Name) : store.Subjects.SetItem(subject.Name, subject),
+        Subjects = subject.IsEmpty
+            ? store.Subjects.Remove(subject.Name)
+            : store.Subjects.SetItem(subject.Name, subject),
         SizeBytes = store.SizeBytes + subject.SizeBytes - store.SubjectOf(subject.Name).SizeBytes,
     };
 

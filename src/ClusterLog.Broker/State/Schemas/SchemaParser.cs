@@ -5,7 +5,9 @@ using ClusterLog.Schemas.Formats.Json;
 
 namespace ClusterLog.Broker.State.Schemas;
 
-/// <summary>Parses a schema with all that it references. CPU-bound: never call it on a shard or socket thread.</summary>
+/// <summary>
+/// Parses a schema with all that it references. CPU-bound: never call it on a shard or socket thread.
+/// </summary>
 internal static class SchemaParser
 {
     /// <param name="dependencies">The schema of each of the definition's references.</param>
@@ -31,7 +33,9 @@ internal static class SchemaParser
         };
     }
 
-    /// <summary>Each name once, after those that it uses. A direct reference decides what its name stands for.</summary>
+    /// <summary>
+    /// Each name once, after those that it uses. A direct reference decides what its name stands for.
+    /// </summary>
     private static List<(string Name, StoredSchema Schema)> Flatten(
         IReadOnlyList<SchemaReference> references, IReadOnlyList<StoredSchema> dependencies)
     {

@@ -69,7 +69,8 @@ internal sealed record SchemaStore
     /// A version of the subject or of its alias's target that has this schema. It is soft-deleted only if all such
     /// versions are. Does not allocate.
     /// </summary>
-    public StoredVersion? FindVersion(string subject, StoredSchema schema) => FindVersion(Resolve(subject), schema.Guid);
+    public StoredVersion? FindVersion(string subject, StoredSchema schema) =>
+        FindVersion(Resolve(subject), schema.Guid);
 
     /// <summary>The same for any content, without following an alias.</summary>
     public StoredVersion? FindVersion(string subject, Guid guid)

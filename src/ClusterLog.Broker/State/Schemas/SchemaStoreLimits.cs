@@ -3,7 +3,9 @@ namespace ClusterLog.Broker.State.Schemas;
 /// <summary>Replicas refuse commands by these limits, so changing one needs a feature level.</summary>
 internal static class SchemaStoreLimits
 {
-    /// <summary>The most <see cref="SchemaStore.SizeBytes"/>. A backup reads the store in one frame of 64 MiB.</summary>
+    /// <summary>
+    /// The most <see cref="SchemaStore.SizeBytes"/>. A backup reads the store in one frame of 64 MiB.
+    /// </summary>
     public const long BytesMax = 48 << 20;
 
     /// <summary>The most versions of one subject, including soft-deleted ones.</summary>

@@ -10,7 +10,9 @@ using static ClusterLog.Protocol.ErrorCode;
 
 namespace ClusterLog.Broker.Tests.Services.Schemas;
 
-/// <summary>The registry's semantics through the native client. Each test has its own subjects and record names.</summary>
+/// <summary>
+/// The registry's semantics through the native client. Each test has its own subjects and record names.
+/// </summary>
 public sealed class SchemaRegistryTests(SchemaRegistryTests.Broker broker) : IClassFixture<SchemaRegistryTests.Broker>
 {
     private const string Required = """{"name":"a","type":"int"}""";
@@ -25,16 +27,19 @@ public sealed class SchemaRegistryTests(SchemaRegistryTests.Broker broker) : ICl
     {
         var schema = Record("Same", Required);
         var first = await Registry.RegisterAsync(":.ctx:a/b", schema);
-        var other = await Registry.RegisterAsync("same", schema with { Text = $" {schema.Text} ", Metadata = """{"tags":{}}""" });
+        var other = await Registry.RegisterAsync(
+            "same", schema with { Text = $" {schema.Text} ", Metadata = """{"tags":{}}""" });
         var before = Store;
         var again = await Registry.RegisterAsync("same", schema);
         Assert.Same(before, Store);
         var tagged = await Registry.RegisterAsync("same", schema with { Metadata = """{"p": {"b":"1", "a":"é"}}""" });
 
         Assert.Equal((first.Id, first.Id, 1), (other.Id, again.Id, again.Version));
-        Assert.Equal((first.Id + 1, 2, """{"p":{"a":"é","b":"1"}}"""), (tagged.Id, tagged.Version, tagged.Schema.Metadata));
+        Assert.Equal(
+            (first.Id + 1, 2, """{"p":{"a":"é","b":"1"}}"""), (tagged.Id, tagged.Version, tagged.Schema.Metadata));
         Assert.Equal(schema.Text, (await Registry.GetByGuidAsync(first.Guid)).Schema.Text);
-        Assert.Equal([":.ctx:a/b", "same"], (await Registry.ListAsync(new() { Id = first.Id })).Select(one => one.Subject));
+        Assert.Equal(
+            [":.ctx:a/b", "same"], (await Registry.ListAsync(new() { Id = first.Id })).Select(one => one.Subject));
         await FailsAsync(InvalidSubject, Registry.RegisterAsync("a\nb", schema));
         await FailsAsync(InvalidSchema, Registry.RegisterAsync("same", schema with { Text = "{" }));
         await FailsAsync(InvalidSchema, Registry.RegisterAsync("same", schema with { Metadata = "[]" }));
@@ -49,9 +54,11 @@ public sealed class SchemaRegistryTests(SchemaRegistryTests.Broker broker) : ICl
     [InlineData(SchemaCompatibility.ForwardTransitive, true, false)]
     [InlineData(SchemaCompatibility.Full, true, true)]
     [InlineData(SchemaCompatibility.FullTransitive, false, false)]
-    public async Task Register_AFieldAddedOrRemovedInTwoSteps_FollowsTheLevel(SchemaCompatibility level, bool adds, bool removes)
+    public async Task Register_AFieldAddedOrRemovedInTwoSteps_FollowsTheLevel(
+        SchemaCompatibility level, bool adds, bool removes)
     {
-        Assert.Equal((adds, removes), (await EvolveAsync("add", "", Required), await EvolveAsync("remove", Required, "")));
+        Assert.Equal(
+            (adds, removes), (await EvolveAsync("add", "", Required), await EvolveAsync("remove", Required, "")));
 
         async Task<bool> EvolveAsync(string name, string first, string last)
         {
@@ -72,8 +79,10 @@ public sealed class SchemaRegistryTests(SchemaRegistryTests.Broker broker) : ICl
         Assert.Empty(await Registry.CheckCompatibilityAsync("check", Record("Check", ""), SubjectVersion.Latest));
         await Registry.RegisterAsync("check", Record("Check", ""));
 
-        Assert.Contains("version 1", Assert.Single(await Registry.CheckCompatibilityAsync("check", Record("Check", Required), 1)));
-        Assert.Contains("format Avro", Assert.Single(await Registry.CheckCompatibilityAsync("check", new(SchemaFormat.Json, "{}"))));
+        Assert.Contains(
+            "version 1", Assert.Single(await Registry.CheckCompatibilityAsync("check", Record("Check", Required), 1)));
+        Assert.Contains("format Avro",
+            Assert.Single(await Registry.CheckCompatibilityAsync("check", new(SchemaFormat.Json, "{}"))));
         await FailsAsync(UnknownSchemaVersion, Registry.CheckCompatibilityAsync("check", Record("Check", ""), 2));
     }
 
@@ -169,7 +178,8 @@ public sealed class SchemaRegistryTests(SchemaRegistryTests.Broker broker) : ICl
 
         Assert.Equal(Numbers(registered), Numbers(await Registry.LookupAsync("alias", respelled)));
         Assert.Equal(
-            new() { Compatibility = SchemaCompatibility.Backward, Normalize = true }, await Registry.GetConfigAsync("target"));
+            new() { Compatibility = SchemaCompatibility.Backward, Normalize = true },
+            await Registry.GetConfigAsync("target"));
         await FailsAsync(UnknownSubject, Registry.DeleteSubjectAsync("alias"));
         await Registry.DeleteConfigAsync("alias");
         await FailsAsync(UnknownSubject, Registry.GetVersionAsync("alias"));
@@ -184,7 +194,8 @@ public sealed class SchemaRegistryTests(SchemaRegistryTests.Broker broker) : ICl
             await Registry.RegisterAsync($"page{number}", large);
         }
 
-        var listed = await Registry.ListAsync(new() { SubjectPrefix = "page", IncludeDefinitions = true, Offset = 1, Limit = 3 });
+        var listed = await Registry.ListAsync(
+            new() { SubjectPrefix = "page", IncludeDefinitions = true, Offset = 1, Limit = 3 });
 
         Assert.Equal(["page1", "page2", "page3"], listed.Select(one => one.Subject));
         Assert.All(listed, one => Assert.Equal(large.Text, one.Schema.Text));
@@ -196,10 +207,12 @@ public sealed class SchemaRegistryTests(SchemaRegistryTests.Broker broker) : ICl
         var version = await Registry.RegisterAsync("codec", Record("Codec", Required));
         var json = new JsonPayload("""{"a":7}"""u8.ToArray()) { Subject = "codec" };
         var encoded = await Registry.EncodeAsync(
-            [json, json with { Json = "{"u8.ToArray() }, json with { Subject = "none" }, json with { Json = new byte[8 << 20] }]);
+            [json, json with { Json = "{"u8.ToArray() }, json with { Subject = "none" },
+                json with { Json = new byte[8 << 20] }]);
         var data = encoded[0].Data;
         byte[] header = [1, .. version.Guid.ToByteArray(bigEndian: true)];
-        SchemaPayload[] payloads = [new(data[..5]), new("text"u8.ToArray()), new(new byte[] { 0, 9, 9, 9, 9 }), new(data[5..], header)];
+        SchemaPayload[] payloads =
+            [new(data[..5]), new("text"u8.ToArray()), new(new byte[] { 0, 9, 9, 9, 9 }), new(data[5..], header)];
         var decoded = await Registry.DecodeAsync([.. payloads, .. Enumerable.Repeat(new SchemaPayload(data), 3_000)]);
 
         Assert.Equal([None, InvalidArgument, UnknownSubject, RecordTooLarge], encoded.Select(one => one.Error));

@@ -10,7 +10,8 @@ namespace ClusterLog.Broker.Tests.State.Schemas;
 
 public sealed class SchemaStoreTests
 {
-    private static readonly MetadataSnapshot Cluster = MetadataSnapshot.Empty with { FeatureLevel = FeatureLevel.Schemas };
+    private static readonly MetadataSnapshot Cluster =
+        MetadataSnapshot.Empty with { FeatureLevel = FeatureLevel.Schemas };
 
     private SchemaStore _store = SchemaStore.Empty;
     private long _changeId;
@@ -31,7 +32,8 @@ public sealed class SchemaStoreTests
             {
                 < 3 => Register(subject, random.Next(6) + (6 * (reference?.Schema.Id ?? 0)), reference),
                 < 6 => Delete(subject, random.Next(3) is > 0 and var number ? number : null, random.Next(2) == 0),
-                _ => new AlterSchemaSettingsCommand(++_changeId, default, new(subject, new() { Normalize = true }, null)),
+                _ => new AlterSchemaSettingsCommand(
+                    ++_changeId, default, new(subject, new() { Normalize = true }, null)),
             };
 
             Assert.Equal(command.ApplyTo(copy).Error, Apply(command));
@@ -52,7 +54,8 @@ public sealed class SchemaStoreTests
         var second = Register("s", 2);
         var deletion = Delete("s", SubjectVersion.Latest);
 
-        Assert.All(new SchemaCommand[] { second, second, deletion, deletion }, one => Assert.Equal(default, Apply(one)));
+        Assert.All(
+            new SchemaCommand[] { second, second, deletion, deletion }, one => Assert.Equal(default, Apply(one)));
         Assert.Equal([(1, false), (2, true)], _store.Subjects["s"].Versions.Select(one => (one.Number, one.IsDeleted)));
     }
 
@@ -82,13 +85,15 @@ public sealed class SchemaStoreTests
         Assert.Equal(default, Apply(Delete("s", 1, isPermanent: true)));
         Assert.Equal(default, Apply(Large(count)));
 
-        RegisterSchemaCommand Large(int n) => Register("s", n) with { Schema = Register("s", n).Schema with { Body = body } };
+        RegisterSchemaCommand Large(int n) =>
+            Register("s", n) with { Schema = Register("s", n).Schema with { Body = body } };
     }
 
     [Fact]
     public void Retire_BeyondTheLimit_StillProtectsTheEvictedId()
     {
-        var retired = Enumerable.Range(2, SchemaStoreLimits.RetiredMax).Select(id => KeyValuePair.Create(id, GuidOf(id)));
+        var retired = Enumerable.Range(2, SchemaStoreLimits.RetiredMax).Select(
+            id => KeyValuePair.Create(id, GuidOf(id)));
         var store = (_store with { Retired = _store.Retired.AddRange(retired) }).Retire(200_000, GuidOf(0));
 
         Assert.Equal(SchemaStoreLimits.RetiredMax, store.Retired.Count);
@@ -106,7 +111,8 @@ public sealed class SchemaStoreTests
         Apply(Register("s", 2));
 
         Assert.Equal((default, default), (Apply(restore), Apply(restore)));
-        Assert.Equal([(2, false), (1, true)], _store.Subjects["s"].Versions.Select(one => (one.Schema.Id, one.IsDeleted)));
+        Assert.Equal(
+            [(2, false), (1, true)], _store.Subjects["s"].Versions.Select(one => (one.Schema.Id, one.IsDeleted)));
     }
 
     [Fact]
