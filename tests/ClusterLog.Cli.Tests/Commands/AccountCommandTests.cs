@@ -12,6 +12,7 @@ public class AccountCommandTests
     [InlineData("role:r --consumer --topic * --group g", "allow Role:r Read on Topic '*' from *", "allow Role:r Read on Group 'g' from *")]
     [InlineData("a --worker --topic t --subscription s", "allow User:a Read on Topic 't' from *", "allow User:a Read on Subscription 's' from *")]
     [InlineData("a --producer --topic t --transactional-id x", "allow User:a Write on Topic 't' from *", "allow User:a Write on TransactionalId 'x' from *")]
+    [InlineData("a --subject a/b* --operation write", "allow User:a Write on Subject prefix 'a/b' from *")]
     [InlineData("* --deny --cluster --operation alter --host ::1", "deny User:* Alter on Cluster '*' from ::1")]
     public void AclOptions_Read_ExpandsToRules(string line, params string[] expected)
     {
