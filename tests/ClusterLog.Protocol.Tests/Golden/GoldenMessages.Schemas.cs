@@ -42,6 +42,8 @@ internal static partial class GoldenMessages
                 new EncodePayloadsResponse([converted])),
             .. Pair(new ExportSchemasRequest(), new ExportSchemasResponse(archive)),
             .. Pair(new RestoreSchemasRequest(archive, true), new RestoreSchemasResponse(["c"])),
+            new GoldenRequest<RestoreClusterRequest>(
+                "RestoreClusterRequest.Schemas", 60, new(7, new(one), ["t"], "u", 3, true) { RestoresSchemas = true }),
         ];
     }
 

@@ -333,6 +333,7 @@ for key, (api, request, response) in enumerate([
 ], start=185):
     FRAMES[f"{api}Request"] = [key, 1, key, *request]
     FRAMES[f"{api}Response"] = [key, 0, *response]
+FRAMES["RestoreClusterRequest.Schemas"] = FRAMES["RestoreClusterRequest"] + [True]
 
 if __name__ == "__main__":
     for name, fields in FRAMES.items():
