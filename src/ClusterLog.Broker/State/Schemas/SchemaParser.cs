@@ -2,6 +2,7 @@ using ClusterLog.Protocol.Schemas;
 using ClusterLog.Schemas;
 using ClusterLog.Schemas.Formats.Avro;
 using ClusterLog.Schemas.Formats.Json;
+using ClusterLog.Schemas.Formats.Protobuf;
 
 namespace ClusterLog.Broker.State.Schemas;
 
@@ -28,6 +29,7 @@ internal static class SchemaParser
         return definition.Format switch
         {
             SchemaFormat.Avro => AvroSchema.Parse(definition.Text, references),
+            SchemaFormat.Protobuf => ProtobufSchema.Parse(definition.Text, references),
             SchemaFormat.Json => JsonSchemaDocument.Parse(definition.Text, references),
             _ => throw new SchemaException($"Format {definition.Format} is unknown."),
         };
