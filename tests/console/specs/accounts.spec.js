@@ -1,4 +1,4 @@
-import { confirmByName, expect, row, screenshot, submit, test } from '../support/fixtures.js';
+import { confirmByName, expect, follow, openSection, row, screenshot, submit, test } from '../support/fixtures.js';
 
 async function fillDialog(page, opener, fields, button) {
   await page.getByRole('button', { name: opener }).click();
@@ -14,12 +14,12 @@ test('an admin manages a user, its rights and its quota, and the audit log shows
   await expect(row(page, name).locator('.badge')).toHaveText(['shipping']);
   await screenshot(page, 'users');
 
-  await page.getByRole('link', { name: 'ACLs' }).click();
+  await openSection(page, 'ACLs');
   await fillDialog(page, 'Add ACL', { Principal: name, 'Resource name': 'invoices.*' }, 'Add');
   await expect(row(page, `User:${name}`)).toContainText(/Allow\s*Read\s*Topic\s*invoices\.\*/);
   await screenshot(page, 'acls');
 
-  await page.getByRole('link', { name: 'Quotas' }).click();
+  await openSection(page, 'Quotas');
   await fillDialog(page, 'Set quota', { User: name, 'Produce bytes per second': 'lots' }, 'Save');
   await expect(page.getByRole('dialog')).toContainText('Produce bytes must be');
   await screenshot(page, 'quota-dialog');
@@ -28,7 +28,7 @@ test('an admin manages a user, its rights and its quota, and the audit log shows
   await expect(row(page, name)).toContainText('10.0 MB/s');
   await screenshot(page, 'quotas');
 
-  await page.getByRole('link', { name: 'Users' }).click();
+  await openSection(page, 'Users');
   await row(page, name).getByRole('button', { name: 'Delete' }).click();
   await confirmByName(page, 'Delete user', name);
   await expect(row(page, name)).toBeHidden();
@@ -50,10 +50,10 @@ test('a read-only user sees what it may, and changes nothing', async ({ page, cl
   await expect(page.getByRole('heading', { name: 'Access denied' })).toBeVisible();
   await screenshot(page, 'denied');
 
-  await page.getByRole('link', { name: 'Topics', exact: true }).click();
+  await openSection(page, 'Topics');
   await expect(row(page, 'viewer.news')).toBeVisible();
   await expect(row(page, 'payroll')).toBeHidden();
-  await page.getByRole('link', { name: 'viewer.news' }).click();
+  await follow(page, 'viewer.news');
   await expect(row(page, 'headline')).toBeVisible();
   await fillDialog(page, 'Produce', { Value: 'forged' }, 'Produce');
   await expect(page.getByRole('dialog')).toContainText('Access denied');

@@ -1,4 +1,4 @@
-import { confirmByName, expect, row, screenshot, submit, test } from '../support/fixtures.js';
+import { confirmByName, expect, openSection, row, screenshot, submit, test } from '../support/fixtures.js';
 
 const PAGES = {
   b: 'Brokers', p: 'Partitions', t: 'Topics', g: /groups/i, q: 'Queues', d: 'Dead letters',
@@ -46,7 +46,7 @@ test('traffic is charted, and a drain shows its move until it is cancelled', asy
   await expect(chart.locator('svg')).toContainText('MB');
   await page.goto('/partitions?q=moving');
   const id = Number((await row(page, 'In sync').innerText()).match(/Broker (\d)/)[1]);
-  await page.getByRole('link', { name: 'Brokers' }).click();
+  await openSection(page, 'Brokers');
   await row(page, `Broker ${id}`).getByRole('button', { name: 'Drain' }).click();
   await confirmByName(page, 'Drain broker', `broker ${id}`);
   await expect(row(page, 'moving/0')).toContainText('MB to copy');

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { connect } from 'node:net';
 import { post } from '../support/api.js';
-import { expect, row, screenshot, submit, test } from '../support/fixtures.js';
+import { expect, openSection, row, screenshot, submit, test } from '../support/fixtures.js';
 
 const { Kafka, Partitioners, logLevel } = createRequire(new URL('../../interop/', import.meta.url))('kafkajs');
 
@@ -30,7 +30,7 @@ test('an operator finds the consumer of a queue and closes its connection', asyn
     await expect(row(page, 'tracker/1.4')).toHaveCount(0);
     await screenshot(page, 'queue-consumers');
 
-    await page.getByRole('link', { name: 'Connections' }).click();
+    await openSection(page, 'Connections');
     await expect(row(page, 'tracker/1.4')).toContainText('Consumes parcels');
     await screenshot(page, 'connections');
     await page.getByLabel('Filter').fill('courier');
@@ -46,7 +46,7 @@ test('an operator finds the consumer of a queue and closes its connection', asyn
     expect(await cluster.cli(`connection close ${connections[0].id}`)).toContain('Closed connection 2-');
     await expect.poll(() => reader.destroyed).toBe(true);
 
-    await page.getByRole('link', { name: 'Audit log' }).click();
+    await openSection(page, 'Audit log');
     await expect(row(page, 'wrong queue')).toContainText('CloseConnection');
   } finally {
     [worker, reader].forEach((socket) => socket.destroy());

@@ -1,13 +1,17 @@
 import { post } from '../support/api.js';
-import { confirmByName, expect, row, submit, test } from '../support/fixtures.js';
+import { confirmByName, expect, expectPage, follow, row, submit, test } from '../support/fixtures.js';
 
 test('find a dead letter of the demo, edit it, redrive it and see it done', async ({ page, demo }) => {
   await page.goto(`${demo.url()}/dead-letters`);
-  await page.getByRole('link', { name: 'demo.payments' }).click();
+  await follow(page, 'demo.payments');
   await page.getByRole('link', { name: 'Unknown currency' }).click();
   await expect(page.getByRole('link', { name: 'Show all reasons' })).toBeVisible();
-  const letter = page.getByRole('link', { name: await page.getByRole('link', { name: 'Inspect' }).first().innerText(), exact: true });
-  await letter.click();
+
+  // The demo keeps adding letters, so only the opened page says which one was first.
+  await page.getByRole('link', { name: 'Inspect' }).first().click();
+  await expectPage(page, /^Dead letter #\d+$/);
+  const title = await page.getByRole('heading', { level: 1 }).innerText();
+  const letter = page.getByRole('link', { name: title.replace('Dead letter', 'Inspect'), exact: true });
 
   await submit(page, {}, 'Edit');
   const dialog = page.getByRole('dialog');

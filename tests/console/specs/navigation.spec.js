@@ -35,8 +35,11 @@ test('every table sorts by each of its columns, and every page fits a phone', as
     await page.goto(demo.url() + path);
     await expect(page.locator('[data-loaded]').first(), path).toBeVisible();
     for (const column of path === '/' ? [] : await page.locator('th:has(.sort)').all()) {
-      await column.getByRole('button').click();
-      await expect(column, path).toHaveAttribute('aria-sort', /ending$/);
+      // Columns are found by position, and a table that loads later can move them.
+      await expect(async () => {
+        await column.getByRole('button').click();
+        await expect(column, path).toHaveAttribute('aria-sort', /ending$/, { timeout: 15_000 });
+      }).toPass({ timeout: 45_000 });
     }
 
     await screenshot(page, `page${path.split('?')[0].replaceAll('/', '-')}`);

@@ -1,4 +1,4 @@
-import { expect, row, screenshot, test } from '../support/fixtures.js';
+import { expect, expectPage, openSection, row, screenshot, test } from '../support/fixtures.js';
 
 const health = (page) => page.getByRole('status', { name: 'Cluster health' });
 
@@ -23,11 +23,12 @@ test('a killed broker is reported by the others and by its own page, until it is
   await expect(row(page, 'without a leader')).toContainText('Critical');
   await screenshot(page, 'overview-outage');
   await page.getByRole('link', { name: 'under-replicated' }).click();
+  await expectPage(page, 'Partitions');
   await page.getByRole('searchbox').fill('outage');
   await expect(row(page, /outage.*Under-replicated.*3 down/s)).toHaveCount(3);
   await expect(row(page, 'outage-single')).toContainText('Offline');
   await screenshot(page, 'partitions');
-  await page.getByRole('link', { name: 'Brokers' }).click();
+  await openSection(page, 'Brokers');
   await expect(row(page, 'Broker 3')).toContainText('Down');
   await expect(health(page)).toContainText('Broker 3 is down');
 

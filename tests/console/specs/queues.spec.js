@@ -1,5 +1,5 @@
 import { post } from '../support/api.js';
-import { confirmByName, expect, row, screenshot, submit, test } from '../support/fixtures.js';
+import { confirmByName, expect, expectPage, follow, row, screenshot, submit, test } from '../support/fixtures.js';
 
 const RECORDS = { records: [{ value: 'one' }, { value: 'two' }] };
 
@@ -12,7 +12,7 @@ test('create, purge and delete a queue with any name', async ({ page, cluster, l
   await expect(dialog.getByRole('alert')).toContainText('one name=value per line');
   await screenshot(page, 'create-queue');
   await submit(dialog, { Settings: 'lease=5m' }, 'Create');
-  await expect(page.getByRole('heading', { level: 1 })).toHaveText(shown);
+  await expectPage(page, shown);
 
   await post(cluster, 'bindings', { source: 'amq.fanout', destination: 'mail/eu é', virtualHost: 'shop' });
   await post(cluster, `topics/${encodeURIComponent(shown)}/records`, RECORDS);
@@ -27,8 +27,10 @@ test('create, purge and delete a queue with any name', async ({ page, cluster, l
   await submit(page, {}, 'Delete queue');
   await confirmByName(page, 'Delete queue', shown);
   await expect(page).toHaveURL('/queues');
-  expect(await cluster.cli('topic list')).not.toContain('mail/eu');
-  expect(await cluster.cli('binding list')).not.toContain('mail/eu');
+
+  // The CLI may ask a broker that has yet to apply the deletion.
+  await expect.poll(() => cluster.cli('topic list')).not.toContain('mail/eu');
+  await expect.poll(() => cluster.cli('binding list')).not.toContain('mail/eu');
 });
 
 test('a subscription is created on a topic, and deleted without it', async ({ page, cluster, logIn }) => {
@@ -40,12 +42,13 @@ test('a subscription is created on a topic, and deleted without it', async ({ pa
   await submit(page, {}, 'Create queue');
   await dialog.getByLabel('Type').selectOption('Subscription to a topic');
   await submit(dialog, { Name: 'porters', Topic: 'crates' }, 'Create');
+  await expectPage(page, 'porters');
   await expect(page.getByRole('group', { name: 'Depth' }).locator('strong')).toHaveText('2');
   await page.goto('/queues?sort=-Depth');
   await expect(row(page, 'porters')).toContainText('crates');
   await screenshot(page, 'queues');
 
-  await page.getByRole('link', { name: 'porters' }).click();
+  await follow(page, 'porters');
   await submit(page, {}, 'Delete queue');
   await confirmByName(page, 'Delete queue', 'porters');
   await expect(page).toHaveURL('/queues');

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { post } from '../support/api.js';
-import { confirmByName, expect, row, screenshot, submit, test } from '../support/fixtures.js';
+import { confirmByName, expect, expectPage, follow, row, screenshot, submit, test } from '../support/fixtures.js';
 
 async function createQueues(cluster, names) {
   for (const name of names) {
@@ -43,7 +43,7 @@ test('an exchange is created, bound, tested and deleted', async ({ page, cluster
 
   // The exchange's page has the same row, so wait until it has been replaced.
   await reached(page).last().click();
-  await expect(page.getByRole('heading', { level: 1 })).toHaveText('rt-europe');
+  await expectPage(page, 'rt-europe');
   await row(page, 'orders.eu.*').getByRole('button', { name: 'Unbind' }).scrollIntoViewIfNeeded();
   await screenshot(page, 'queue-bindings');
   await row(page, 'orders.eu.*').getByRole('button', { name: 'Unbind' }).click();
@@ -53,9 +53,10 @@ test('an exchange is created, bound, tested and deleted', async ({ page, cluster
   await page.goto('/exchanges');
   await expect(row(page, 'rt-orders')).toContainText(/topic\s*1/);
   await screenshot(page, 'exchanges');
-  await page.getByRole('link', { name: '<b>by size</b>' }).click();
+  await follow(page, '<b>by size</b>');
   await page.getByRole('button', { name: 'Delete exchange' }).click();
   await confirmByName(page, 'Delete exchange', '<b>by size</b>');
+  await expectPage(page, 'Exchanges');
   await expect(row(page, 'rt-orders')).toContainText(/topic\s*0/);
 });
 
@@ -83,7 +84,7 @@ test('an SNS topic is created, subscribed to, tested and deleted', async ({ page
   await page.goto('/sns');
   await expect(row(page, 'rt-prices')).toContainText(/Standard\s*1/);
   await screenshot(page, 'sns-topics');
-  await page.getByRole('link', { name: 'rt-prices' }).click();
+  await follow(page, 'rt-prices');
   await page.getByRole('button', { name: 'Delete SNS topic' }).click();
   await confirmByName(page, 'Delete SNS topic', 'rt-prices');
   await expect(page.getByText('No SNS topics yet')).toBeVisible();
@@ -104,6 +105,7 @@ test('a push endpoint is added, shows its error, and is changed and removed', as
   await expect(row(page, 'rt-mails')).toContainText(/Failing.*The endpoint answered 500/s);
   await screenshot(page, 'push');
   await page.getByRole('button', { name: 'Hide secret' }).click();
+  await expect(page.getByRole('region', { name: 'Signing secret of rt-mails' })).toBeHidden();
   await row(page, 'rt-mails').getByRole('button', { name: 'Edit' }).click();
   await submit(dialog, { URL: `${url}/ok` }, 'Save');
   await expect(row(page, 'rt-mails')).toContainText('/ok');

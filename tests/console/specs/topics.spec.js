@@ -1,5 +1,5 @@
 import { post } from '../support/api.js';
-import { confirmByName, expect, row, submit, test } from '../support/fixtures.js';
+import { confirmByName, expect, follow, row, submit, test } from '../support/fixtures.js';
 
 const numbered = (count) => ({
   records: Array.from({ length: count }, (_, i) => ({ key: `key-${i}.`, value: `value-${i}.`, headers: [{ name: 'n', value: `h${i}.` }] })),
@@ -10,7 +10,7 @@ test('create, produce to, search, tail, configure and delete a topic', async ({ 
   const values = page.locator('td.value');
   await logIn('/topics');
   await submit(page, {}, 'Create topic');
-  await submit(dialog, { Name: 'shop.json', Partitions: '1' }, 'Create');
+  await submit(dialog, { Name: 'browsed.json', Partitions: '1' }, 'Create');
   await expect(page.getByText('No records found')).toBeVisible();
 
   await submit(page, {}, 'Produce record');
@@ -18,6 +18,9 @@ test('create, produce to, search, tail, configure and delete a topic', async ({ 
   await submit(dialog, { Key: 'first', Value: '{"a":' }, 'Produce');
   await expect(dialog.getByRole('alert')).toContainText('The value is not valid JSON');
   await submit(dialog, { Value: '{"a":1}' }, 'Produce');
+
+  // Unlike a click, a key press does not wait until the dialog has released the focus.
+  await expect(dialog).toBeHidden();
   await row(page, 'first').getByRole('button').press('Enter');
   const value = page.getByRole('group', { name: 'Value' });
   await expect(value.locator('pre')).toHaveText('{ "a": 1 }');
@@ -25,7 +28,7 @@ test('create, produce to, search, tail, configure and delete a topic', async ({ 
   await submit(value, {}, 'Hex');
   await expect(value).toContainText('81 A1 61 01');
 
-  await post(cluster, 'topics/shop.json/records', numbered(60));
+  await post(cluster, 'topics/browsed.json/records', numbered(60));
   await submit(page, { From: '10' }, 'Search');
   await expect(values.first()).toHaveText('value-9.');
   await submit(page, {}, 'Next page');
@@ -41,20 +44,20 @@ test('create, produce to, search, tail, configure and delete a topic', async ({ 
 
   await submit(page, { 'Key contains': '', 'Contains text': 'value-1' }, 'Live tail');
   await expect(page.getByText('Waiting for new records')).toBeVisible();
-  await post(cluster, 'topics/shop.json/records', numbered(11));
+  await post(cluster, 'topics/browsed.json/records', numbered(11));
   await expect(values).toHaveText(['value-10.', 'value-1.']);
 
-  await page.getByRole('main').getByRole('link', { name: 'partitions' }).click();
+  await page.getByRole('main').getByRole('link', { name: 'partitions', exact: true }).click();
   await expect(row(page, 'Broker')).toContainText('72');
   await page.getByRole('link', { name: 'settings', exact: true }).click();
   await submit(page, {}, 'Edit settings');
   await submit(dialog, { 'retention.time': '3d' }, 'Save');
-  await confirmByName(page, 'Change retention', 'shop.json');
+  await confirmByName(page, 'Change retention', 'browsed.json');
   await expect(page.getByRole('group', { name: 'Retention' })).toContainText('3d');
   await submit(page, {}, 'Delete topic');
-  await confirmByName(page, 'Delete topic', 'shop.json');
+  await confirmByName(page, 'Delete topic', 'browsed.json');
   await expect(page).toHaveURL('/topics');
-  await expect(() => expect(cluster.cli('topic list')).resolves.not.toContain('shop.json')).toPass();
+  await expect(() => expect(cluster.cli('topic list')).resolves.not.toContain('browsed.json')).toPass();
 });
 
 test('an offset reset applies what its preview showed', async ({ page, cluster, logIn }) => {
@@ -64,7 +67,7 @@ test('an offset reset applies what its preview showed', async ({ page, cluster, 
   await post(cluster, 'topics/clicks/records', numbered(10));
   await cluster.cli(['consume', 'clicks', '--group', group, '--max', '3']);
   await logIn('/groups');
-  await page.getByRole('link', { name: group }).click();
+  await follow(page, group);
   await expect(lag).toHaveText('7');
 
   await submit(page, {}, 'Reset offsets');

@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module';
-import { confirmByName, expect, row, screenshot, test } from '../support/fixtures.js';
+import { confirmByName, expect, follow, openSection, row, screenshot, test } from '../support/fixtures.js';
 
 const { Kafka, Partitioners, logLevel } = createRequire(new URL('../../interop/', import.meta.url))('kafkajs');
 
@@ -33,8 +33,8 @@ test('an operator aborts the stuck transactions of Kafka clients, and their grou
     await confirmByName(page, 'Abort transaction', 'billing');
     await expect.poll(() => received).toEqual(['plain']);
 
-    await page.getByRole('link', { name: 'Groups' }).click();
-    await page.getByRole('link', { name: 'auditors' }).click();
+    await openSection(page, 'Groups');
+    await follow(page, 'auditors');
     await expect(row(page, 'ledger/0')).toContainText('kafkajs');
     await screenshot(page, 'kafka-group');
   } finally {

@@ -4,6 +4,7 @@ import { DemoCluster, SecureCluster } from './cluster.js';
 export { expect };
 
 const WORKER = { scope: 'worker', timeout: 180_000 };
+const link = (scope, name) => scope.getByRole('link', { name, exact: true });
 
 export const test = base.extend({
   /** Shared by all tests, so each uses its own names. */
@@ -48,6 +49,21 @@ export const test = base.extend({
     });
   },
 });
+
+/** Waits for a page. After a click, the old one stays until the broker has answered, and locators still match in it. */
+export const expectPage = (page, title) => expect(page.getByRole('heading', { level: 1 })).toHaveText(title);
+
+/** Opens a page of the main navigation. */
+export async function openSection(page, name) {
+  await link(page.getByRole('navigation', { name: 'Main' }), name).click();
+  await expectPage(page, name);
+}
+
+/** Opens the page of a resource through its link. */
+export async function follow(page, name) {
+  await link(page.getByRole('main'), name).click();
+  await expectPage(page, name);
+}
 
 /** Fills fields by label and clicks a button. */
 export async function submit(scope, fields, button) {
