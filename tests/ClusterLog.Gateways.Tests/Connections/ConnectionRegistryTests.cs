@@ -63,6 +63,9 @@ public sealed class ConnectionRegistryTests
         var uses = Enumerable.Range(0, 1000).Select(static number => ResourceUse.Producer($"t{number}")).ToArray();
         Array.ForEach(uses, use => _tracked.Uses.Record(use));
 
+        // The process's first comparison of two uses creates the comparers.
+        _tracked.Uses.Record(uses[0]);
+
         var before = GC.GetAllocatedBytesForCurrentThread();
         foreach (var use in uses)
         {
