@@ -91,7 +91,7 @@ internal sealed class SchemaCandidate
                 _dependencies.ConvertAll(static one => one.Guid),
                 textBytes,
                 plain.Length - textBytes,
-                body[..length])
+                body.AsSpan(0, length).ToArray())
             : throw new InvalidOperationException($"{plain.Length} bytes of a schema do not fit into {body.Length}.");
     }
 
