@@ -28,6 +28,7 @@ internal sealed class CommandLine
         ("produce", ProduceCommand.Create),
         ("consume", ConsumeCommand.Create),
         ("get", GetCommand.Create),
+        ("schema", SchemaCommand.Create),
         ("group", GroupCommand.Create),
         ("transaction", TransactionCommand.Create),
         ("subscription", SubscriptionCommand.Create),

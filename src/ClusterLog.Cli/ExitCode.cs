@@ -15,6 +15,9 @@ internal static class ExitCode
     /// <summary><c>apply --check</c> found that the cluster differs from the files.</summary>
     public const int Drift = 3;
 
+    /// <summary><c>schema check</c> found that the schema is incompatible.</summary>
+    public const int Incompatible = 3;
+
     /// <summary>
     /// Ctrl-C or SIGTERM ended the command before its work was complete (128 + SIGINT, as shells count).
     /// </summary>

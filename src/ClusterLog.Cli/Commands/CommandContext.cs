@@ -82,7 +82,8 @@ internal sealed class CommandContext
     // A tenant can own a virtual host. The names of its users and groups then look like stored names of queues.
     private static bool NamesNoQueues(CommandResult command) =>
         ((command.Parent as CommandResult)?.Command.Name, command.Command.Name)
-            is ("user" or "role" or "quota" or "access-key" or "tenant", _) or ("group" or "transaction", "list");
+            is ("user" or "role" or "quota" or "access-key" or "tenant" or "schema", _)
+            or ("group" or "transaction", "list");
 
     private static ClusterLogClientOptions ReadClientOptions(CliHost host, ParseResult parse)
     {

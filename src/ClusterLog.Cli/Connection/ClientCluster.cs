@@ -12,6 +12,9 @@ internal sealed class ClientCluster : ICluster
     public ClientCluster(ClusterLogClientOptions options) => _client = new ClusterLogClient(options);
 
     /// <inheritdoc/>
+    public SchemaAdmin Schemas => _client.Admin.Schemas;
+
+    /// <inheritdoc/>
     public Task<TopicDescription> CreateTopicAsync(
         string name, CreateTopicOptions options, CancellationToken cancellationToken) =>
         _client.Admin.CreateTopicAsync(name, options, cancellationToken);

@@ -9,6 +9,9 @@ namespace ClusterLog.Cli.Connection;
 /// </summary>
 internal interface ICluster : IAsyncDisposable
 {
+    /// <summary>The schema registry, which decodes and encodes records.</summary>
+    SchemaAdmin Schemas { get; }
+
     /// <summary>Creates a topic.</summary>
     Task<TopicDescription> CreateTopicAsync(
         string name, CreateTopicOptions options, CancellationToken cancellationToken);

@@ -38,6 +38,9 @@ internal sealed record ErrorReport(string? Code, string Message, string? Hint)
         ErrorCode.UnknownSubscription =>
             "See `clusterlog subscription list` or `clusterlog queue list`. A queue in a virtual host needs --vhost.",
         ErrorCode.SubscriptionAlreadyExists => "See `clusterlog subscription describe NAME`.",
+        ErrorCode.UnknownSubject => "See `clusterlog schema list`.",
+        ErrorCode.UnknownSchemaVersion => "See `clusterlog schema versions SUBJECT`.",
+        ErrorCode.IncompatibleSchema => "`clusterlog schema check` lists the reasons.",
         ErrorCode.UnknownTenant => "See `clusterlog tenant list`.",
         ErrorCode.TenantAlreadyExists or ErrorCode.TenantLimitExceeded => "See `clusterlog tenant describe NAME`.",
         ErrorCode.InvalidReplicaCount => "Each replica needs its own active broker; see `clusterlog broker list`.",

@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Administration;
 
 namespace ClusterLog.Cli.Output;
 
@@ -7,4 +8,7 @@ internal interface IRecordWriter : IDisposable
 {
     /// <summary>Writes one record and the newline after it.</summary>
     void Write(in ConsumedRecord record);
+
+    /// <summary>Writes a record with its decoded key and value.</summary>
+    void WriteDecoded(in DecodedRecord decoded) => Write(decoded.Readable);
 }

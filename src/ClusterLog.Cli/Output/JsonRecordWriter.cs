@@ -4,6 +4,10 @@ using System.Text.Json;
 using System.Text.Unicode;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
+using ClusterLog.Client.Administration;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Schemas;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Output;
 
@@ -32,7 +36,15 @@ internal sealed class JsonRecordWriter : IRecordWriter
     }
 
     /// <inheritdoc/>
-    public void Write(in ConsumedRecord record)
+    public void Write(in ConsumedRecord record) => Write(record, null, null);
+
+    /// <summary>Adds fields for the decoded key and value. The other fields do not change.</summary>
+    public void WriteDecoded(in DecodedRecord decoded) => Write(decoded.Record, decoded.Key, decoded.Value);
+
+    /// <summary>Gives back what the JSON writer holds; the buffer is the caller's.</summary>
+    public void Dispose() => _json.Dispose();
+
+    private void Write(in ConsumedRecord record, ConvertedPayload? key, ConvertedPayload? value)
     {
         _json.Reset(_output);
         _json.WriteStartObject();
@@ -44,13 +56,35 @@ internal sealed class JsonRecordWriter : IRecordWriter
         WriteBytes("value", "valueBase64", record.Value);
         WriteHeaders(record.Headers);
         WriteDelivery(record);
+        WriteResult("key", key);
+        WriteResult("value", value);
         _json.WriteEndObject();
         _json.Flush();
         _output.Write((byte)'\n');
     }
 
-    /// <summary>Gives back what the JSON writer holds; the buffer is the caller's.</summary>
-    public void Dispose() => _json.Dispose();
+    private void WriteResult(string part, ConvertedPayload? result)
+    {
+        if (result is { Error: ErrorCode.None })
+        {
+            _json.WritePropertyName(part + "Json");
+            _json.WriteRawValue(result.Data.Span, skipInputValidation: true);
+        }
+        else if (result is not null)
+        {
+            _json.WriteString(part + "Error", result.Message);
+        }
+
+        if (result is { SchemaId: > 0 })
+        {
+            _json.WriteStartObject(part + "Schema");
+            _json.WriteNumber("id", result.SchemaId);
+            _json.WriteString("subject", result.Subject);
+            _json.WriteNumber("version", result.Version);
+            _json.WriteString("format", SchemaWords.Of(result.Format));
+            _json.WriteEndObject();
+        }
+    }
 
     private void WriteHeaders(IReadOnlyList<RecordHeader> headers)
     {

@@ -23,9 +23,16 @@ internal sealed class JsonRecordReader(JsonObjectReader objects, ProducerRecord 
     [
         "key", "keyBase64", "value", "valueBase64", "headers", "timestamp", "partition", "priority", "deliverAt", "expireAt",
         "routingKey", "messageId", "offset", "topic",
+        "keyJson", "keySchema", "keyError", "valueJson", "valueSchema", "valueError",
     ];
 
     private static readonly string[] HeaderFields = ["name", "key", "value", "valueBase64"];
+
+    /// <summary>Whether keys are read as JSON, for a schema to encode.</summary>
+    public bool EncodesKeys { get; init; }
+
+    /// <summary>Whether values are read as JSON, for a schema to encode.</summary>
+    public bool EncodesValues { get; init; }
 
     /// <inheritdoc/>
     public long Line => objects.Line;
@@ -45,7 +52,8 @@ internal sealed class JsonRecordReader(JsonObjectReader objects, ProducerRecord 
     private ProducerRecord ToRecord(JsonElement json)
     {
         CheckFields(json, RecordFields);
-        if (!json.TryGetProperty("value", out _) && json.Field("valueBase64") is null)
+        if (!json.TryGetProperty("value", out _) && !json.TryGetProperty("valueJson", out _)
+            && json.Field("valueBase64") is null)
         {
             throw new FormatException("the field 'value' is missing. For a tombstone, write \"value\": null");
         }
@@ -53,8 +61,8 @@ internal sealed class JsonRecordReader(JsonObjectReader objects, ProducerRecord 
         var (deliverAt, expireAt) = (json.Time("deliverAt"), json.Time("expireAt"));
         var record = template with
         {
-            Key = Bytes(json, "key", "keyBase64") ?? template.Key,
-            Value = Bytes(json, "value", "valueBase64"),
+            Key = Payload(json, "key", "keyBase64", "keyJson", EncodesKeys) ?? template.Key,
+            Value = Payload(json, "value", "valueBase64", "valueJson", EncodesValues),
             Headers = Headers(json),
             Timestamp = json.Time("timestamp"),
             Priority = (byte)(json.Integer("priority", PriorityMax) ?? template.Priority),
@@ -123,6 +131,31 @@ internal sealed class JsonRecordReader(JsonObjectReader objects, ProducerRecord 
 
             seen[index] = true;
         }
+    }
+
+    private static ReadOnlyMemory<byte>? Payload(
+        JsonElement json, string name, string base64Name, string jsonName, bool isEncoded)
+    {
+        var isDecoded = json.TryGetProperty(jsonName, out var field);
+        if (!isEncoded)
+        {
+            // Sending the stored bytes instead would silently drop an edit.
+            return isDecoded
+                ? throw new FormatException($"the field '{jsonName}' needs a schema. Add --{name}-subject")
+                : Bytes(json, name, base64Name);
+        }
+
+        if (!isDecoded && json.Field(base64Name) is not null)
+        {
+            throw new FormatException($"the field '{base64Name}' cannot be encoded. Give '{name}' as JSON");
+        }
+
+        if ((isDecoded ? field : json.Field(name)) is not { } content)
+        {
+            return null;
+        }
+
+        return JsonMarshal.GetRawUtf8Value(content).ToArray();
     }
 
     // Separate returns: in a conditional expression with an array, null would become empty memory.

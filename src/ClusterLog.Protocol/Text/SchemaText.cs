@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using ClusterLog.Protocol.Schemas;
 
 namespace ClusterLog.Protocol.Text;
 
@@ -26,6 +27,17 @@ internal static class SchemaText
         var text = (TryIndent(Encoding.UTF8.GetBytes(schema)) ?? schema).TrimEnd();
         var lines = text.Replace("\t", "  ", StringComparison.Ordinal).Split('\n');
         return string.Join('\n', lines.Select(static line => PrintableText.Escape(line.TrimEnd('\r'))));
+    }
+
+    /// <summary>What changed in the text, the references and the metadata.</summary>
+    public static List<DiffLine> Changes(SchemaDefinition before, SchemaDefinition after) =>
+        LineDiff.Changes(WithAttachments(before), WithAttachments(after));
+
+    private static string WithAttachments(SchemaDefinition schema)
+    {
+        var references = schema.References.Select(static one => $"\nreference {SchemaWords.OfReference(one)}");
+        var metadata = schema.Metadata.Length > 0 ? $"\nmetadata {Pretty(schema.Metadata)}" : "";
+        return Pretty(schema.Text) + Pretty(string.Concat(references)) + metadata;
     }
 
     private static string? TryIndent(byte[] json)

@@ -6,6 +6,8 @@ namespace ClusterLog.Cli.Tests.Support;
 
 internal sealed partial class MemoryCluster
 {
+    public SchemaAdmin Schemas => throw new NotSupportedException("Schemas need a real broker.");
+
     /// <summary>The records that workers are done with, in that order.</summary>
     public List<ConsumedRecord> Acked { get; } = [];
 

@@ -1,5 +1,4 @@
 using ClusterLog.Cli.Connection;
-using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 
@@ -14,12 +13,12 @@ internal sealed class GroupOutput : IDisposable
     private readonly SemaphoreSlim _writing = new(1);
     private readonly Lock _gate = new();
     private readonly Dictionary<TopicPartition, Offset> _uncommitted = [];
-    private readonly OutputBuffer _buffer;
+    private readonly RecordOutput _buffer;
     private readonly TextWriter _warnings;
     private bool _isClosed;
 
     /// <summary>Lines go to the buffer, which is this object's to write.</summary>
-    public GroupOutput(OutputBuffer buffer, TextWriter warnings) => (_buffer, _warnings) = (buffer, warnings);
+    public GroupOutput(RecordOutput buffer, TextWriter warnings) => (_buffer, _warnings) = (buffer, warnings);
 
     /// <summary>Whether enough has gathered to be written.</summary>
     public bool IsFull => _buffer.IsFull;

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
-using ClusterLog.Cli.Terminal;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -14,37 +13,38 @@ internal static class DeadLetterPeekCommand
     {
         var subscription = SubscriptionArgument.Existing(host);
         var limit = Options.Long("--limit", $"Stop after N dead letters. Default: {LimitDefault}", 1).WithAlias("--max");
+        var decode = new DecodeOptions();
         var command = new CliCommand(
             "peek",
             "Print dead letters without removing them",
             new("Show failed records", "clusterlog dlq peek mails"),
             new("Include headers", "clusterlog dlq peek mails --limit 1 --output json"))
         {
-            subscription, limit,
+            subscription, limit, decode.Decode, decode.NoDecode,
         };
         command.Details =
             "Each line has the original's position (TOPIC/PARTITION@OFFSET), failure count, last failure reason "
             + "and value, separated by tabs. JSON output is that of `consume`.";
-        command.SetAction((parse, cancellationToken) => RunAsync(
-            new CommandContext(host, parse),
-            parse.GetRequiredValue(subscription),
-            parse.GetValue(limit),
-            cancellationToken));
+        command.SetAction((parse, cancellationToken) =>
+        {
+            var context = new CommandContext(host, parse);
+            var (name, decodes) = (parse.GetRequiredValue(subscription), decode.IsWanted(parse, context));
+            return RunAsync(context, name, parse.GetValue(limit), decodes, cancellationToken);
+        });
         return command;
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, string name, long? limit, CancellationToken cancellationToken)
+        CommandContext context, string name, long? limit, bool decodes, CancellationToken cancellationToken)
     {
         await using var cluster = context.Connect();
-        var output = new OutputBuffer(context.Console.Output);
-        using IRecordWriter writer = context.Format == OutputFormat.Json
-            ? new JsonRecordWriter(output)
-            : new DeadLetterWriter(output, context.Names.Translator);
+        using var output = new RecordOutput(context, cluster, decodes, buffer => context.Format == OutputFormat.Json
+            ? new JsonRecordWriter(buffer)
+            : new DeadLetterWriter(buffer, context.Names.Translator));
         var left = limit ?? LimitDefault;
         await foreach (var letter in cluster.ReadDeadLettersAsync(name, cancellationToken))
         {
-            writer.Write(letter);
+            output.Write(letter);
             if (output.IsFull)
             {
                 await output.FlushAsync(cancellationToken);

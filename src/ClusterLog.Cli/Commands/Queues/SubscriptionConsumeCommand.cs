@@ -19,13 +19,14 @@ internal static class SubscriptionConsumeCommand
         {
             Description = "Print partition, offset and time before each record, with a tab after each",
         };
+        var decode = new DecodeOptions();
         var command = new CliCommand(
             "consume",
             "Print and acknowledge a subscription's records, one per line",
             new("Take one record", "clusterlog subscription consume mails --limit 1"),
             new("Feed a script", "clusterlog subscription consume mails --follow | while read -r mail; do ./send \"$mail\"; done"))
         {
-            subscription, limit, lease, follow, separator, metadata,
+            subscription, limit, lease, follow, separator, metadata, decode.Decode, decode.NoDecode,
         };
         command.Details =
             "A record is acknowledged as soon as its line is written, and is not delivered again. If processing can fail, "
@@ -33,7 +34,8 @@ internal static class SubscriptionConsumeCommand
         command.SetAction((parse, cancellationToken) =>
         {
             var context = new CommandContext(host, parse);
-            var layout = new RecordLayout(context.Format, parse.GetValue(separator), parse.GetValue(metadata));
+            var layout = new RecordLayout(
+                context.Format, parse.GetValue(separator), parse.GetValue(metadata), decode.IsWanted(parse, context));
             var options = new WorkerOptions { Lease = parse.GetValue(lease) };
             return new SubscriptionConsumeRun(context, layout, parse.GetValue(limit) ?? long.MaxValue, parse.GetValue(follow))
                 .RunAsync(parse.GetRequiredValue(subscription), options, cancellationToken);

@@ -1,5 +1,4 @@
 using ClusterLog.Cli.Connection;
-using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
 
 namespace ClusterLog.Cli.Commands;
@@ -19,7 +18,8 @@ internal sealed class SubscriptionConsumeRun(CommandContext context, RecordLayou
         var worker = cluster.OpenWorker(subscription, options);
         try
         {
-            await ProcessAsync(worker, cancellationToken);
+            using var output = layout.Open(context, cluster);
+            await ProcessAsync(worker, output, cancellationToken);
             return ExitCode.Success;
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -33,10 +33,8 @@ internal sealed class SubscriptionConsumeRun(CommandContext context, RecordLayou
         }
     }
 
-    private async Task ProcessAsync(IWorker worker, CancellationToken cancellationToken)
+    private async Task ProcessAsync(IWorker worker, RecordOutput output, CancellationToken cancellationToken)
     {
-        var output = new OutputBuffer(context.Console.Output);
-        using var writer = layout.NewWriter(output);
         for (var left = recordsMax; left > 0;)
         {
             var records = await worker.ReceiveAsync(
@@ -48,7 +46,7 @@ internal sealed class SubscriptionConsumeRun(CommandContext context, RecordLayou
 
             foreach (var record in records)
             {
-                writer.Write(record.Record);
+                output.Write(record.Record);
             }
 
             await output.FlushAsync(cancellationToken);

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
-using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 
@@ -17,23 +16,24 @@ internal static class SubscriptionPeekCommand
         var subscription = SubscriptionArgument.Existing(host);
         var state = CreateStateOption();
         var limit = Options.Integer("--limit", $"Stop after N records. Default: {LimitDefault}", 1).WithAlias("--max");
+        var decode = new DecodeOptions();
         var command = new CliCommand(
             "peek",
             "Print a subscription's records without leasing them",
             new("Show the next records", "clusterlog subscription peek mails --limit 10"),
             new("Show records in flight", "clusterlog subscription peek mails --state in-flight"))
         {
-            subscription, state, limit,
+            subscription, state, limit, decode.Decode, decode.NoDecode,
         };
         command.Details =
             "Each line has the partition (such as orders/0), offset, delivery count, failure count, lease expiry "
             + "or due time ('-' means now) and value, separated by tabs. JSON output is that of `consume`.";
-        command.SetAction((parse, cancellationToken) => RunAsync(
-            new CommandContext(host, parse),
-            parse.GetRequiredValue(subscription),
-            parse.GetValue(state),
-            parse.GetValue(limit),
-            cancellationToken));
+        command.SetAction((parse, cancellationToken) =>
+        {
+            var context = new CommandContext(host, parse);
+            var (name, decodes) = (parse.GetRequiredValue(subscription), decode.IsWanted(parse, context));
+            return RunAsync(context, name, parse.GetValue(state), parse.GetValue(limit), decodes, cancellationToken);
+        });
         return command;
     }
 
@@ -58,23 +58,22 @@ internal static class SubscriptionPeekCommand
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, string name, WorkState state, int? limit, CancellationToken cancellationToken)
+        CommandContext context,
+        string name,
+        WorkState state,
+        int? limit,
+        bool decodes,
+        CancellationToken cancellationToken)
     {
         await using var cluster = context.Connect();
-        var output = new OutputBuffer(context.Console.Output);
-        using var json = context.Format == OutputFormat.Json ? new JsonRecordWriter(output) : null;
         var options = new PeekOptions { State = state, RecordsMax = limit ?? LimitDefault };
         var records = await cluster.PeekAsync(name, options, cancellationToken);
+        using var output = new RecordOutput(context, cluster, decodes, buffer => context.Format == OutputFormat.Json
+            ? new JsonRecordWriter(buffer)
+            : new PeekedRecordWriter(buffer, records, context.Names.Translator));
         foreach (var record in records)
         {
-            if (json is null)
-            {
-                PeekedRecordText.Write(output, record, context.Names.Translator);
-            }
-            else
-            {
-                json.Write(record.Record);
-            }
+            output.Write(record.Record);
         }
 
         await output.FlushAsync(cancellationToken);

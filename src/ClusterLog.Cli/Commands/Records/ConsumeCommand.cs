@@ -33,9 +33,11 @@ internal static class ConsumeCommand
             Description = "Print partition, offset and time before each record, with a tab after each",
         };
         var rack = new Option<string?>("--rack") { Description = "Read from replicas in this rack where possible", HelpName = "NAME" };
+        var decode = new DecodeOptions();
         var command = new CliCommand("consume", "Print the records of a topic, one per line", Examples)
         {
             topic, group, from, last, until, follow, partition, max, reset, separator, metadata, rack,
+            decode.Decode, decode.NoDecode,
         };
         command.Validators.Add(result => Validate(result, group, from, partition, follow, until));
         command.Validators.Add(result => ValidateLast(result, last, from, group));
@@ -52,7 +54,8 @@ internal static class ConsumeCommand
                 WhenOutOfRange = parse.GetValue(reset),
                 Rack = parse.GetValue(rack),
             };
-            var layout = new RecordLayout(context.Format, parse.GetValue(separator), parse.GetValue(metadata));
+            var layout = new RecordLayout(
+                context.Format, parse.GetValue(separator), parse.GetValue(metadata), decode.IsWanted(parse, context));
             var recordsMax = parse.GetValue(max) ?? long.MaxValue;
             return parse.GetValue(group) is { } name
                 ? ConsumeGroupRun.RunAsync(context, name, options, layout, recordsMax, cancellationToken)
@@ -131,7 +134,8 @@ internal static class ConsumeCommand
     private const string Details =
         "Prints each value unchanged, followed by a newline, and stops at the current end of the topic. Records are in order "
         + "within a partition, but not across partitions. With -o json, each line is a complete record, which "
-        + "`produce --format json` can read.\n\n"
+        + "`produce --format json` can read. On a terminal, or with --decode, records that have a schema id "
+        + "are printed as JSON.\n\n"
         + "With --group, offsets are committed after the lines are written. Ctrl-C exits with 0 under --follow, and with 130 "
         + "otherwise.";
 
@@ -143,6 +147,7 @@ internal static class ConsumeCommand
         new("Print the last five minutes of one partition", "clusterlog consume orders --from -5m --partition 2"),
         new("Print 10 records with keys, headers and timestamps", "clusterlog consume orders --max 10 --output json"),
         new("Print keys and values", "clusterlog consume orders --key-separator :"),
+        new("Decode Avro, Protobuf or JSON Schema records", "clusterlog consume orders --decode > orders.jsonl"),
         new("Continue where the previous run stopped", "clusterlog consume orders --group nightly > new.jsonl"),
         new("Skip records that retention has deleted", "clusterlog consume orders --follow --reset earliest"),
     ];

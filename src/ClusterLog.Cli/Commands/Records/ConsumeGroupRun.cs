@@ -1,6 +1,5 @@
 using ClusterLog.Cli.Connection;
 using ClusterLog.Cli.Output;
-using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
@@ -19,7 +18,8 @@ internal sealed class ConsumeGroupRun : IDisposable
     private readonly CommandContext _context;
     private readonly GroupConsumerOptions _options;
     private readonly GroupOutput _output;
-    private readonly IRecordWriter _writer;
+    private readonly ICluster _cluster;
+    private readonly RecordOutput _records;
     private readonly long _recordsMax;
     private readonly bool _isEndless;
     private IGroupMember? _member;
@@ -32,9 +32,9 @@ internal sealed class ConsumeGroupRun : IDisposable
         _options = options with { CommitMode = CommitMode.Manual, OnReset = Warn, OnRevoked = ReleaseAsync, OnLost = LoseAsync };
         _recordsMax = recordsMax;
         _isEndless = isEndless;
-        var buffer = new OutputBuffer(context.Console.Output);
-        _output = new GroupOutput(buffer, context.Console.Error);
-        _writer = layout.NewWriter(buffer);
+        _cluster = context.Connect();
+        _records = layout.Open(context, _cluster);
+        _output = new GroupOutput(_records, context.Console.Error);
     }
 
     /// <summary>Prints until the end that was asked for, or until the token fires.</summary>
@@ -61,13 +61,13 @@ internal sealed class ConsumeGroupRun : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        _writer.Dispose();
+        _records.Dispose();
         _output.Dispose();
     }
 
     private async Task<int> RunAsync(CancellationToken cancellationToken)
     {
-        var cluster = _context.Connect();
+        var cluster = _cluster;
         try
         {
             // Both calls show whether there is such a topic: a member would wait for it to be created. Only the goal needs every leader.
@@ -104,7 +104,7 @@ internal sealed class ConsumeGroupRun : IDisposable
         {
             for (long count = 0; count < _recordsMax && await MoveNextAsync(member, records, goal, ending, cancellationToken); count++)
             {
-                _writer.Write(records.Current);
+                _records.Write(records.Current);
                 _output.Add(records.Current);
                 if (_output.IsFull)
                 {

@@ -1,6 +1,5 @@
 using ClusterLog.Cli.Connection;
 using ClusterLog.Cli.Output;
-using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 
@@ -14,7 +13,6 @@ internal sealed class ConsumeRun
     private readonly CommandContext _context;
     private readonly ConsumeOptions _options;
     private readonly RecordLayout _layout;
-    private readonly OutputBuffer _output;
     private readonly long _recordsMax;
 
     /// <summary>A run that has not begun.</summary>
@@ -24,7 +22,6 @@ internal sealed class ConsumeRun
         _options = options with { OnReset = Warn };
         _recordsMax = recordsMax;
         _layout = layout;
-        _output = new OutputBuffer(context.Console.Output);
     }
 
     /// <summary>How many records before its end each partition starts, or null.</summary>
@@ -36,21 +33,21 @@ internal sealed class ConsumeRun
     /// <summary>Prints until the end that was asked for, or until the token fires.</summary>
     public async Task<int> RunAsync(CancellationToken cancellationToken)
     {
-        using var writer = _layout.NewWriter(_output);
         var cluster = _context.Connect();
+        using var output = _layout.Open(_context, cluster);
         try
         {
-            await ProcessAsync(cluster, writer, cancellationToken);
+            await ProcessAsync(cluster, output, cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            await FlushForAMomentAsync();
+            await FlushForAMomentAsync(output);
             return _options.UntilEnd ? ExitCode.Interrupted : ExitCode.Success;
         }
         catch (ClusterLogException)
         {
             // What came before the failure is as good as ever.
-            await FlushForAMomentAsync();
+            await FlushForAMomentAsync(output);
             throw;
         }
         finally
@@ -63,7 +60,7 @@ internal sealed class ConsumeRun
 
     private void Warn(OffsetReset reset) => _context.Console.Error.WriteLine(OffsetResetText.Warning(reset));
 
-    private async Task ProcessAsync(ICluster cluster, IRecordWriter writer, CancellationToken cancellationToken)
+    private async Task ProcessAsync(ICluster cluster, RecordOutput output, CancellationToken cancellationToken)
     {
         await CheckStartAsync(cluster, cancellationToken);
         var tail = Last is { } last ? await TopicTail.FindAsync(cluster, _options, last, cancellationToken) : null;
@@ -76,16 +73,16 @@ internal sealed class ConsumeRun
         }
 
         await using var records = source.GetAsyncEnumerator(ending.Token);
-        for (long count = 0; count < _recordsMax && await MoveNextAsync(records, ending); count++)
+        for (long count = 0; count < _recordsMax && await MoveNextAsync(records, output, ending); count++)
         {
-            writer.Write(records.Current);
-            if (_output.IsFull)
+            output.Write(records.Current);
+            if (output.IsFull)
             {
-                await _output.FlushAsync(ending.Token);
+                await output.FlushAsync(ending.Token);
             }
         }
 
-        await _output.FlushAsync(cancellationToken);
+        await output.FlushAsync(cancellationToken);
     }
 
     private async Task CheckStartAsync(ICluster cluster, CancellationToken cancellationToken)
@@ -103,11 +100,11 @@ internal sealed class ConsumeRun
     /// <summary>
     /// The next record. When it is not there yet, what has gathered is written first: somebody may be waiting for it.
     /// </summary>
-    private async ValueTask<bool> MoveNextAsync(
-        IAsyncEnumerator<ConsumedRecord> records, CancellationTokenSource ending)
+    private static async ValueTask<bool> MoveNextAsync(
+        IAsyncEnumerator<ConsumedRecord> records, RecordOutput output, CancellationTokenSource ending)
     {
         var next = records.MoveNextAsync();
-        if (next.IsCompleted || _output.IsEmpty)
+        if (next.IsCompleted || output.IsEmpty)
         {
             return await next;
         }
@@ -115,7 +112,7 @@ internal sealed class ConsumeRun
         var pending = next.AsTask();
         try
         {
-            await _output.FlushAsync(ending.Token);
+            await output.FlushAsync(ending.Token);
         }
         catch
         {
@@ -128,12 +125,12 @@ internal sealed class ConsumeRun
         return await pending;
     }
 
-    private async Task FlushForAMomentAsync()
+    private async Task FlushForAMomentAsync(RecordOutput output)
     {
         using var timeout = new CancellationTokenSource(LastFlushMax, _context.Time);
         try
         {
-            await _output.FlushAsync(timeout.Token);
+            await output.FlushAsync(timeout.Token);
         }
         catch (OperationCanceledException)
         {

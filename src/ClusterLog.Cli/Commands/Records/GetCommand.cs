@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text;
 using ClusterLog.Cli.Connection;
-using ClusterLog.Cli.Terminal;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -17,28 +16,31 @@ internal static class GetCommand
         {
             Description = "Print partition, offset and time before the value, with a tab after each",
         };
+        var decode = new DecodeOptions();
         var command = new CliCommand(
             "get",
             "Print the latest record of a key of a compacted topic",
             new("Print a key's value", "clusterlog get users alice"),
             new("In a script", "clusterlog get users alice --output json | jq .value"))
         {
-            topic, key, metadata,
+            topic, key, metadata, decode.Decode, decode.NoDecode,
         };
         command.Details =
             "Requires a topic with cleanup=compact. The read reflects every write acknowledged before it began. A "
             + "missing or deleted key prints nothing and exits with 1 (KeyNotFound).";
-        command.SetAction((parse, cancellationToken) => RunAsync(
-            new CommandContext(host, parse),
-            parse.GetRequiredValue(topic),
-            parse.GetRequiredValue(key),
-            parse.GetValue(metadata),
-            cancellationToken));
+        command.SetAction((parse, cancellationToken) =>
+        {
+            var context = new CommandContext(host, parse);
+            var layout = new RecordLayout(
+                context.Format, KeySeparator: null, parse.GetValue(metadata), decode.IsWanted(parse, context));
+            return RunAsync(
+                context, parse.GetRequiredValue(topic), parse.GetRequiredValue(key), layout, cancellationToken);
+        });
         return command;
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, string topic, string key, bool showMetadata, CancellationToken cancellationToken)
+        CommandContext context, string topic, string key, RecordLayout layout, CancellationToken cancellationToken)
     {
         var cluster = context.Connect();
         try
@@ -51,9 +53,8 @@ internal static class GetCommand
                 return ExitCode.Failed;
             }
 
-            var output = new OutputBuffer(context.Console.Output);
-            using var writer = new RecordLayout(context.Format, KeySeparator: null, showMetadata).NewWriter(output);
-            writer.Write(record);
+            using var output = layout.Open(context, cluster);
+            output.Write(record);
             await output.FlushAsync(cancellationToken);
             return ExitCode.Success;
         }

@@ -9,7 +9,7 @@ internal static class ProduceCommand
         "--format lines splits at LF and keeps every other byte, so that `consume` reproduces the input. It converts UTF-16 "
         + "that has a byte order mark, removes the mark from keys, and warns about CR.\n"
         + "--format text splits at LF, CRLF or CR, removes byte order marks and requires Unicode. It is the default with "
-        + "--tombstone and --message-id-from.\n"
+        + "--tombstone, --message-id-from and a schema.\n"
         + "--format json reads what `consume -o json` prints, including binary data, headers and timestamps.\n"
         + "--format raw splits at LF and converts nothing.\n\n"
         + "Invalid input or a failed delivery stops the command with exit code 1. A line that is too large for a record is "
@@ -20,6 +20,7 @@ internal static class ProduceCommand
         new("Send each line of a file", "clusterlog produce orders --file orders.jsonl"),
         new("Send one record with a key and a header", "echo active | clusterlog produce users --key alice --header source=crm"),
         new("Send tab-separated keys and values", @"clusterlog produce users --file users.tsv --format text --key-separator '\t'"),
+        new("Encode JSON lines with the topic's schema", "clusterlog produce orders --file orders.jsonl --encode"),
         new("Delete a key from a compacted topic", "echo | clusterlog produce users --key alice --tombstone"),
         new("Copy a topic", "clusterlog consume orders -o json | clusterlog produce orders-copy --format json"),
         new("Deliver to workers in an hour", "echo order-7 | clusterlog produce reminders --deliver-after 1h"),

@@ -16,6 +16,8 @@ internal sealed class ProduceRecordOptions
     private readonly Option<TimeSpan?> _delay = Options.Duration("--deliver-after", "Delay before subscriptions deliver each record");
     private readonly Option<TimeSpan?> _expiry = Options.Duration("--expire-after", "Time after which subscriptions no longer deliver each record");
 
+    private readonly EncodeOptions _encode = new();
+
     private readonly Option<string?> _key =
         Options.Text("--key", "KEY", "Key for every record that has none of its own").WithAlias("-k");
 
@@ -50,7 +52,7 @@ internal sealed class ProduceRecordOptions
     public IReadOnlyList<Option> All =>
     [
         _format, _key, _separator, _headers, _tombstone, _partition, _keepPartitions, _priority, _delay, _expiry, _routingKey,
-        _messageId, _messageIdFrom,
+        _messageId, _messageIdFrom, .. _encode.All,
     ];
 
     /// <summary>Builds the request.</summary>
@@ -77,7 +79,10 @@ internal sealed class ProduceRecordOptions
         }
 
         // A CR left in the line would make an empty value non-empty, or change a record's id.
-        var needsText = parse.GetValue(_tombstone) || parse.GetValue(_messageIdFrom) is not null;
+        var (keySchema, valueSchema) = (_encode.Key(parse, topic), _encode.Value(parse, topic));
+        var needsText = parse.GetValue(_tombstone)
+            || parse.GetValue(_messageIdFrom) is not null
+            || (keySchema ?? valueSchema) is not null;
         var format = needsText && parse.GetResult(_format) is not { Implicit: false } ? InputFormat.Text : parse.GetValue(_format);
         return new ProduceRequest(template, format, settings.Rate(parse), settings.ProducerOptions(parse, format))
         {
@@ -85,6 +90,8 @@ internal sealed class ProduceRecordOptions
             Ids = parse.GetValue(_messageId) is { } name ? MessageIdSource.Numbered(name) : parse.GetValue(_messageIdFrom),
             EmptyIsTombstone = parse.GetValue(_tombstone),
             KeepPartitions = parse.GetValue(_keepPartitions),
+            KeySchema = keySchema,
+            ValueSchema = valueSchema,
         };
     }
 

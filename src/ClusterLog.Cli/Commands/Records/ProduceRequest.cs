@@ -1,5 +1,6 @@
 using ClusterLog.Cli.Records;
 using ClusterLog.Client;
+using ClusterLog.Client.Administration;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -24,6 +25,15 @@ internal sealed record ProduceRequest(ProducerRecord Template, InputFormat Forma
 
     /// <summary>Whether JSON records go to the partitions that they name.</summary>
     public bool KeepPartitions { get; init; }
+
+    /// <summary>The schema that JSON keys are encoded with, or null.</summary>
+    public SchemaChoice? KeySchema { get; init; }
+
+    /// <summary>The schema that JSON values are encoded with, or null.</summary>
+    public SchemaChoice? ValueSchema { get; init; }
+
+    /// <summary>Whether keys or values are encoded.</summary>
+    public bool Encodes => KeySchema is not null || ValueSchema is not null;
 
     /// <summary>Whether the command line alone describes a tombstone, which is sent if there is no input.</summary>
     public bool NamesTombstone => EmptyIsTombstone && Keys is null && Format != InputFormat.Json;

@@ -4,6 +4,7 @@ using ClusterLog.Cli.Output;
 using ClusterLog.Cli.Records;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
+using ClusterLog.Client.Administration;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
 
@@ -67,9 +68,12 @@ internal sealed class ProduceRun
         ICluster cluster, InputFile input, int partitionCount, CancellationToken cancellationToken)
     {
         await using var tally = new DeliveryTally();
+        var encoder = await OpenEncoderAsync(cluster, cancellationToken);
         var (lines, reader) = await OpenReaderAsync(input, partitionCount, cancellationToken);
+        reader = encoder is null ? reader : new EncodingReader(reader, _request, encoder);
         var producer = cluster.CreateProducer(_request.Options);
-        var pump = new LinePump(producer, _request, tally, _context.Time);
+        var pump = new LinePump(
+            producer, encoder is null ? _request : _request with { Ids = null }, tally, _context.Time);
         var started = _context.Time.GetTimestamp();
         TimeSpan elapsed;
         var isComplete = false;
@@ -111,12 +115,22 @@ internal sealed class ProduceRun
         };
     }
 
+    private async Task<RecordEncoder?> OpenEncoderAsync(ICluster cluster, CancellationToken cancellationToken) =>
+        _request.Encodes
+            ? await RecordEncoder.OpenAsync(
+                cluster.Schemas, _request.KeySchema, _request.ValueSchema, cancellationToken)
+            : null;
+
     /// <summary>Opens the input in the requested format.</summary>
     public async Task<(LineReader Lines, IRecordReader Records)> OpenReaderAsync(InputFile input, int partitionCount, CancellationToken cancellationToken)
     {
         var lines = new LineReader(await OpenAsync(input, cancellationToken)) { SplitsAtReturn = _request.Format == InputFormat.Text };
         IRecordReader reader = _request.Format == InputFormat.Json
             ? new JsonRecordReader(new JsonObjectReader(lines), _request.Template, partitionCount, _request.KeepPartitions)
+            {
+                EncodesKeys = _request.KeySchema is not null,
+                EncodesValues = _request.ValueSchema is not null,
+            }
             : new LineRecordReader(lines, _request.Format, _request.Template, _request.Keys, _context.Warn);
         return (lines, reader);
     }

@@ -15,6 +15,11 @@ internal sealed class ProduceSpoolRun(CommandContext context, ProduceRequest req
 
     public async Task<int> RunAsync(CancellationToken cancellationToken)
     {
+        if (request.Encodes)
+        {
+            throw new UsageException("--spool cannot be combined with a schema, because encoding needs the cluster.");
+        }
+
         using var input = InputFile.Open(path, context.Console);
         await using var tally = new DeliveryTally();
         await using var client = context.CreateClient();
