@@ -6,7 +6,7 @@ using ClusterLog.Protocol.Naming;
 
 namespace ClusterLog.Cli.Output;
 
-/// <summary>A record of a subscription as a line: where it stands (<c>orders/0</c>, and its offset), deliveries, failures, its time, and its value.</summary>
+/// <summary>A peeked record as a line: partition, offset, deliveries, failures, time and value.</summary>
 /// <remarks>The records must be written in the order of the list.</remarks>
 internal sealed class PeekedRecordWriter(OutputBuffer output, IReadOnlyList<PeekedRecord> peeked, NameTranslator names)
     : IRecordWriter

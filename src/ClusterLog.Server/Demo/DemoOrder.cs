@@ -8,7 +8,8 @@ namespace ClusterLog.Server.Demo;
 /// <summary>An order of the demo shop. Invalid ones become dead letters that an edit can fix.</summary>
 internal sealed record DemoOrder(string Id, string Customer, string Item, int Quantity, decimal Price, string Currency)
 {
-    private static readonly string[] Items = ["desk lamp", "keyboard", "kettle", "backpack", "headphones", "notebook"];
+    public static readonly string[] Items = ["desk lamp", "keyboard", "kettle", "backpack", "headphones", "notebook"];
+
     private static readonly string[] Currencies = ["EUR", "USD", "GBP"];
 
     public static DemoOrder Create(Random random) => new(

@@ -4,7 +4,7 @@ using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Server.Demo;
 
-/// <summary>Creates whatever is missing of the demo's topics, subscriptions, idle group and user.</summary>
+/// <summary>Creates whatever is missing of the demo's topics, schema, subscriptions, idle group and user.</summary>
 internal static class DemoSetup
 {
     public const string Orders = "demo.orders";
@@ -22,8 +22,9 @@ internal static class DemoSetup
         [TopicSetting.RetentionBytes] = "16MiB",
     };
 
-    public static async Task RunAsync(Admin admin, CancellationToken cancellationToken)
+    public static async Task RunAsync(ClusterLogClient client, CancellationToken cancellationToken)
     {
+        var admin = client.Admin;
         var topics = (await admin.ListTopicsAsync(cancellationToken)).Select(static topic => topic.Name);
         (string Name, int Partitions)[] wanted = [(Orders, 3), (Shipments, 2), (Payments + ".dead", 1), (Emails + ".dead", 1)];
         await Task.WhenAll(wanted.ExceptBy(topics, static topic => topic.Name).Select(topic =>
@@ -47,6 +48,11 @@ internal static class DemoSetup
             await admin.Security.AddAclsAsync(
                 [new AclEntry($"User:{Viewer}", AclResourceType.Topic, "demo.", AclOperation.Read) { IsPrefix = true }], cancellationToken);
             await admin.Security.SetQuotaAsync(Viewer, new Quota(FetchBytesPerSecond: 1 << 20), cancellationToken);
+        }
+
+        if (!topics.Contains(DemoStock.Topic))
+        {
+            await DemoStock.CreateAsync(client, cancellationToken);
         }
     }
 }

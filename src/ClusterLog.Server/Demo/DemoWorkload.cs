@@ -39,7 +39,7 @@ internal sealed class DemoWorkload(ClusterLogClient client, TimeProvider time)
 
     private async Task ProcessAsync(CancellationToken cancellationToken)
     {
-        await DemoSetup.RunAsync(client.Admin, cancellationToken);
+        await DemoSetup.RunAsync(client, cancellationToken);
         await using var producer = client.CreateProducer(new() { DeliveryTimeout = RestartDelay });
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task[] parts =

@@ -38,6 +38,10 @@ internal static class ApiJson
         json.Converters.Add(new Converter<BrokerId>(JsonSchemaType.Integer, static (writer, id) => writer.WriteNumberValue(id.Value)));
         json.Converters.Add(new Converter<TimeSpan>(JsonSchemaType.Number, static (writer, time) => writer.WriteNumberValue(time.TotalMilliseconds)));
         json.Converters.Add(new Converter<IReadOnlyList<KeyValuePair<string, string>>>(JsonSchemaType.Object, WriteSettings));
+        const JsonSchemaType Any = JsonSchemaType.Object | JsonSchemaType.Array | JsonSchemaType.String
+            | JsonSchemaType.Number | JsonSchemaType.Boolean | JsonSchemaType.Null;
+        json.Converters.Add(new Converter<RawJson>(
+            Any, static (writer, raw) => writer.WriteRawValue(raw.Utf8.Span, skipInputValidation: true)));
         json.Converters.Add(new Converter<ScalarText>(
             JsonSchemaType.String | JsonSchemaType.Number | JsonSchemaType.Boolean, static (writer, one) => writer.WriteStringValue(one.Text), static text => new(text)));
     }

@@ -20,17 +20,22 @@ internal static class DeadLetterRoutes
             .Named("purgeDeadLetters", "Discard all dead letters");
     }
 
-    private static async Task<Page<RecordJson>> ListAsync(ApiCall call, string subscription, int? limit, string? cursor)
+    private static async Task<Page<RecordJson>> ListAsync(
+        ApiCall call, string subscription, int? limit, string? cursor, bool decode = false)
     {
         List<RecordJson> records = [];
         string? next = null;
         var (topic, offset) = ParseCursor(cursor ?? "0");
-        var letters = call.Admin.ReadDeadLettersFromAsync(subscription, topic, offset, call.Aborted).Select(letter =>
+        var source = call.Read(
+            token => call.Admin.ReadDeadLettersFromAsync(subscription, topic, offset, token), decode, call.Aborted);
+        var letters = source.Select(decoded =>
         {
+            var letter = decoded.Record;
+
             // Only letters that passed an exchange can be outside the subscription's dead-letter topic.
             var isRouted = letter.Headers.Any(static header => header.Name == LetterTrail.Header);
             next = isRouted ? $"{letter.Topic}:{letter.Offset.Value + 1}" : $"{letter.Offset.Value + 1}";
-            return letter;
+            return decoded;
         });
         var hasMore = await RecordJson.FillAsync(call, records, letters, Require.Limit(limit));
         return new(records, hasMore ? next : null);

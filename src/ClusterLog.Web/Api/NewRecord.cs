@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using ClusterLog.Client;
@@ -24,11 +25,14 @@ internal sealed record NewRecord(
 
     public JsonElement Value { get; init; }
 
-    public ProducerRecord ToRecord(string topic, string path) => new(topic)
+    public ProducerRecord ToRecord(string topic, string path, bool encodesKey, bool encodesValue) => new(topic)
     {
-        Key = BytesOf(TextOf(Key, path), KeyBase64, $"{path}.key"),
+        Key = encodesKey
+            ? JsonOf(Key, KeyBase64, $"{path}.key")
+            : BytesOf(TextOf(Key, path), KeyBase64, $"{path}.key"),
         Value = Value.ValueKind == JsonValueKind.Undefined && ValueBase64 is null
             ? throw new ArgumentException($"{path} needs value or valueBase64. A null value is a tombstone.")
+            : encodesValue ? JsonOf(Value, ValueBase64, $"{path}.value")
             : BytesOf(TextOf(Value, path), ValueBase64, $"{path}.value"),
         Headers = Array.ConvertAll(
             Require.Items(Headers ?? [], $"{path}.headers", min: 0), one => new RecordHeader(one.Name, BytesOf(one.Value, one.ValueBase64, $"{path}.headers[].value"))),
@@ -58,6 +62,12 @@ internal sealed record NewRecord(
         (_, null) => Encoding.UTF8.GetBytes(text),
         _ => throw new ArgumentException($"Give only one of {name} and {name}Base64."),
     };
+
+    // For a schema, a string keeps its quotes.
+    private static ReadOnlyMemory<byte>? JsonOf(JsonElement json, byte[]? binary, string name) =>
+        binary is not null ? throw new ArgumentException($"{name}Base64 cannot be encoded. Give {name} as JSON.")
+        : json.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null ? default(ReadOnlyMemory<byte>?)
+        : JsonMarshal.GetRawUtf8Value(json).ToArray();
 
     private static DateTimeOffset? TimeOf(string? text, string name) => text is null ? null
         : TimeParser.TryParseAbsolute(text, out var time) ? time

@@ -66,6 +66,8 @@ internal sealed record Problem(int Status, string Code, string Detail) : IResult
         AccessDenied => 403,
         UnknownTopic or UnknownPartition or UnknownBroker or UnknownGroup or UnknownSubscription or UnknownUser => 404,
         UnknownTenant or UnknownConnection => 404,
+        UnknownSubject or UnknownSchemaVersion or UnknownSchema => 404,
+        InvalidSubject or InvalidSchemaVersion => 400,
         InvalidArgument or InvalidTopicName or InvalidPartitionCount or InvalidReplicaCount or KeyRequired or InvalidBatch or MalformedRequest => 400,
         RecordTooLarge or FrameTooLarge => 413,
         var code when Backpressure.Is(code) => 429,

@@ -37,7 +37,8 @@ internal static class QueueRoutes
 
     private static int Lease(int leaseMs) => Require.Range(leaseMs, 0, LeaseMsMax, nameof(leaseMs));
 
-    private static async Task<Received> ReceiveAsync(ApiCall call, string subscription, ReceiveBody? body)
+    private static async Task<Received> ReceiveAsync(
+        ApiCall call, string subscription, ReceiveBody? body, bool decode = false)
     {
         var (limit, waitMs, leaseMs, keyBatches) = body ?? new();
         var options = new ReceiverOptions
@@ -50,8 +51,13 @@ internal static class QueueRoutes
         var (credit, wait) = (Require.Limit(limit), Require.WaitTime(waitMs));
         var received = await call.Client.ReceiveOnceAsync(subscription, options, credit, wait, call.Aborted);
         await call.Memory.HoldAsync(call.Client, subscription, received.ConvertAll(static one => one.Leased));
-        return new(received.ConvertAll(one => new Delivery(
-            Receipt.Of(subscription, one.Leased), one.LeasedUntil.UtcDateTime, one.Leased.Deliveries, one.Leased.Failures, new(one.Leased.Record))));
+        var records = await call.ToJsonAsync(received.ConvertAll(static one => one.Leased.Record), decode);
+        return new([.. received.Zip(records, (one, record) => new Delivery(
+            Receipt.Of(subscription, one.Leased),
+            one.LeasedUntil.UtcDateTime,
+            one.Leased.Deliveries,
+            one.Leased.Failures,
+            record))]);
     }
 
     private static Task<IResult> NackAsync(ApiCall call, string subscription, NackBody body)

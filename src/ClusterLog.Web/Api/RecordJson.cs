@@ -2,55 +2,80 @@ using System.Text;
 using System.Text.Json.Serialization;
 using System.Text.Unicode;
 using ClusterLog.Client;
+using ClusterLog.Client.Administration;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Schemas;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Web.Api;
 
 /// <summary>A record in a response, with the fields of the CLI's JSON. Bytes that are not UTF-8 are in the Base64 fields.</summary>
-internal sealed class RecordJson(ConsumedRecord source)
+internal sealed class RecordJson(DecodedRecord decoded)
 {
     /// <summary>A response takes no further record once it has this many bytes of keys, values and headers.</summary>
     public const int ResponseBytesMax = 2 << 20;
 
-    public string Topic => source.Topic;
+    public string Topic => Source.Topic;
 
-    public int Partition => source.Partition.Partition;
+    public int Partition => Source.Partition.Partition;
 
-    public long Offset => source.Offset.Value;
+    public long Offset => Source.Offset.Value;
 
-    public DateTime Timestamp => source.Timestamp.UtcDateTime;
+    public DateTime Timestamp => Source.Timestamp.UtcDateTime;
 
-    public string? Key => TextOf(source.Key);
-
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public byte[]? KeyBase64 => BinaryOf(source.Key);
-
-    public string? Value => TextOf(source.Value);
+    public string? Key => TextOf(Source.Key);
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public byte[]? ValueBase64 => BinaryOf(source.Value);
+    public byte[]? KeyBase64 => BinaryOf(Source.Key);
 
-    public IEnumerable<HeaderJson> Headers => source.Headers.Select(static one => new HeaderJson(one.Name, TextOf(one.Value), BinaryOf(one.Value)));
+    public string? Value => TextOf(Source.Value);
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public byte[]? ValueBase64 => BinaryOf(Source.Value);
+
+    public IEnumerable<HeaderJson> Headers =>
+        Source.Headers.Select(static one => new HeaderJson(one.Name, TextOf(one.Value), BinaryOf(one.Value)));
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public byte Priority => source.Priority;
+    public byte Priority => Source.Priority;
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public DateTime? DeliverAt => source.DeliverAt?.UtcDateTime;
+    public DateTime? DeliverAt => Source.DeliverAt?.UtcDateTime;
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? RoutingKey => source.RoutingKey;
+    public string? RoutingKey => Source.RoutingKey;
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? MessageId => source.MessageId;
+    public string? MessageId => Source.MessageId;
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RawJson? KeyJson => JsonOf(decoded.Key);
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RecordSchema? KeySchema => SchemaOf(decoded.Key);
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? KeyError => ErrorOf(decoded.Key);
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RawJson? ValueJson => JsonOf(decoded.Value);
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RecordSchema? ValueSchema => SchemaOf(decoded.Value);
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ValueError => ErrorOf(decoded.Value);
+
+    private ConsumedRecord Source => decoded.Record;
 
     /// <summary>Adds records. True if it stopped at the limit or at <see cref="ResponseBytesMax"/>.</summary>
     public static async Task<bool> FillAsync(
-        ApiCall call, List<RecordJson> taken, IAsyncEnumerable<ConsumedRecord> records, int limit)
+        ApiCall call, List<RecordJson> taken, IAsyncEnumerable<DecodedRecord> records, int limit)
     {
         var bytes = 0;
         await foreach (var record in records)
         {
-            call.Memory.Hold(bytes += record.PayloadBytes);
+            call.Memory.Hold(bytes += record.TotalBytes);
             taken.Add(new(record));
             if (taken.Count == limit || bytes >= ResponseBytesMax)
             {
@@ -61,9 +86,21 @@ internal sealed class RecordJson(ConsumedRecord source)
         return false;
     }
 
+    private static RawJson? JsonOf(ConvertedPayload? result) =>
+        result is { Error: ErrorCode.None } ? new(result.Data) : null;
+
+    private static RecordSchema? SchemaOf(ConvertedPayload? result) => result is { SchemaId: > 0 }
+        ? new(result.SchemaId, result.Subject, result.Version, SchemaWords.Of(result.Format))
+        : null;
+
+    private static string? ErrorOf(ConvertedPayload? result) =>
+        result is { Error: not ErrorCode.None } ? result.Message : null;
+
     private static string? TextOf(ReadOnlyMemory<byte>? bytes) => bytes is { Span: var span } && Utf8.IsValid(span) ? Encoding.UTF8.GetString(span) : null;
 
     private static byte[]? BinaryOf(ReadOnlyMemory<byte>? bytes) => bytes is { Span: var span } && !Utf8.IsValid(span) ? span.ToArray() : null;
+
+    internal sealed record RecordSchema(int Id, string Subject, int Version, string Format);
 
     internal sealed record HeaderJson(
         string Name, string? Value = null, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] byte[]? ValueBase64 = null);

@@ -1,7 +1,9 @@
 using System.Buffers.Text;
 using ClusterLog.Client;
+using ClusterLog.Client.Administration;
 using ClusterLog.Client.FrontEnds;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Schemas;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http.Json;
 using Microsoft.AspNetCore.Routing;
@@ -24,10 +26,23 @@ internal static class RecordRoutes
 
     private static async Task<IResult> ProduceAsync(ApiCall call, string topic, ProduceBody body)
     {
-        var records = Require.Items(body.Records, "records").Select((record, i) => record.ToRecord(topic, $"records[{i}]")).ToList();
+        var key = body.KeySchema?.ToChoice(topic + TopicSubjects.KeySuffix, "keySchema");
+        var value = body.ValueSchema?.ToChoice(topic + TopicSubjects.ValueSuffix, "valueSchema");
+        var records = Require.Items(body.Records, "records")
+            .Select((record, i) => record.ToRecord(topic, $"records[{i}]", key is not null, value is not null))
+            .ToList();
 
         // Once, instead of once per record.
         await call.Client.RequireTopicAsync(topic, call.Aborted);
+        if ((key ?? value) is not null)
+        {
+            var encoder = await RecordEncoder.OpenAsync(call.Admin.Schemas, key, value, call.Aborted);
+            if (await encoder.EncodeAsync(records, call.Aborted) is var (index, reason))
+            {
+                throw new ArgumentException($"records[{index}]: {reason}");
+            }
+        }
+
         var results = await Task.WhenAll(records.ConvertAll(record => SendAsync(call, record)));
         return new BatchResponse<Produced>(results).ToResult(static result => result.Error);
     }
@@ -46,14 +61,22 @@ internal static class RecordRoutes
     }
 
     private static async Task<Page<RecordJson>> FetchAsync(
-        ApiCall call, string topic, int? partition, string? cursor, int? limit, string from = "earliest", int waitMs = 0)
+        ApiCall call,
+        string topic,
+        int? partition,
+        string? cursor,
+        int? limit,
+        string from = "earliest",
+        int waitMs = 0,
+        bool decode = false)
     {
         var (count, wait) = (Require.Limit(limit), Require.WaitTime(waitMs));
         var position = await RecordCursor.OpenAsync(call, topic, partition, call.Position(from), cursor);
-        var records = await ReadAvailableAsync(call, topic, position, count);
-        if (records is [] && wait > TimeSpan.Zero && await ReadAsync(call, position.ToOptions(), 1, wait) is { } first)
+        var records = await ReadAvailableAsync(call, topic, position, count, decode);
+        if (records is [] && wait > TimeSpan.Zero
+            && await ReadAsync(call, position.ToOptions(), 1, decode, wait) is { } first)
         {
-            records = await ReadAvailableAsync(call, topic, position, count) ?? first;
+            records = await ReadAvailableAsync(call, topic, position, count, decode) ?? first;
         }
 
         (records ?? throw new ClusterLogException(ErrorCode.LeaderNotAvailable, $"A partition of '{topic}' did not answer in time."))
@@ -62,23 +85,26 @@ internal static class RecordRoutes
     }
 
     // In random order: each request has a new consumer, so a backlog in the first partition would starve the others.
-    private static async Task<List<RecordJson>?> ReadAvailableAsync(ApiCall call, string topic, RecordCursor position, int limit)
+    private static async Task<List<RecordJson>?> ReadAvailableAsync(
+        ApiCall call, string topic, RecordCursor position, int limit, bool decode)
     {
         var options = position.ToOptions();
         var partitions = options.Partitions ?? await call.Client.GetShuffledPartitionsAsync(topic, call.Aborted);
         options = options with { UntilEnd = true, Partitions = partitions };
-        return await ReadAsync(call, options, limit, call.Client.Options.RequestTimeout);
+        return await ReadAsync(call, options, limit, decode, call.Client.Options.RequestTimeout);
     }
 
     /// <summary>Null if the time is up before the first record.</summary>
-    private static async Task<List<RecordJson>?> ReadAsync(ApiCall call, ConsumeOptions options, int limit, TimeSpan time)
+    private static async Task<List<RecordJson>?> ReadAsync(
+        ApiCall call, ConsumeOptions options, int limit, bool decode, TimeSpan time)
     {
         using var timeout = new CancellationTokenSource(time, call.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, call.Aborted);
         List<RecordJson> records = [];
         try
         {
-            await RecordJson.FillAsync(call, records, call.Client.ConsumeAsync(options, either.Token), limit);
+            var source = call.Read(token => call.Client.ConsumeAsync(options, token), decode, either.Token);
+            await RecordJson.FillAsync(call, records, source, limit);
             return records;
         }
         catch (OperationCanceledException) when (!call.Aborted.IsCancellationRequested)
@@ -88,13 +114,22 @@ internal static class RecordRoutes
     }
 
     private static async Task<RecordTail> TailAsync(
-        ApiCall call, HttpRequest request, IOptions<JsonOptions> json, string topic, int? partition, string? cursor, string from = "latest")
+        ApiCall call,
+        HttpRequest request,
+        IOptions<JsonOptions> json,
+        string topic,
+        int? partition,
+        string? cursor,
+        string from = "latest",
+        bool decode = false)
     {
         cursor = $"{request.Headers["Last-Event-ID"]}" is { Length: > 0 } last ? last : cursor;
-        return new(call, await RecordCursor.OpenAsync(call, topic, partition, call.Position(from), cursor), json.Value.SerializerOptions);
+        var position = await RecordCursor.OpenAsync(call, topic, partition, call.Position(from), cursor);
+        return new(call, position, decode, json.Value.SerializerOptions);
     }
 
-    private static async Task<IResult> GetAsync(ApiCall call, string topic, string? key, string? keyBase64)
+    private static async Task<IResult> GetAsync(
+        ApiCall call, string topic, string? key, string? keyBase64, bool decode = false)
     {
         // An unescaped "+" arrives as a space, which Base64 decoders skip.
         var binary = keyBase64?.Replace(' ', '+') is not { } text ? null
@@ -103,11 +138,12 @@ internal static class RecordRoutes
         var found = await call.Client.GetAsync(topic, bytes, call.Aborted);
         call.Memory.Hold(found?.PayloadBytes ?? 0);
         return found is { } record
-            ? TypedResults.Ok(new RecordJson(record))
+            ? TypedResults.Ok((await call.ToJsonAsync([record], decode))[0])
             : new Problem(StatusCodes.Status404NotFound, "UnknownKey", $"Topic '{topic}' has no record with this key.");
     }
 
-    internal sealed record ProduceBody(NewRecord[] Records);
+    internal sealed record ProduceBody(
+        NewRecord[] Records, SchemaSelector? KeySchema = null, SchemaSelector? ValueSchema = null);
 
     internal sealed record Produced(int? Partition, long? Offset, bool IsDuplicate, Problem? Error);
 }

@@ -5,7 +5,7 @@ using ClusterLog.Gateways.Sessions;
 namespace ClusterLog.Web.Api;
 
 /// <summary>A topic as server-sent events. Each event's id resumes after its record. A slow reader slows the fetching.</summary>
-internal sealed class RecordTail(ApiCall call, RecordCursor cursor, JsonSerializerOptions json) : IResult
+internal sealed class RecordTail(ApiCall call, RecordCursor cursor, bool decode, JsonSerializerOptions json) : IResult
 {
     public const string ContentType = "text/event-stream";
 
@@ -34,11 +34,12 @@ internal sealed class RecordTail(ApiCall call, RecordCursor cursor, JsonSerializ
 
     private async Task StreamAsync(HttpResponse response)
     {
-        await using var records = call.Client.ConsumeAsync(cursor.ToOptions(), call.Aborted).GetAsyncEnumerator(call.Aborted);
+        var source = call.Read(token => call.Client.ConsumeAsync(cursor.ToOptions(), token), decode, call.Aborted);
+        await using var records = source.GetAsyncEnumerator(call.Aborted);
         while (await KeepAliveAsync(response, records.MoveNextAsync().AsTask()))
         {
             using var memory = call.Memory;
-            memory.Hold(records.Current.PayloadBytes);
+            memory.Hold(records.Current.TotalBytes);
             var record = new RecordJson(records.Current);
             cursor.Advance(record);
             await response.WriteAsync($"id: {cursor}\ndata: {JsonSerializer.Serialize(record, json)}\n\n", call.Aborted);

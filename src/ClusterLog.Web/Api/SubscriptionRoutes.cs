@@ -65,26 +65,31 @@ internal static class SubscriptionRoutes
         return TypedResults.Created($"{ApiSetup.Root}/subscriptions/{Uri.EscapeDataString(body.Name)}");
     }
 
-    private static async Task<PeekPage> PeekAsync(ApiCall call, string subscription, int? limit, string state = "ready")
+    private static async Task<PeekPage> PeekAsync(
+        ApiCall call, string subscription, int? limit, string state = "ready", bool decode = false)
     {
         var options = new PeekOptions
         {
             State = Require.Name<WorkState>(state, nameof(state)),
             RecordsMax = Require.Limit(limit),
         };
-        var (items, bytes) = (new List<Peeked>(), 0L);
+        var (peeked, bytes, isTruncated) = (new List<PeekedRecord>(), 0L, false);
         await foreach (var one in call.Admin.PeekEachAsync(subscription, options, call.Aborted))
         {
             if (bytes >= PeekBytesMax)
             {
-                return new(items, IsTruncated: true);
+                isTruncated = true;
+                break;
             }
 
-            items.Add(new(one.State, one.Deliveries, one.Failures, one.At, one.Reason, new(one.Record)));
+            peeked.Add(one);
             call.Memory.Hold(bytes += one.Record.PayloadBytes);
         }
 
-        return new(items, IsTruncated: false);
+        var records = await call.ToJsonAsync(peeked.ConvertAll(static one => one.Record), decode);
+        var items = peeked.Zip(records, static (one, record) =>
+            new Peeked(one.State, one.Deliveries, one.Failures, one.At, one.Reason, record));
+        return new([.. items], isTruncated);
     }
 
     /// <param name="IsTruncated">Whether the response's size, rather than the limit, left records out.</param>

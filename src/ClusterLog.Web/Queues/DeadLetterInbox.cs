@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Administration;
 using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using ClusterLog.Web.Records;
@@ -20,9 +21,10 @@ internal sealed class DeadLetterInbox(ClusterLogClient client, string subscripti
 
     /// <summary>The first letters that are left. It takes no leases, which would hide them from a concurrent redrive.</summary>
     public async Task<IReadOnlyList<(string Reason, RecordRow Row)>> ListAsync(CancellationToken cancellationToken) =>
-        await client.Admin.ReadDeadLettersAsync(subscription, cancellationToken)
-            .Take(LettersMax)
-            .Select(static letter => (Reason: ReasonOf(letter), Row: RecordRow.Of(letter)))
+        await new RecordDecoder(client.Admin.Schemas)
+            .ReadAsync(
+                token => client.Admin.ReadDeadLettersAsync(subscription, token).Take(LettersMax), cancellationToken)
+            .Select(static letter => (Reason: ReasonOf(letter.Record), Row: RecordRow.OfDecoded(letter)))
             .ToListAsync(cancellationToken);
 
     /// <summary>Delivers the original again, to this subscription only.</summary>
@@ -31,7 +33,7 @@ internal sealed class DeadLetterInbox(ClusterLogClient client, string subscripti
     /// <summary>Produces a copy with another key, value and headers. The letter is removed only after the copy is stored.</summary>
     public async Task<DeliveryReport> RedriveEditedAsync(ConsumedRecord letter, RecordDraft draft, CancellationToken cancellationToken)
     {
-        var edited = draft.ToRecord(topic);
+        var edited = await draft.ToRecordAsync(client.Admin.Schemas, topic, cancellationToken);
         var isSameKey = edited.Key.GetValueOrDefault().Span.SequenceEqual(letter.Key.GetValueOrDefault().Span);
         DeliveryReport? stored = null;
         var options = new RedriveOptions

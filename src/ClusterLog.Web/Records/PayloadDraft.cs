@@ -1,5 +1,9 @@
 using System.Text;
 using System.Text.Json;
+using ClusterLog.Client.Administration;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Schemas;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Web.Records;
 
@@ -10,6 +14,7 @@ internal sealed class PayloadDraft
     public const int CharsMax = BytesMax * 2;
 
     private ReadOnlyMemory<byte>? _tooLarge;
+    private (string Text, SchemaDraft Schema, ReadOnlyMemory<byte> Bytes)? _decoded;
 
     /// <summary>The name, if it is a header.</summary>
     public string Name { get; set; } = "";
@@ -18,7 +23,34 @@ internal sealed class PayloadDraft
 
     public string Text { get; set; } = "";
 
+    /// <summary>Used in <see cref="PayloadFormat.Schema"/>.</summary>
+    public SchemaDraft Schema { get; private init; } = new();
+
     public bool IsReadOnly => _tooLarge is not null;
+
+    private bool IsUnedited => Format == PayloadFormat.Schema && (_decoded?.Text, _decoded?.Schema) == (Text, Schema);
+
+    /// <summary>Edits a payload as JSON if it was decoded.</summary>
+    public static PayloadDraft OfDecoded(ReadOnlyMemory<byte>? payload, ConvertedPayload? decoded)
+    {
+        // The result does not name the Protobuf message, so only the first one can be encoded again.
+        if (payload is not { } bytes
+            || decoded is not { Error: ErrorCode.None, Data.Length: <= BytesMax }
+            || (decoded.Format == SchemaFormat.Protobuf && bytes.Span is not [0, _, _, _, _, 0, ..]))
+        {
+            return Of(payload);
+        }
+
+        var text = SchemaText.Pretty(Encoding.UTF8.GetString(decoded.Data.Span));
+        var schema = new SchemaDraft { Subject = decoded.Subject, Version = $"{decoded.Version}" };
+        return text.Length > BytesMax ? Of(payload) : new()
+        {
+            Format = PayloadFormat.Schema,
+            Text = text,
+            Schema = schema with { },
+            _decoded = (text, schema, bytes),
+        };
+    }
 
     public static PayloadDraft Of(ReadOnlyMemory<byte>? payload, string name = "") => payload switch
     {
@@ -30,12 +62,21 @@ internal sealed class PayloadDraft
         { } bytes => new() { Name = name, Format = PayloadView.Of(bytes).Format, Text = Encoding.UTF8.GetString(bytes.Span) },
     };
 
+    /// <summary>The schema that must encode the result of <see cref="ToBytes"/>, or null.</summary>
+    public SchemaChoice? ToChoice(string label) =>
+        Format == PayloadFormat.Schema && !IsUnedited ? Schema.ToChoice(label) : null;
+
     /// <exception cref="ArgumentException">The text is not in its format, or too long. The message starts with the label.</exception>
     public ReadOnlyMemory<byte>? ToBytes(string label)
     {
         if (IsReadOnly || Format == PayloadFormat.Null)
         {
             return _tooLarge;
+        }
+
+        if (IsUnedited)
+        {
+            return _decoded!.Value.Bytes;
         }
 
         try
@@ -63,7 +104,7 @@ internal sealed class PayloadDraft
 
     private byte[] Encode()
     {
-        using var json = Format is PayloadFormat.Json or PayloadFormat.MessagePack
+        using var json = Format is PayloadFormat.Json or PayloadFormat.MessagePack or PayloadFormat.Schema
             ? JsonDocument.Parse(Text, new() { MaxDepth = PayloadView.DepthMax })
             : null;
         return Format switch

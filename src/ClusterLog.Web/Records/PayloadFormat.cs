@@ -8,4 +8,7 @@ internal enum PayloadFormat
     MessagePack,
     Hex,
     Null,
+
+    /// <summary>JSON that a registered schema encodes.</summary>
+    Schema,
 }

@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Administration;
 
 namespace ClusterLog.Web.Records;
 
@@ -8,4 +9,8 @@ internal sealed record RecordRow(string Topic, int Partition, long Offset, DateT
     public static RecordRow Of(ConsumedRecord record) => new(
         record.Topic, record.Partition.Partition, record.Offset.Value, record.Timestamp,
         PayloadView.Preview(record.Key), PayloadView.Preview(record.Value), record.PayloadBytes);
+
+    /// <summary>Shows the JSON, and the stored size.</summary>
+    public static RecordRow OfDecoded(DecodedRecord decoded) =>
+        Of(decoded.Readable) with { Bytes = decoded.Record.PayloadBytes };
 }

@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Administration;
 
 namespace ClusterLog.Web.Records;
 
@@ -7,7 +8,7 @@ namespace ClusterLog.Web.Records;
 /// offsets each. A window counts only once it is complete, so a page that is cut short skips and repeats nothing. Not thread safe.
 /// </summary>
 internal sealed class RecordSearch(
-    Func<OffsetSpan, CancellationToken, IAsyncEnumerable<ConsumedRecord>> read,
+    Func<OffsetSpan, CancellationToken, IAsyncEnumerable<DecodedRecord>> read,
     IEnumerable<OffsetSpan> spans,
     RecordFilter filter,
     bool isNewestFirst,
@@ -95,15 +96,15 @@ internal sealed class RecordSearch(
         await foreach (var record in read(window, cancellationToken))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            _bytes += record.PayloadBytes;
+            _bytes += record.TotalBytes;
             if ((++_records > PageRecordsMax || _bytes > PageBytesMax) && !isFirst)
             {
                 return null;
             }
 
-            if (filter.Matches(record))
+            if (filter.Matches(record.Readable))
             {
-                found.Enqueue(RecordRow.Of(record));
+                found.Enqueue(RecordRow.OfDecoded(record));
             }
 
             if (found.Count > quota)

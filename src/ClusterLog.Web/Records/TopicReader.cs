@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using ClusterLog.Client;
+using ClusterLog.Client.Administration;
 using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 
@@ -41,12 +42,16 @@ internal sealed class TopicReader(ClusterLogClient client, string topic, Guid to
     }
 
     /// <summary>The record at an offset; null if there is none.</summary>
-    public async Task<ConsumedRecord?> FindAsync(int partition, long offset, CancellationToken cancellationToken) =>
+    public async Task<DecodedRecord?> FindAsync(int partition, long offset, CancellationToken cancellationToken) =>
         offset >= 0 && await ReadAsync(new(partition, offset, offset + 1), cancellationToken).ToListAsync(cancellationToken) is [var record]
-            ? record
+            ? await new RecordDecoder(client.Admin.Schemas).DecodeAsync(record, cancellationToken)
             : null;
 
-    public async IAsyncEnumerable<ConsumedRecord> ReadAsync(OffsetSpan span, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public IAsyncEnumerable<DecodedRecord> ReadDecodedAsync(OffsetSpan span, CancellationToken cancellationToken) =>
+        new RecordDecoder(client.Admin.Schemas).ReadAsync(token => ReadAsync(span, token), cancellationToken);
+
+    private async IAsyncEnumerable<ConsumedRecord> ReadAsync(
+        OffsetSpan span, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var options = new ConsumeOptions
         {

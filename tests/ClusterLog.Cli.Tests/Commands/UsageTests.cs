@@ -38,6 +38,10 @@ public sealed class UsageTests
     [InlineData("consume T --group a/b", "A group's name is 1 to 249 letters")]
     [InlineData("consume T --group g --partition 1", "--group cannot be combined with --partition")]
     [InlineData("consume T --group g --from 5", "--from is earliest or latest")]
+    [InlineData("consume T --decode --no-decode", "Use either --decode or --no-decode.")]
+    [InlineData("produce T --encode --spool x", "--spool cannot be combined with a schema")]
+    [InlineData("schema check s a.avsc --reference x", "--reference must be NAME=SUBJECT")]
+    [InlineData("schema get s --id 1", "Give either SUBJECT")]
     [InlineData("bench produce", "Option '--topic' is required.")]
     [InlineData("bench produce --topic T --record-size 18MiB", "from 0 to 17825792; found '18MiB'.")]
     [InlineData("bench produce --topic T --connections 0", "--connections must be a whole number from 1 to 1000; found '0'.")]
@@ -104,6 +108,9 @@ public sealed class UsageTests
     [InlineData("bench latency")]
     [InlineData("bench group")]
     [InlineData("bench work")]
+    [InlineData("schema")]
+    [InlineData("schema register")]
+    [InlineData("schema check")]
     [InlineData("completion")]
     public async Task RunAsync_Help_ShowsExamplesThatParse(string command)
     {

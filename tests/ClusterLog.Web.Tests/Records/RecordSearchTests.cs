@@ -1,5 +1,6 @@
 using System.Text;
 using ClusterLog.Client;
+using ClusterLog.Client.Administration;
 using ClusterLog.Web.Records;
 
 namespace ClusterLog.Web.Tests.Records;
@@ -21,7 +22,7 @@ public sealed class RecordSearchTests
             Action onRead = () => { };
             var search = new RecordSearch(
                 (span, _) => log.Where(one => one.Partition.Partition == span.Partition && one.Offset.Value >= span.Start && one.Offset.Value < span.End)
-                    .Select(one => { onRead(); return one; }).ToAsyncEnumerable(),
+                    .Select(one => { onRead(); return new DecodedRecord(one); }).ToAsyncEnumerable(),
                 Enumerable.Range(0, partitions).Select(partition => new OffsetSpan(partition, 0, 700 * stride)),
                 filter,
                 seed % 2 == 0,
@@ -81,7 +82,8 @@ public sealed class RecordSearchTests
     {
         var record = Make(0, 0, new string('x', valueBytes));
         return new(
-            (span, _) => AsyncEnumerable.Range((int)span.Start, (int)span.Length).Select(offset => record with { Offset = new(offset) }),
+            (span, _) => AsyncEnumerable.Range((int)span.Start, (int)span.Length)
+                .Select(offset => new DecodedRecord(record with { Offset = new(offset) })),
             spans, filter, isNewestFirst: true, TimeProvider.System);
     }
 

@@ -30,6 +30,7 @@ test('every table sorts by each of its columns, and every page fits a phone', as
   await expect(links.filter({ hasText: 'Brokers' })).toBeVisible();
   const details = [
     '/queues/view?name=demo.payments', '/groups/view?name=demo.analytics', '/dead-letters/view?name=demo.payments',
+    '/schemas/view?name=demo.stock-value',
   ];
   for (const path of [...await links.evaluateAll((all) => all.map((link) => link.pathname)), ...details]) {
     await page.goto(demo.url() + path);
@@ -78,7 +79,7 @@ test('long audit events wrap instead of being cut off', async ({ page, cluster, 
 test('a user without rights is told so, not that there is nothing', async ({ page, cluster, logIn }) => {
   await post(cluster, 'users', { name: 'outsider', password: cluster.password });
   await logIn('/topics', 'outsider');
-  for (const path of ['/groups', '/queues', '/dead-letters', '/transactions', '/tenants', '/topics']) {
+  for (const path of ['/groups', '/queues', '/dead-letters', '/transactions', '/tenants', '/schemas', '/topics']) {
     await page.goto(path);
     await expect(page.getByRole('heading', { name: 'No access' }), path).toBeVisible();
   }

@@ -46,7 +46,8 @@ internal static class SchemaSettingCommands
                 _ => Task.CompletedTask,
             });
             var config = await schemas.GetConfigAsync(name, cancellationToken: run.Cancel);
-            var json = new SchemaConfigJson(name, SchemaWords.Of(config.Compatibility!.Value), config.Normalize is true);
+            var inForce = SchemaWords.Of(config.Compatibility.GetValueOrDefault());
+            var json = new SchemaConfigJson(name, inForce, config.Normalize is true);
             return await run.WriteAsync(
                 json, $"Compatibility  {json.Compatibility}\nNormalize      {(json.Normalize ? "true" : "false")}\n");
         });

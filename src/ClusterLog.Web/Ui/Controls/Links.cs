@@ -7,6 +7,9 @@ internal static class Links
 
     public static string Record(string topic, int partition, long offset) => $"{Topic(topic)}&record={partition}-{offset}";
 
+    public static string Subject(string name, int? version = null) =>
+        Of("schemas/view", name) + (version is null ? "" : $"&version={version}");
+
     public static string Group(string name) => Of("groups/view", name);
 
     public static string Queue(string name) => Of("queues/view", name);

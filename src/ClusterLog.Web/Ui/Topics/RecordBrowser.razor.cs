@@ -88,14 +88,14 @@ public sealed partial class RecordBrowser
         var filter = new RecordFilter(query.Key, query.Header, query.Text);
         if (IsLive)
         {
-            _tail = new(spans, added => new(reader.ReadAsync, added, filter, isNewestFirst: true, Time));
+            _tail = new(spans, added => new(reader.ReadDecodedAsync, added, filter, isNewestFirst: true, Time));
             return;
         }
 
         var isNewestFirst = query.From.Trim() is "" or "newest" or "latest";
         spans = isNewestFirst ? spans : await reader.FromAsync(
             spans, FormInput.Position("From", query.From, Client.Options.TimeProvider), cancellationToken);
-        _search = new(reader.ReadAsync, spans, filter, isNewestFirst, Time);
+        _search = new(reader.ReadDecodedAsync, spans, filter, isNewestFirst, Time);
     }
 
     private async Task<(TopicReader Reader, OffsetSpan[] Spans)> DescribeAsync(CancellationToken cancellationToken)
