@@ -12,10 +12,18 @@ internal static class PayloadBatches
 
     private static readonly ConvertedPayload NoSchema = new(ErrorCode.InvalidArgument, "The data has no schema id.");
 
+    /// <summary>The result of a payload that was not sent, because the earlier results are large.</summary>
+    public static ConvertedPayload Skipped { get; } =
+        new(ErrorCode.RecordTooLarge, "The records before it are too large. Use fewer records in one request.");
+
+    /// <param name="bytesMax">Once the results hold this much, the other payloads are skipped.</param>
     /// <param name="sizeOf">Null for a payload that names no schema.</param>
     /// <param name="send">Returns the results for at least the first payload.</param>
     public static async Task<IReadOnlyList<ConvertedPayload>> ConvertAsync<T>(
-        IReadOnlyList<T> payloads, Func<T, int?> sizeOf, Func<List<T>, Task<IReadOnlyList<ConvertedPayload>>> send)
+        IReadOnlyList<T> payloads,
+        long bytesMax,
+        Func<T, int?> sizeOf,
+        Func<List<T>, Task<IReadOnlyList<ConvertedPayload>>> send)
     {
         ArgumentNullException.ThrowIfNull(payloads);
         var results = new ConvertedPayload[payloads.Count];
@@ -31,12 +39,13 @@ internal static class PayloadBatches
                     results[i] = TooLarge(bytes);
                     break;
                 case int bytes:
+                    results[i] = Skipped;
                     pending.Enqueue((i, bytes));
                     break;
             }
         }
 
-        while (pending.Count > 0)
+        while (pending.Count > 0 && bytesMax > 0)
         {
             var total = 0;
             var batch = pending.TakeWhile((one, n) => (total += one.Bytes + OverheadBytes) <= BatchBytesMax || n == 0);
@@ -53,6 +62,7 @@ internal static class PayloadBatches
             foreach (var result in converted)
             {
                 results[pending.Dequeue().Index] = result;
+                bytesMax -= result.Data.Length;
             }
         }
 

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Schemas;
 
 namespace ClusterLog.Client.Administration;
@@ -18,9 +17,6 @@ internal sealed class RecordDecoder(SchemaAdmin schemas)
 
     // A few bytes can decode to megabytes, so a call stops once it holds this much JSON.
     private const int JsonBytesMax = 8 << 20;
-
-    private static readonly ConvertedPayload Skipped =
-        new(ErrorCode.RecordTooLarge, "The records before it decode to more than 8 MiB. Read fewer at a time.");
 
     public static bool HasSchemaId(in ConsumedRecord record) =>
         PayloadOf(record.Key, record.Headers, SchemaPayload.KeyHeader) is not null
@@ -50,7 +46,8 @@ internal sealed class RecordDecoder(SchemaAdmin schemas)
     public async Task<List<DecodedRecord>> TakeAsync(List<ConsumedRecord> records, CancellationToken cancellationToken)
     {
         var decoded = await DecodePageAsync(records, cancellationToken).ConfigureAwait(false);
-        var skipped = decoded.FindIndex(1, static one => one.Key == Skipped || one.Value == Skipped);
+        var skipped = decoded.FindIndex(
+            1, static one => one.Key == PayloadBatches.Skipped || one.Value == PayloadBatches.Skipped);
         var taken = skipped < 0 ? decoded : decoded[..skipped];
         records.RemoveRange(0, taken.Count);
         return taken;
@@ -133,8 +130,7 @@ internal sealed class RecordDecoder(SchemaAdmin schemas)
     {
         try
         {
-            return await schemas.DecodeUpToAsync(payloads, JsonBytesMax, Skipped, cancellationToken)
-                .ConfigureAwait(false);
+            return await schemas.DecodeUpToAsync(payloads, JsonBytesMax, cancellationToken).ConfigureAwait(false);
         }
         catch (ClusterLogException error)
         {

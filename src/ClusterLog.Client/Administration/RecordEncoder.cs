@@ -13,6 +13,9 @@ internal sealed record SchemaChoice(string Subject, int? Version = null, string?
 /// <summary>Replaces JSON keys and values by their encoding, for the CLI, the HTTP API and the console.</summary>
 internal sealed class RecordEncoder
 {
+    // Defaults can make a record far larger than its JSON. A call fails at the record that passes this.
+    private const int ResultBytesMax = 64 << 20;
+
     private readonly SchemaAdmin _schemas;
     private readonly JsonPayload? _key;
     private readonly JsonPayload? _value;
@@ -52,8 +55,8 @@ internal sealed class RecordEncoder
         IList<ProducerRecord> records, CancellationToken cancellationToken)
     {
         var payloads = records.SelectMany(record => new[] { With(_key, record.Key), With(_value, record.Value) });
-        var results = await _schemas.EncodeAsync([.. payloads.OfType<JsonPayload>()], cancellationToken)
-            .ConfigureAwait(false);
+        var results = await _schemas.EncodeUpToAsync(
+            [.. payloads.OfType<JsonPayload>()], ResultBytesMax, cancellationToken).ConfigureAwait(false);
         for (int i = 0, next = 0; i < records.Count; i++)
         {
             var record = records[i];
@@ -89,5 +92,5 @@ internal sealed class RecordEncoder
         result is null or { Error: ErrorCode.None }
             ? null
             : $"The {part} cannot be encoded with version {schema!.Version} of "
-                + $"'{PrintableText.Shorten(schema.Subject)}': {result.Message}";
+                + $"'{PrintableText.Shorten(schema.Subject)}'. {result.Message}";
 }

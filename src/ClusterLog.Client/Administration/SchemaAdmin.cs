@@ -181,7 +181,7 @@ public sealed partial class SchemaAdmin
     /// </summary>
     public Task<IReadOnlyList<ConvertedPayload>> DecodeAsync(
         IReadOnlyList<SchemaPayload> payloads, CancellationToken cancellationToken = default) =>
-        DecodeUpToAsync(payloads, long.MaxValue, null, cancellationToken);
+        DecodeUpToAsync(payloads, long.MaxValue, cancellationToken);
 
     /// <summary>
     /// Encodes JSON values on a broker, as keys or values that start with their schema id. Returns one result for each,
@@ -189,8 +189,24 @@ public sealed partial class SchemaAdmin
     /// </summary>
     public Task<IReadOnlyList<ConvertedPayload>> EncodeAsync(
         IReadOnlyList<JsonPayload> payloads, CancellationToken cancellationToken = default) =>
+        EncodeUpToAsync(payloads, long.MaxValue, cancellationToken);
+
+    /// <summary>Stops sending once the results hold <paramref name="bytesMax"/>.</summary>
+    internal Task<IReadOnlyList<ConvertedPayload>> DecodeUpToAsync(
+        IReadOnlyList<SchemaPayload> payloads, long bytesMax, CancellationToken cancellationToken) =>
         PayloadBatches.ConvertAsync(
             payloads,
+            bytesMax,
+            static payload => payload.HasSchemaId ? payload.Data.Length + payload.Header.Length : null,
+            async batch => (await CallAsync<DecodePayloadsRequest, DecodePayloadsResponse>(
+                new(batch), cancellationToken).ConfigureAwait(false)).Results);
+
+    /// <inheritdoc cref="DecodeUpToAsync"/>
+    internal Task<IReadOnlyList<ConvertedPayload>> EncodeUpToAsync(
+        IReadOnlyList<JsonPayload> payloads, long bytesMax, CancellationToken cancellationToken) =>
+        PayloadBatches.ConvertAsync(
+            payloads,
+            bytesMax,
             static payload => payload.Json.Length + payload.Subject.Length + (payload.MessageName?.Length ?? 0),
             async batch => (await CallAsync<EncodePayloadsRequest, EncodePayloadsResponse>(
                 new(batch), cancellationToken).ConfigureAwait(false)).Results);
@@ -198,28 +214,6 @@ public sealed partial class SchemaAdmin
     /// <summary>As <see cref="ListAsync"/>, but holds only one page in memory.</summary>
     internal IAsyncEnumerable<SubjectVersion> EnumerateAsync(SchemaQuery query, CancellationToken cancellationToken) =>
         EnumeratePagesAsync(new(query, null, "", 0), cancellationToken);
-
-    /// <summary>Once the results hold <paramref name="bytesMax"/>, the rest get <paramref name="skipped"/>.</summary>
-    internal Task<IReadOnlyList<ConvertedPayload>> DecodeUpToAsync(
-        IReadOnlyList<SchemaPayload> payloads,
-        long bytesMax,
-        ConvertedPayload? skipped,
-        CancellationToken cancellationToken) =>
-        PayloadBatches.ConvertAsync(
-            payloads,
-            static payload => payload.HasSchemaId ? payload.Data.Length + payload.Header.Length : null,
-            async batch =>
-            {
-                if (bytesMax <= 0)
-                {
-                    return batch.ConvertAll(_ => skipped!);
-                }
-
-                var response = await CallAsync<DecodePayloadsRequest, DecodePayloadsResponse>(
-                    new(batch), cancellationToken).ConfigureAwait(false);
-                bytesMax -= response.Results.Sum(static result => (long)result.Data.Length);
-                return response.Results;
-            });
 
     private static void Validate(string subject, SchemaDefinition schema)
     {

@@ -83,7 +83,7 @@ public sealed class SchemaCommandTests(SchemaCluster cli) : IClassFixture<Schema
         var (_, error) = await cli.RunAsync(
             "produce strict --encode", "{'n':1}\n\n{'n':'x'}\n{'n':4}\n", ExitCode.Failed);
 
-        Assert.Matches(@"Line 3: The value cannot be encoded with version 1 of 'strict-value': .*\bn\b", error);
+        Assert.Matches(@"Line 3: The value cannot be encoded with version 1 of 'strict-value'.*\bn\b", error);
         Assert.Equal("{'n':1}\n", await OutputAsync("consume strict --decode"));
 
         var edited = (await OutputAsync("consume strict --decode -o json")).Replace("'n':1", "'n':5");

@@ -94,7 +94,7 @@ public sealed class SchemaRecordTests(SecureCluster secure)
         var streamed = await decoder.ReadAsync(_ => records.ToAsyncEnumerable(), Token)
             .Select(static one => (one.Record.Offset, one.Value!.Data.Length)).ToListAsync(Token);
 
-        Assert.Contains("Read fewer", page[^1].Value!.Message, StringComparison.Ordinal);
+        Assert.Same(PayloadBatches.Skipped, page[^1].Value);
         Assert.Equal(records.Select(record => (record.Offset, symbol.Length + 2)), streamed);
     }
 
