@@ -81,11 +81,13 @@ public sealed class SchemaRecordTests(SecureCluster secure)
     [Fact]
     public async Task Decode_SmallRecordsWithLargeJson_BoundsAPageAndCompletesAStream()
     {
-        var symbol = new string('a', 1 << 20);
+        var symbol = new string('a', 1_000);
         await using var client = await CreateTopicAsync(
-            "avro.large", $$"""{"type":"enum","name":"E","symbols":["{{symbol}}"]}""");
+            "avro.large", $$$"""{"type":"array","items":{"type":"enum","name":"E","symbols":["{{{symbol}}}"]}}""");
         var id = (await client.Admin.Schemas.GetVersionAsync("avro.large-value", cancellationToken: Token)).Id;
-        byte[] value = [0, 0, 0, (byte)(id >> 8), (byte)id, 0];
+
+        // An array of 1,000 symbols, which is 1 MB of JSON.
+        byte[] value = [0, 0, 0, (byte)(id >> 8), (byte)id, 0xD0, 0x0F, .. new byte[1_001]];
         ConsumedRecord[] records = [.. Enumerable.Range(0, 20).Select(offset =>
             new ConsumedRecord(new("avro.large", 0), new(offset), default, null, value, []))];
         var decoder = new RecordDecoder(client.Admin.Schemas);
@@ -95,7 +97,7 @@ public sealed class SchemaRecordTests(SecureCluster secure)
             .Select(static one => (one.Record.Offset, one.Value!.Data.Length)).ToListAsync(Token);
 
         Assert.Same(PayloadBatches.Skipped, page[^1].Value);
-        Assert.Equal(records.Select(record => (record.Offset, symbol.Length + 2)), streamed);
+        Assert.Equal(records.Select(record => (record.Offset, 1_003_001)), streamed);
     }
 
     private async Task<ClusterLogClient> CreateTopicAsync(string name, string schema)
@@ -105,6 +107,8 @@ public sealed class SchemaRecordTests(SecureCluster secure)
             await broker.WaitForFeatureLevelAsync(FeatureLevel.Schemas, Token);
         }
 
+        // Equal schemas would share an id, and decoding could then name another test's subject.
+        schema = schema.Replace("Order", name, StringComparison.Ordinal);
         var client = secure.ConnectAdmin();
         await client.Admin.Schemas.RegisterAsync(
             name + "-value", new(SchemaFormat.Avro, schema), cancellationToken: Token);
