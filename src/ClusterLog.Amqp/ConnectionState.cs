@@ -143,6 +143,14 @@ internal sealed class ConnectionState : IDisposable
         Outbox.AddBody(channel, message.Body, FrameBytesMax);
     }
 
+    /// <summary>Sends a published message back. The caller holds the gate.</summary>
+    public void Return(int channel, Message message, ReplyCode code, string text)
+    {
+        var frames = Outbox.Begin(channel, Method.BasicReturn).Short((int)code).Text(text);
+        frames.Text(message.Exchange).Text(message.RoutingKey).End();
+        WriteContent(message, channel);
+    }
+
     /// <summary>Pauses reading until <see cref="MustWaitForMemory"/> is false.</summary>
     public async Task WaitForMemoryAsync()
     {

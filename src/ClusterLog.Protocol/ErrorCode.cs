@@ -296,6 +296,10 @@ public enum ErrorCode : short
     /// <summary>The queue has an exclusive consumer, or has consumers and an exclusive one tried to attach.</summary>
     QueueInUse = 73,
 
+    /// <summary>A record's key or value fails its topic's schema validation. The record is not stored.</summary>
+    /// <remarks>Correct the record, or register its schema under the subject that the message names.</remarks>
+    SchemaViolation = 196,
+
     /// <summary>The tenant has reached its limit on stored bytes, partitions or definitions.</summary>
     /// <remarks>Delete what it does not need, or have a cluster administrator raise the limit.</remarks>
     TenantLimitExceeded = 124,

@@ -40,6 +40,7 @@ public static class ErrorCodes
             [ErrorCode.TooManyTopics] = (false, "the cluster has reached its topic limit"),
             [ErrorCode.InvalidArgument] = (false, "a field of the request is out of range"),
             [ErrorCode.KeyRequired] = (false, "a record for a compacted topic must have a key"),
+            [ErrorCode.SchemaViolation] = (false, "a record fails its topic's schema validation"),
             [ErrorCode.NotCompacted] = (false, "the topic is not compacted"),
             [ErrorCode.UnknownBroker] = (false, "the cluster has no such broker"),
             [ErrorCode.BrokerNotEmpty] = (false, "the broker still holds replicas"),

@@ -117,6 +117,28 @@ public static class TopicSetting
     /// <summary>How far in the future a producer's timestamp may be, or <c>-1</c> for no limit.</summary>
     public const string TimestampAfterMax = "timestamp.after.max";
 
+    /// <summary>
+    /// How produced values are checked against the schema registry: <c>off</c>, <c>id</c> (the schema id must be a
+    /// version of the subject) or <c>payload</c> (the data must also match that schema). Descriptions list the schema
+    /// settings only when they are set.
+    /// </summary>
+    public const string SchemaValidation = "schema.validation";
+
+    /// <summary>
+    /// The subject that a value's schema must be in: <c>topic</c> (<c>TOPIC-value</c>), <c>record</c> (the full name of
+    /// the record type) or <c>topic-record</c> (<c>TOPIC-RECORD</c>).
+    /// </summary>
+    public const string SchemaSubject = "schema.subject";
+
+    /// <summary>How produced keys are checked: <c>off</c>, <c>id</c> or <c>payload</c>.</summary>
+    public const string KeySchemaValidation = "key.schema.validation";
+
+    /// <summary>
+    /// The subject that a key's schema must be in: <c>topic</c> (<c>TOPIC-key</c>), <c>record</c> or
+    /// <c>topic-record</c>.
+    /// </summary>
+    public const string KeySchemaSubject = "key.schema.subject";
+
     // The CLI cannot ask a broker for its help, so each name is listed here with a hint at its values.
     internal static IReadOnlyList<(string Name, string Hint)> Hints { get; } =
     [
@@ -142,6 +164,10 @@ public static class TopicSetting
         (TimestampType, "create or append"),
         (TimestampBeforeMax, "such as 7d"),
         (TimestampAfterMax, "such as 1h"),
+        (SchemaValidation, "off, id or payload"),
+        (SchemaSubject, "topic, record or topic-record"),
+        (KeySchemaValidation, "off, id or payload"),
+        (KeySchemaSubject, "topic, record or topic-record"),
     ];
 
     /// <summary>All setting names, in the order in which brokers list them.</summary>

@@ -1,3 +1,4 @@
+using ClusterLog.Amqp.Messages;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Routes;
@@ -9,6 +10,10 @@ namespace ClusterLog.Amqp.Publishing;
 /// <summary>Tracks a channel's publishes until all their copies are committed, and confirms them in order. Thread safe.</summary>
 internal sealed class Confirms(ConnectionState connection, int channel, QueueWriter writer)
 {
+    /// <summary>Without details, because a publisher may have no right to know an exchange's queues.</summary>
+    private static readonly ClusterLogException RoutedViolation =
+        new(ErrorCode.SchemaViolation, "no queue stored the message: it fails a bound queue's schema validation");
+
     private readonly Queue<Pending> _pending = [];
     private Pending? _last;
     private TaskCompletionSource? _drained;
@@ -34,6 +39,7 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
     /// <param name="isByName">Whether the publish gets a confirm or commit, yet was routed without a metadata sync.</param>
     /// <param name="exchange">Null for the default exchange.</param>
     /// <param name="refusal">Fails the publish if no queue stores it.</param>
+    /// <param name="returnable">The message, if it is to be returned when it fails schema validation.</param>
     public Action<DeliveryReport> Add(
         int copies,
         int bytes,
@@ -42,7 +48,8 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
         bool isByName,
         string? exchange,
         ClusterLogException? routingError,
-        ClusterLogException? refusal)
+        ClusterLogException? refusal,
+        Message? returnable)
     {
         lock (connection.Gate)
         {
@@ -54,6 +61,7 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
                 Copies = copies,
                 Error = routingError,
                 Refusal = refusal,
+                Returnable = returnable,
             };
             connection.AddPublishing(bytes);
             _pending.Enqueue(_last = pending);
@@ -153,6 +161,7 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
             {
                 DropReason.Restoring or DropReason.TenantLimit => report.Error,
                 DropReason.TooLarge or DropReason.Rejected => pending.Refusal ?? report.Error,
+                DropReason.SchemaViolation => pending.Refusal ?? RoutedViolation,
                 _ => pending.Refusal,
             };
         }
@@ -198,6 +207,12 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
     {
         done.Error ??= done.IsStored ? null : done.Refusal;
         Failure = done.Error ?? Failure;
+        if (done is { Error: { Code: ErrorCode.SchemaViolation } violation, Returnable: { } message })
+        {
+            // Closing the channel would lose the messages behind this one.
+            connection.Return(channel, message, ReplyCode.PreconditionFailed, AmqpException.From(violation).ReplyText);
+        }
+
         if (done.Error is { Code: ErrorCode.RecordTooLarge } tooLarge
             && (done.IsLarge || done is { Sequence: 0, IsDroppable: false }))
         {
@@ -248,6 +263,8 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
 
         public bool IsAbandoned { get; set; }
 
+        public Message? Returnable { get; init; }
+
         public Action? OnDone { get; set; }
 
         public string? Exchange { get; init; }
@@ -264,8 +281,11 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
         /// <summary>Whether any queue has stored a copy.</summary>
         public bool IsStored { get; set; }
 
-        /// <summary>Whether RabbitMQ would drop it too: it has no queue, its queue was deleted, or it is in or behind a batch that overflowed.</summary>
-        public bool IsDroppable => !IsRouted || Error?.Code == ErrorCode.TopicRecreated
+        /// <summary>
+        /// Whether RabbitMQ would drop it too: it has no queue, its queue was deleted, or it is in or behind a batch
+        /// that overflowed. Also if it is invalid, and so was returned.
+        /// </summary>
+        public bool IsDroppable => !IsRouted || Error?.Code is ErrorCode.TopicRecreated or ErrorCode.SchemaViolation
             || (Error == Refusal && Error?.Code is not (ErrorCode.TopicRestoring or ErrorCode.AccessDenied))
             || (MayOverflow && Error?.Code is ErrorCode.QueueFull or ErrorCode.OutOfOrderSequence or ErrorCode.UnknownProducer);
 

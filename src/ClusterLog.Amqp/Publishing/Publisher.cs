@@ -71,9 +71,7 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         {
             lock (connection.Gate)
             {
-                var frames = connection.Outbox.Begin(channel, Method.BasicReturn).Short((int)ReplyCode.NoRoute).Text("NO_ROUTE");
-                frames.Text(message.Exchange).Text(message.RoutingKey).End();
-                connection.WriteContent(message, channel);
+                connection.Return(channel, message, ReplyCode.NoRoute, "NO_ROUTE");
             }
         }
 
@@ -81,7 +79,8 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         var mayOverflow = exchange is not null || queues.Exists(static queue => queue.Definition.RejectsPublish);
         var onDelivery = Confirms.Add(
             queues.Count, (int)bytes, isLarge: publication.Large is not null, mayOverflow, isByName: named is not null,
-            exchange, canRoute ? null : Router.UnknownRoute(), refusal);
+            exchange, canRoute ? null : Router.UnknownRoute(), refusal,
+            returnable: publication.IsMandatory || !isReported ? KeepIfValidated(publication, queues) : null);
         try
         {
             await writer.WriteAsync(message, queues, onDelivery, connection.Closing);
@@ -97,6 +96,23 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
 
             throw;
         }
+    }
+
+    /// <summary>The message with a body that outlives the publish, if any of its queues validates schemas.</summary>
+    private Message? KeepIfValidated(Publication publication, List<Queue> queues)
+    {
+        foreach (var queue in queues)
+        {
+            if (host.Broker.ValidatesSchemas(queue.Topic))
+            {
+                // A small body lies in a buffer that is used again.
+                var message = publication.Message;
+                message.Body = publication.Large is null ? message.Body.ToArray() : message.Body;
+                return message;
+            }
+        }
+
+        return null;
     }
 
     private void RecordUses(List<Queue> queues)

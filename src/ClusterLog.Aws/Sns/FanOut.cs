@@ -14,8 +14,8 @@ namespace ClusterLog.Aws.Sns;
 
 /// <summary>
 /// Stores one request's copies. As in SNS, a copy that its destination refuses goes to the subscription's dead-letter
-/// queue or is dropped. A restore, a missing right, a record limit or another tenant's limit fails the publisher, but
-/// only if no copy was stored. The limit of the topic's own tenant always does.
+/// queue or is dropped. A restore, a missing right, a record limit, a schema or another tenant's limit fails the
+/// publisher, but only if no copy was stored. The limit of the topic's own tenant always does.
 /// </summary>
 internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates certificates)
 {
@@ -134,9 +134,12 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
             throw new AwsException("ServiceUnavailable", "No queue stored the message: rights have changed.", 503);
         }
 
-        if (outcomes.Any(static one => one is { Refusal: DropReason.TooLarge, IsByAttributes: false }))
+        var isInvalid = outcomes.Any(static one => one.Refusal == DropReason.SchemaViolation);
+        if (isInvalid || outcomes.Any(static one => one is { Refusal: DropReason.TooLarge, IsByAttributes: false }))
         {
-            throw AwsException.Invalid("No queue stored the message: it exceeds a subscribed queue's record limit.");
+            throw AwsException.Invalid(isInvalid
+                ? "No queue stored the message: it fails a subscribed queue's schema validation."
+                : "No queue stored the message: it exceeds a subscribed queue's record limit.");
         }
     }
 

@@ -38,6 +38,7 @@ internal sealed class AwsException(string type, string message, int status = 400
             or ErrorCode.TenantLimitExceeded => new("OverLimit", error.Message, 403),
         ErrorCode.FeatureLevelTooLow => Unsupported(error.Message),
         ErrorCode.RecordTooLarge or ErrorCode.InvalidArgument or ErrorCode.InvalidTopicName => Invalid(error.Message),
+        ErrorCode.SchemaViolation => new("InvalidMessageContents", error.Message),
         _ => new("ServiceUnavailable", error.Message, 503),
     };
 

@@ -41,8 +41,15 @@ internal sealed class ErrorReply(
     ClientRequest request, ErrorCode code, string message, int retryAfterMs, LeaderHint? leader)
     : Reply(request)
 {
-    private readonly ErrorBody _body = new(PrintableText.ForError(message), retryAfterMs) { Leader = leader };
+    // Released clients do not know SchemaViolation, but their spools and redrives set aside what gets InvalidBatch.
+    private readonly ErrorCode _code = code == ErrorCode.SchemaViolation ? ErrorCode.InvalidBatch : code;
+
+    private readonly ErrorBody _body = new(PrintableText.ForError(message), retryAfterMs)
+    {
+        Leader = leader,
+        Violations = code == ErrorCode.SchemaViolation ? request.ProduceReply.Violations : [],
+    };
 
     public override void Write(IBufferWriter<byte> output, FrameBuffer scratch) =>
-        ResponseFrame.WriteError(output, scratch, Request.CorrelationId, code, _body);
+        ResponseFrame.WriteError(output, scratch, Request.CorrelationId, _code, _body);
 }

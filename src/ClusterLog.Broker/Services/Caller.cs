@@ -2,6 +2,7 @@ using System.Net;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Services.Validation;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Protocol.Security;
@@ -68,6 +69,9 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
     public CallerQuota Quota { get; } = new();
 
     public RoutedWrites RoutedWrites => field ??= new();
+
+    /// <summary>Its batches that wait for schema validation; null until one has.</summary>
+    public ValidationQueue? Validations { get; set; }
 
     public NamedPolls Polls { get; } = new();
 

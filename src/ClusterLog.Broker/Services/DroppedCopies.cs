@@ -28,6 +28,7 @@ internal sealed class DroppedCopies(ClientServices services)
         DropReason.Restoring => ("restoring", "the queue is being restored"),
         DropReason.TenantLimit => ("tenant_limit", "the queue's tenant is at its limit on stored bytes"),
         DropReason.Rejected => ("rejected", "the queue's policy or settings reject them"),
+        DropReason.SchemaViolation => ("schema", "they fail the queue's schema validation"),
         DropReason.Invalid => ("invalid", "the subscription or its queue has an invalid definition"),
         DropReason.Unauthorized => (
             "unauthorized",

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 
@@ -29,6 +30,9 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
     /// <summary>The indexes of the first records whose timestamps are out of range; null if none are.</summary>
     public IReadOnlyList<int>? InvalidTimestamps { get; set; }
 
+    /// <summary>The first records that fail schema validation.</summary>
+    public IReadOnlyList<SchemaViolation> Violations { get; set; } = [];
+
     private ClientServices Services => request.Services;
 
     /// <summary>Forgets what it has answered before.</summary>
@@ -37,7 +41,7 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
     public void Begin(int bytes, TopicTraffic traffic)
     {
         (_bytes, _traffic, RecordCount, _response) = (bytes, traffic, 0, new(BaseOffset: -1, Duplicate: false, Backlog: null, Offsets: []));
-        InvalidTimestamps = null;
+        (InvalidTimestamps, Violations) = (null, []);
         _inWindow = request.Caller.ProduceShare.Enter(bytes);
         if (bytes > ProtocolLimits.LargeBytesMin)
         {
@@ -79,6 +83,11 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
     public void Fail(ErrorCode code, string message)
     {
         EndWait();
+        if (code == ErrorCode.SchemaViolation)
+        {
+            Services.Validator.OnRefused(request.Caller, Violations);
+        }
+
         request.Fail(code, message, RetryAfterMs(code));
     }
 

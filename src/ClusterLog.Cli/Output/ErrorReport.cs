@@ -50,6 +50,7 @@ internal sealed record ErrorReport(string? Code, string Message, string? Hint)
         ErrorCode.OffsetOutOfRange => "See `clusterlog topic describe NAME` for the valid offsets.",
         ErrorCode.RecordTooLarge =>
             "Send smaller records, or raise the topic's max.record.bytes, which can be up to 17MiB.",
+        ErrorCode.SchemaViolation => "The topic validates schemas; see `clusterlog topic describe NAME`.",
         ErrorCode.FrameTooLarge => "Lower --batch-bytes.",
         ErrorCode.StorageFull => "Free disk space on the broker; writes then resume automatically.",
         _ when exception.IsUnanswered =>

@@ -49,7 +49,7 @@ internal sealed class PartitionSend(
     /// </summary>
     private static bool IsRefusal(ClusterLogException error) => !error.IsOutcomeUnknown && error.Code
         is ErrorCode.RecordTooLarge or ErrorCode.KeyRequired or ErrorCode.InvalidBatch or ErrorCode.InvalidArgument
-        or ErrorCode.FeatureLevelTooLow or ErrorCode.AccessDenied;
+        or ErrorCode.FeatureLevelTooLow or ErrorCode.AccessDenied or ErrorCode.SchemaViolation;
 
     /// <returns>False if the batch must be split.</returns>
     private async Task<bool> TrySendAsync(OutboxRow[] rows, CancellationToken cancellationToken)

@@ -44,7 +44,8 @@ internal sealed class BatchSender(
             await ProduceAsync(indexes, epoch, compression, cancellationToken).ConfigureAwait(false);
         }
         catch (ClusterLogException error) when (!error.IsOutcomeUnknown && error.Code
-            is ErrorCode.ProducerFenced or ErrorCode.RecordTooLarge or ErrorCode.KeyRequired or ErrorCode.InvalidBatch)
+            is ErrorCode.ProducerFenced or ErrorCode.RecordTooLarge or ErrorCode.KeyRequired or ErrorCode.InvalidBatch
+            or ErrorCode.SchemaViolation)
         {
             if (indexes.Count / 2 is > 0 and var half)
             {

@@ -65,8 +65,10 @@ internal abstract class PendingRequest
         var detail = ResponseFrame.TryReadBody<ErrorBody>(ref reader, header, out var body) && body.Message.Length > 0
             ? body.Message.TrimEnd('.')
             : $"The request was refused: {ErrorCodes.Describe(header.Error)}";
-        return new ClusterLogException(header.Error, $"{detail} ({api}, broker {broker}).")
+        var code = body?.Violations is [_, ..] ? ErrorCode.SchemaViolation : header.Error;
+        return new ClusterLogException(code, $"{detail} ({api}, broker {broker}).")
         {
+            Violations = body?.Violations ?? [],
             RetryAfter = TimeSpan.FromMilliseconds(body?.RetryAfterMs ?? 0),
             Leader = body?.Leader,
         };

@@ -54,6 +54,9 @@ public class ClusterLogException : Exception
     /// <summary>Where the broker said that the request belongs; null without such a hint.</summary>
     internal LeaderHint? Leader { get; init; }
 
+    /// <summary>The records for which a broker refused a batch, if they fail schema validation.</summary>
+    internal IReadOnlyList<SchemaViolation> Violations { get; init; } = [];
+
     /// <summary>Whether all it says is that no answer arrived, as when the bootstrap addresses are wrong.</summary>
     internal bool IsUnanswered { get; init; }
 

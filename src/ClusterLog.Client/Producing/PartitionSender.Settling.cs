@@ -134,7 +134,10 @@ internal sealed partial class PartitionSender
     /// <summary>Fails only the records that a refusal is about, where that is known.</summary>
     private void Refuse(ProducerBatch batch, ClusterLogException error)
     {
-        if (batch.LastError is { IsOutcomeUnknown: true } || RecordRule.Of(error) is not { } rule)
+        // A leader reports a schema violation only for sequences that it has not stored.
+        var mayBeStored = batch.LastError is { IsOutcomeUnknown: true }
+            && !(error.Code == ErrorCode.SchemaViolation && _options.Idempotent);
+        if (mayBeStored || RecordRule.Of(error) is not { } rule)
         {
             GiveUp(batch, error.After(batch.LastError));
             return;
@@ -150,15 +153,18 @@ internal sealed partial class PartitionSender
 
         // Its sequences were never stored, so no later batch in flight was either.
         (_mustReseal, _isSequenceBroken) = (true, _options.Idempotent);
+        var errors = rule.ListErrors(batch.Count);
         if (batch.TryRemove(rule) is not { } refused)
         {
+            batch.RecordErrors = errors;
             GiveUp(batch, error);
             return;
         }
 
         var message = $"{refused.Count} of {refused.Count + batch.Count} records in a batch were rejected; "
             + $"the others will be resent. {error.Message}";
-        Report(refused, null, new ClusterLogException(error.Code, message, error));
+        refused.RecordErrors = errors;
+        Report(refused, null, errors is [var first, ..] ? first : new ClusterLogException(error.Code, message, error));
         refused.Release();
     }
 

@@ -76,6 +76,9 @@ internal sealed class ProducerBatch(TimeProvider time)
     /// <summary>Why the last attempt failed.</summary>
     public ClusterLogException? LastError { get; set; }
 
+    /// <summary>If it has an error for each record, these are reported instead of the batch's error.</summary>
+    public ClusterLogException[] RecordErrors { get; set; } = [];
+
     /// <summary>Whether the handlers have been called.</summary>
     public bool IsReported { get; private set; }
 
@@ -99,6 +102,7 @@ internal sealed class ProducerBatch(TimeProvider time)
         (_handlers, _enqueuedAt) = (ArrayPool<object?>.Shared.Rent(HandlersMin), ArrayPool<long>.Shared.Rent(HandlersMin));
         (OpenedAt, _openedUnixMs) = (now, time.GetUtcNow().ToUnixTimeMilliseconds());
         (ReservedBytes, SentAt, Attempts, LastError, IsReported, _settled) = (0, null, 0, null, false, null);
+        RecordErrors = [];
     }
 
     /// <summary>Adds a record. The handler is null, an action, or a task's source.</summary>
@@ -160,7 +164,7 @@ internal sealed class ProducerBatch(TimeProvider time)
         var isOpen = RecordBatchReader.TryOpen(Bytes.ToArray(), out var reader).IsValid;
         while (isOpen && reader.TryRead(out var read))
         {
-            records.Add((read, rule.IsBrokenBy(read, reader.Encoded.Length)));
+            records.Add((read, rule.IsBrokenBy(read, records.Count, reader.Encoded.Length)));
         }
 
         if (records.Count != Count || records.TrueForAll(one => one.IsRefused == records[0].IsRefused))
@@ -235,8 +239,9 @@ internal sealed class ProducerBatch(TimeProvider time)
             var isKnown = baseOffset >= 0;
             var offset = isKnown ? offsets.Count > i ? offsets[i] : baseOffset + i : -1;
             var isDuplicate = isKnown && offset < 0;
+            var own = RecordErrors.Length == Count ? RecordErrors[i] : error;
             var report = new DeliveryReport(
-                partition, new Offset(isDuplicate ? ~offset : offset), time.GetElapsedTime(_enqueuedAt[i], now), error)
+                partition, new Offset(isDuplicate ? ~offset : offset), time.GetElapsedTime(_enqueuedAt[i], now), own)
             {
                 Backlog = backlog,
                 IsDuplicate = isDuplicate,

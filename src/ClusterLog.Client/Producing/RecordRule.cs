@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Frames;
 
 namespace ClusterLog.Client.Producing;
 
@@ -12,9 +13,13 @@ internal sealed partial record RecordRule(int BytesMax = int.MaxValue, bool Need
 
     public long TimestampMax { get; init; } = long.MaxValue;
 
+    /// <summary>The records that the broker has named, for a rule that only it can check.</summary>
+    public IReadOnlyList<SchemaViolation> Violations { get; init; } = [];
+
     /// <summary>The rule behind a refusal; null if it is not about single records. Brokers state the details only in the message.</summary>
     public static RecordRule? Of(ClusterLogException error) => error.Code switch
     {
+        ErrorCode.SchemaViolation => new() { Violations = error.Violations },
         ErrorCode.KeyRequired => new(NeedsKey: true),
         ErrorCode.InvalidBatch when error.Message.Contains("the topic is compacted", StringComparison.Ordinal) => new(ForbidsDelivery: true),
         ErrorCode.InvalidBatch when TimestampRange().Match(error.Message) is { Success: true, Groups: var range }
@@ -26,9 +31,20 @@ internal sealed partial record RecordRule(int BytesMax = int.MaxValue, bool Need
         _ => null,
     };
 
-    public bool IsBrokenBy(in BatchRecord record, int encodedBytes) =>
+    public bool IsBrokenBy(in BatchRecord record, int index, int encodedBytes) =>
         encodedBytes > BytesMax || (NeedsKey && record.Key is null) || (ForbidsDelivery && !record.Delivery.IsNone)
-        || record.Timestamp < TimestampMin || record.Timestamp > TimestampMax;
+        || record.Timestamp < TimestampMin || record.Timestamp > TimestampMax
+        || Violations.Any(one => index >= one.First && index - one.First < one.Count);
+
+    /// <summary>An error with its own reason for each named record, in order.</summary>
+    /// <param name="recordsMax">The size of the batch.</param>
+    public ClusterLogException[] ListErrors(int recordsMax) =>
+    [
+        .. Violations
+            .SelectMany(static one => Enumerable.Repeat(one.Reason, Math.Max(0, one.Count)))
+            .Take(recordsMax)
+            .Select(static reason => new ClusterLogException(ErrorCode.SchemaViolation, reason)),
+    ];
 
     [GeneratedRegex("has at most ([0-9]+) bytes")]
     private static partial Regex SizeLimit();

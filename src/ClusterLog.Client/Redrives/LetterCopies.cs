@@ -54,13 +54,13 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
     /// The message id that makes a repeated copy of this letter a duplicate. The timestamp tells it from a record whose
     /// offset a recovery reused, and the value from an edited copy.
     /// </summary>
-    private static string IdOf(ConsumedRecord letter, ProducerRecord copy)
+    private static string IdOf(ConsumedRecord letter, ProducerRecord copy, string prefix)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var place = $"{letter.TopicId}/{letter.Partition}/{letter.Offset}/{letter.Timestamp.ToUnixTimeMilliseconds()}";
         hash.AppendData(Encoding.UTF8.GetBytes(letter.GetHeader(LetterHeaders.Id) ?? place));
         hash.AppendData(copy.Value.GetValueOrDefault().Span);
-        return RedriveMessageId.Prefix + Convert.ToHexString(hash.GetHashAndReset(), 0, 16).ToLowerInvariant();
+        return prefix + Convert.ToHexString(hash.GetHashAndReset(), 0, 16).ToLowerInvariant();
     }
 
     private Producer NewProducer(CompressionType compression)
@@ -186,9 +186,13 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
             return new(ErrorCode.InvalidArgument, "it contains no copy of the original record.");
         }
 
+        // Schema validation lets an unchanged copy back into its topic. Any other is a new record.
+        var isChanged = redrive.EditCopy is not null
+            || (redrive.Destination is { } queue && queue != letter.Record.GetHeader(LetterHeaders.Subscription));
+        var prefix = isChanged ? RedriveMessageId.ChangedPrefix : RedriveMessageId.Prefix;
+        var ownId = IdOf(letter.Record, copy, prefix);
         try
         {
-            var ownId = IdOf(letter.Record, copy);
             var report = await SendAsync(copy.MessageId ?? ownId).ConfigureAwait(false);
             if (report.IsDuplicate && copy.MessageId is not null)
             {
@@ -200,7 +204,7 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
             {
                 // No interrupted run had this letter: it was redriven before, and made pending again on purpose.
                 // The new id is never a duplicate, and still tells the broker that this is a copy.
-                report = await SendAsync($"{RedriveMessageId.Prefix}{Guid.NewGuid():N}").ConfigureAwait(false);
+                report = await SendAsync($"{prefix}{Guid.NewGuid():N}").ConfigureAwait(false);
             }
 
             HasCopied = true;
@@ -212,8 +216,20 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
             return error;
         }
 
-        async Task<DeliveryReport> SendAsync(string? id) =>
-            await producer.ProduceAsync(copy with { MessageId = id }, cancellationToken).ConfigureAwait(false);
+        async Task<DeliveryReport> SendAsync(string? id)
+        {
+            try
+            {
+                return await producer.ProduceAsync(copy with { MessageId = id }, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+            catch (ClusterLogException error)
+                when (error.Code == ErrorCode.SchemaViolation && !isChanged && !RedriveMessageId.IsOfUnchanged(id))
+            {
+                // Only its own id shows the broker that this is a copy.
+                return await SendAsync(ownId).ConfigureAwait(false);
+            }
+        }
     }
 
     private void Account(LeasedRecord letter, ClusterLogException? error, CopyBatch batch)
@@ -225,7 +241,7 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
                 break;
             case ErrorCode.AccessDenied when !AreRequested:
             case ErrorCode.InvalidArgument or ErrorCode.InvalidBatch or ErrorCode.KeyRequired:
-            case ErrorCode.RecordTooLarge or ErrorCode.FrameTooLarge:
+            case ErrorCode.RecordTooLarge or ErrorCode.FrameTooLarge or ErrorCode.SchemaViolation:
                 batch.Gone++;
                 Refusal ??= AreRequested ? Refuse(letter, error.Code, error.Message) : null;
                 break;

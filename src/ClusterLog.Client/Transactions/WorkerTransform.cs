@@ -64,5 +64,6 @@ internal sealed class WorkerTransform(
     private static (TopicPartition, Offset) KeyOf(LeasedRecord lease) => (lease.Record.Partition, lease.Record.Offset);
 
     private static bool IsAboutOutput(ClusterLogException error) => error.Code is ErrorCode.KeyRequired or ErrorCode.InvalidBatch
+        or ErrorCode.SchemaViolation
         or ErrorCode.RecordTooLarge or ErrorCode.FrameTooLarge or ErrorCode.UnknownPartition or ErrorCode.UnknownTopic or ErrorCode.InvalidTopicName;
 }

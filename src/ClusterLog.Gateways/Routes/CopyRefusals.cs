@@ -12,6 +12,7 @@ internal static class CopyRefusals
         ErrorCode.RecordTooLarge => DropReason.TooLarge,
         ErrorCode.TopicRestoring => DropReason.Restoring,
         ErrorCode.TenantLimitExceeded => DropReason.TenantLimit,
+        ErrorCode.SchemaViolation => DropReason.SchemaViolation,
 
         // A compacted topic takes neither records without a key nor delivery options.
         ErrorCode.KeyRequired or ErrorCode.InvalidBatch or ErrorCode.InvalidTopicName => DropReason.Rejected,

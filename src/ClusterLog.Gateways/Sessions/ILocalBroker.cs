@@ -77,6 +77,9 @@ internal interface ILocalBroker
 
     (Guid Id, int Partitions)? FindTopic(string name);
 
+    /// <summary>Whether the topic exists and checks keys or values against the schema registry.</summary>
+    bool ValidatesSchemas(string topic);
+
     /// <summary>A topic's max.record.bytes; null or -1 if it has none.</summary>
     long? MaxRecordBytesOf(string topic);
 

@@ -20,7 +20,8 @@ internal static class TopicConfigs
     [
         .. from setting in KafkaTopicSettings.All
            let description = Describe(setting, topic, options)
-           where description.Source == ConfigSource.Topic || setting is { IsRemoved: false, Default: not null }
+           where description.Source == ConfigSource.Topic
+               || setting is { IsRemoved: false, IsConfluent: false, Default: not null }
            select description,
         .. Own.Select(setting => DescribeOwn(setting, topic.Config)),
     ];
@@ -86,7 +87,8 @@ internal static class TopicConfigs
         var source = value is null ? ConfigSource.Default : ConfigSource.Topic;
         return new(setting.Name, value ?? fallback, source, setting.Values.Type)
         {
-            IsReadOnly = setting.IsRemoved || (value is not null && setting.Values.Normalize(value) is null),
+            IsReadOnly = setting.IsRemoved || setting.IsConfluent
+                || (value is not null && setting.Values.Normalize(value) is null),
             Documentation = setting.Documentation,
             Fallbacks = [new(setting.BrokerName ?? setting.Name, fallback, ConfigSource.Default)],
         };

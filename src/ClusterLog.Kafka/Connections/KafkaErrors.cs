@@ -29,7 +29,7 @@ internal static class KafkaErrors
         ErrorCode.InvalidReplicaCount => KafkaError.InvalidReplicationFactor,
         ErrorCode.RecordTooLarge => KafkaError.MessageTooLarge,
         ErrorCode.CorruptBatch => KafkaError.CorruptMessage,
-        ErrorCode.InvalidBatch or ErrorCode.KeyRequired => KafkaError.InvalidRecord,
+        ErrorCode.InvalidBatch or ErrorCode.KeyRequired or ErrorCode.SchemaViolation => KafkaError.InvalidRecord,
         ErrorCode.OffsetOutOfRange => KafkaError.OffsetOutOfRange,
         ErrorCode.OutOfOrderSequence => KafkaError.OutOfOrderSequenceNumber,
         ErrorCode.UnknownProducer => KafkaError.UnknownProducerId,

@@ -47,6 +47,11 @@ internal sealed class SequenceGaps
         {
             _failed[partition] = new(sequence, error, NoGap);
         }
+        else if (error == KafkaError.InvalidRecord)
+        {
+            // The producer resends the later batches in a new epoch. UNKNOWN_PRODUCER_ID could stop librdkafka.
+            _failed[partition] = new(sequence, KafkaError.NotEnoughReplicas, NoGap);
+        }
 
         return error;
     }

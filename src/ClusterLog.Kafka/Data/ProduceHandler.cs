@@ -16,6 +16,9 @@ internal sealed class ProduceHandler(ClientServices services)
     /// <summary>Maximum invalid records that a response names per batch.</summary>
     private const int RecordErrorsMax = 100;
 
+    /// <summary>The same for schema violations. Clients tell the records that are not named from invalid ones.</summary>
+    private const int ViolationsMax = 1_000;
+
     private readonly ProduceService _produce = new(services);
 
     public async Task<ProduceResponse?> ProduceAsync(KafkaRequest request, ProduceRequest body)
@@ -35,9 +38,10 @@ internal sealed class ProduceHandler(ClientServices services)
             return new(topics, request.ThrottleMs);
         }
 
-        // Only a closed connection makes such a producer refresh its metadata. That does not help a full tenant,
-        // and would lose the other tenants' batches on this connection.
+        // Only a closed connection makes such a producer refresh its metadata. That does not help a full tenant
+        // or an invalid record, and would lose the other batches on this connection.
         request.CloseReason = topics.SelectMany(static topic => topic.Partitions)
+            .Where(static one => one.RecordErrors is not [{ Message: not null }, ..])
             .FirstOrDefault(static one => one.Error is not (KafkaError.None or KafkaError.PolicyViolation))?.Message;
         return null;
     }
@@ -174,10 +178,16 @@ internal sealed class ProduceHandler(ClientServices services)
         // Without a log start, the Java client resends such a batch until it expires, instead of starting a new epoch.
         var logStart = error == KafkaError.UnknownProducerId ? 0 : -1;
         var invalid = error == KafkaError.InvalidTimestamp ? call.ProduceReply.InvalidTimestamps! : call.InvalidRecords;
-        ProduceResponse.RecordError[] records =
-            [.. invalid.Select(static index => new ProduceResponse.RecordError(index, null))];
-        return new(batch.Target.Partition, error, -1, -1, logStart, records, call.Message);
+        var records = call.Code == ErrorCode.SchemaViolation
+            ? ListViolations(call).Take(ViolationsMax)
+            : invalid.Select(static index => new ProduceResponse.RecordError(index, null));
+        return new(batch.Target.Partition, error, -1, -1, logStart, [.. records], call.Message);
     }
+
+    private static IEnumerable<ProduceResponse.RecordError> ListViolations(KafkaCall call) =>
+        from violation in call.ProduceReply.Violations
+        from index in Enumerable.Range(violation.First, violation.Count)
+        select new ProduceResponse.RecordError(index, violation.Reason);
 
     private readonly record struct ImportedBatch(ImportedRecords Records, int SentBytes, bool IsTransactional);
 

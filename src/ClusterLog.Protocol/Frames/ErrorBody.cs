@@ -11,4 +11,8 @@ internal sealed partial record ErrorBody(string Message, int RetryAfterMs)
     /// <summary>With NotLeader only: where to send the request instead, if that is known.</summary>
     [WireOptional]
     public LeaderHint? Leader { get; init; }
+
+    /// <summary>With InvalidBatch only: the first records that fail schema validation, in order.</summary>
+    [WireOptional]
+    public IReadOnlyList<SchemaViolation> Violations { get; init; } = [];
 }

@@ -13,4 +13,5 @@ internal enum DropReason
     Unauthorized,
     Restoring,
     TenantLimit,
+    SchemaViolation,
 }

@@ -90,6 +90,9 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
     public (Guid Id, int Partitions)? FindTopic(string name) =>
         Services.Metadata.Snapshot.Topics.TryGetValue(name, out var topic) ? (topic.Id, topic.Partitions.Length) : null;
 
+    public bool ValidatesSchemas(string topic) =>
+        Services.Metadata.Snapshot.Topics.TryGetValue(topic, out var found) && found.Config.ValidatesSchemas;
+
     public long? MaxRecordBytesOf(string topic) =>
         Services.Metadata.Snapshot.Topics.GetValueOrDefault(topic)?.Config.MaxRecordBytes;
 

@@ -69,6 +69,7 @@ internal sealed record Problem(int Status, string Code, string Detail) : IResult
         UnknownSubject or UnknownSchemaVersion or UnknownSchema => 404,
         InvalidSubject or InvalidSchemaVersion => 400,
         InvalidArgument or InvalidTopicName or InvalidPartitionCount or InvalidReplicaCount or KeyRequired or InvalidBatch or MalformedRequest => 400,
+        SchemaViolation => 400,
         RecordTooLarge or FrameTooLarge => 413,
         var code when Backpressure.Is(code) => 429,
         ShuttingDown => 503,

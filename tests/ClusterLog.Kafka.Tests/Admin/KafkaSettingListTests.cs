@@ -54,9 +54,10 @@ public sealed class KafkaSettingListTests
     [Fact]
     public void All_HasEverySettingOfKafka_WithItsDefault()
     {
-        Assert.Equal(Kafka.Keys.Order(), KafkaTopicSettings.All.Select(setting => setting.Name).Order());
+        var apache = KafkaTopicSettings.All.Where(setting => !setting.IsConfluent).ToList();
+        Assert.Equal(Kafka.Keys.Order(), apache.Select(setting => setting.Name).Order());
         Assert.All(
-            KafkaTopicSettings.All.Where(setting => setting.Name != "internal.segment.bytes"),
+            apache.Where(setting => setting.Name != "internal.segment.bytes"),
             setting => Assert.Equal(Kafka[setting.Name], setting.Default));
         Assert.All(
             TopicDescriptors.Table.Writable.Where(setting => setting.Kafka is not null),

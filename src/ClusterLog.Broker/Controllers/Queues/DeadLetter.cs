@@ -37,6 +37,9 @@ internal static class DeadLetter
     /// <summary>The subscription whose letter a record is; empty for other records.</summary>
     public static string SourceOf(in BatchRecord record) => Read(record.Headers, "subscription");
 
+    /// <summary>The topic of a letter's original.</summary>
+    public static string TopicOf(in BatchRecord letter) => Read(letter.Headers, "topic");
+
     /// <summary>Why a letter's record failed last.</summary>
     public static string ReasonOf(in BatchRecord letter) => Read(letter.Headers, "reason");
 

@@ -20,6 +20,7 @@ internal sealed partial class BrokerMetrics : IDisposable
     private readonly Counter<long> _produceBytes;
     private readonly Counter<long> _produceDuplicates;
     private readonly Counter<long> _duplicateRecords;
+    private readonly Counter<long> _schemaViolations;
     private readonly Counter<long> _fetchBatches;
     private readonly Counter<long> _fetchRecords;
     private readonly Counter<long> _fetchBytes;
@@ -53,6 +54,7 @@ internal sealed partial class BrokerMetrics : IDisposable
         _produceDuplicates = Counter("produce.duplicates", "{batch}", "Retried batches that were already stored.");
         _duplicateRecords = Counter(
             "produce.duplicate.records", "{record}", "Records deduplicated by message id.");
+        _schemaViolations = Counter("produce.schema.violations", "{record}", "Records refused by schema validation.");
         _fetchBatches = Counter("fetch.batches", "{batch}", "Record batches sent to consumers.");
         _fetchRecords = Counter("fetch.records", "{record}", "Records sent to consumers, counting whole batches.");
         _fetchBytes = Counter("fetch.bytes", "By", "Bytes of record batches sent to consumers.");
@@ -105,6 +107,8 @@ internal sealed partial class BrokerMetrics : IDisposable
     public void ProduceDuplicate() => _produceDuplicates.Add(1);
 
     public void DuplicateRecords(int count) => _duplicateRecords.Add(count);
+
+    public void SchemaViolations(int records) => _schemaViolations.Add(records);
 
     /// <summary>Batches of one partition go to a consumer.</summary>
     public void Fetched(int batches, long records, long bytes)

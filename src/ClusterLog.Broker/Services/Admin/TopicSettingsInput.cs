@@ -52,6 +52,9 @@ internal sealed class TopicSettingsInput(MetadataSnapshot snapshot, BrokerOption
         var canStoreText = snapshot.FeatureLevel >= FeatureLevel.KafkaTools
             || (snapshot.ClusterId != 0 && FeatureGate.IsAboutToRise(FeatureLevel.KafkaTools, snapshot));
         change = canStoreText ? settings.Aggregate(change, KeepText) : WithoutNewDefaults(change);
+
+        // Kafka's AlterConfigs resets every setting that it omits, which must work before the schema settings exist.
+        change = snapshot.FeatureLevel >= FeatureLevel.Schemas ? change : WithoutDefaults(change, FeatureLevel.Schemas);
         TopicConfigText.RequireSupported(change.Values, options);
         TopicDescriptors.Table.ThrowIfInvalid(RefuseGrowth(before.KafkaValues, change.ApplyTo(before).KafkaValues));
         return change;
@@ -67,9 +70,14 @@ internal sealed class TopicSettingsInput(MetadataSnapshot snapshot, BrokerOption
                 || change.Values.KafkaValues.Find(hint.Key) == KafkaTopicSettings.Find(hint.Key)!.Default);
         var hints = change.Values.KafkaValues.Without(unneeded.Select(static hint => hint.Key));
         var values = change.Values with { KafkaValues = hints };
+        return WithoutDefaults(change with { Values = values }, FeatureLevel.KafkaTools);
+    }
+
+    private static TopicConfigChange WithoutDefaults(TopicConfigChange change, int fromLevel)
+    {
         var defaults = change.Named.Where(setting =>
-            setting.Needed(values).Level >= FeatureLevel.KafkaTools && !setting.Differs(values, TopicConfig.Default));
-        return change with { Values = values, Named = change.Named.Except(defaults) };
+            setting.Needed(change.Values).Level >= fromLevel && !setting.Differs(change.Values, TopicConfig.Default));
+        return change with { Named = change.Named.Except(defaults) };
     }
 
     // Tools compare what they set with what they read back, so keep a value that the property alone would not show.

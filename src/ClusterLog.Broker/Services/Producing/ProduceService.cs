@@ -96,7 +96,17 @@ internal sealed class ProduceService(ClientServices services)
         work.Tenant = tenant;
         work.FreesSpace = tenant is { IsNearlyFull: true } && TombstoneCheck.OnlyDeletes(partition, batch);
         work.MustNotWait = GatewayName.IsRouting(request.Caller.ClientName);
-        Post(work, reply);
+        PostWhenValidated(request, work);
+    }
+
+    private void PostWhenValidated(ServiceRequest request, ProduceWork work)
+    {
+        // Earlier batches may still be waiting after validation was turned off.
+        var mayWait = work.Address.Config.ValidatesSchemas || request.Caller.Validations is not null;
+        if (!mayWait || !services.Validator.TryDefer(request, work, Post))
+        {
+            Post(work, request.ProduceReply);
+        }
     }
 
     private void FailAsBusy(ServiceRequest request) => request.Fail(

@@ -20,4 +20,7 @@ internal sealed record KafkaTopicSetting(
 
     /// <summary>Whether Kafka 4 no longer has it. MirrorMaker still copies it from older clusters.</summary>
     public bool IsRemoved { get; init; }
+
+    /// <summary>Whether only Confluent's brokers have it. Apache Kafka rejects the name.</summary>
+    public bool IsConfluent { get; init; }
 }

@@ -3,7 +3,7 @@ using static ClusterLog.Broker.State.Metadata.KafkaValueType;
 
 namespace ClusterLog.Broker.State.Metadata;
 
-/// <summary>Every topic setting of Kafka 4.3, and those that Kafka 4 removed.</summary>
+/// <summary>Every topic setting of Kafka 4.3, those that Kafka 4 removed, and Confluent's for schemas.</summary>
 internal static class KafkaTopicSettings
 {
     public const string MinInSyncReplicas = "min.insync.replicas";
@@ -30,6 +30,7 @@ internal static class KafkaTopicSettings
         .. Storage(),
         .. Replication(),
         .. Removed().Select(static setting => setting with { IsRemoved = true }),
+        .. Schemas().Select(static setting => setting with { IsConfluent = true, AcceptsNativeValues = true }),
     ];
 
     private static FrozenDictionary<string, KafkaTopicSetting> ByName { get; } =
@@ -115,6 +116,18 @@ internal static class KafkaTopicSettings
         new("leader.replication.throttled.replicas", Replicas, "", null, AllMovesThrottled),
         new("follower.replication.throttled.replicas", Replicas, "", null, AllMovesThrottled),
     ];
+
+    private static IEnumerable<KafkaTopicSetting> Schemas()
+    {
+        var strategies = SchemaDescriptors.StrategyClasses;
+        foreach (var part in (string[])["key", "value"])
+        {
+            yield return new($"confluent.{part}.schema.validation", KafkaValueType.Boolean, "false", null,
+                $"Whether a {part} needs the id of a registered schema. 'payload' also checks the data against it.");
+            yield return new($"confluent.{part}.subject.name.strategy", Choice(strategies), strategies[0], null,
+                $"How the subject of a {part} is named.");
+        }
+    }
 
     private static KafkaTopicSetting[] Removed() =>
     [

@@ -74,6 +74,18 @@ internal sealed record TopicConfig
     /// <summary>Milliseconds by which a producer's timestamp may be after the cluster time.</summary>
     public long TimestampAfterMaxMs { get; init; } = Unlimited;
 
+    /// <summary>How produced values are checked against the schema registry.</summary>
+    public SchemaValidation ValueValidation { get; init; }
+
+    /// <summary>The subject that a value's schema must be in.</summary>
+    public SubjectStrategy ValueSubject { get; init; }
+
+    /// <summary>How produced keys are checked against the schema registry.</summary>
+    public SchemaValidation KeyValidation { get; init; }
+
+    /// <summary>The subject that a key's schema must be in.</summary>
+    public SubjectStrategy KeySubject { get; init; }
+
     /// <summary>Whether records are uploaded to the object store. The retention limits then apply to both tiers together.</summary>
     public bool RemoteStorage { get; init; }
 
@@ -114,6 +126,9 @@ internal sealed record TopicConfig
     /// <summary>Whether old records go at all: by number, size or age, or once they are done.</summary>
     public bool HasRetention =>
         Cleanup.Has(CleanupPolicy.Delete) && (RetentionBytes != Unlimited || RetentionMs != Unlimited || DeletesAcked || Depth.Sheds);
+
+    /// <summary>Whether keys or values are checked against the schema registry.</summary>
+    public bool ValidatesSchemas => ValueValidation != SchemaValidation.Off || KeyValidation != SchemaValidation.Off;
 
     /// <summary>Whether its record size limit is above the default.</summary>
     public bool AllowsLargeRecords => MaxRecordBytes > ProtocolLimits.RecordBytesMax;

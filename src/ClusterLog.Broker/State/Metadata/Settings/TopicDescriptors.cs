@@ -212,7 +212,12 @@ internal static class TopicDescriptors
             CompactionDescriptors.DirtyRatio),
         new(TimestampDescriptors.Type, TimestampDescriptors.BeforeMax, TimestampDescriptors.AfterMax),
         new(WasCompacted),
-        new(KafkaValues));
+        new(KafkaValues),
+        new(
+            SchemaDescriptors.ValueValidation,
+            SchemaDescriptors.ValueSubject,
+            SchemaDescriptors.KeyValidation,
+            SchemaDescriptors.KeySubject));
 
     private static int LevelOfRetention(long limit) => limit == 0 ? FeatureLevel.KafkaTools : FeatureLevel.First;
 }

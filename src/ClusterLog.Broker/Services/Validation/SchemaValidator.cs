@@ -1,0 +1,144 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
+using ClusterLog.Protocol.Threads;
+
+namespace ClusterLog.Broker.Services.Validation;
+
+/// <summary>
+/// Validates batches before they go to their shard. Known ids in an uncompressed batch are checked on the connection's
+/// thread. All else runs on the thread pool, in time slices. The outcome is a <see cref="ProduceWork.Refusal"/>, so a
+/// retry of a stored batch is still acknowledged. Thread safe.
+/// </summary>
+internal sealed class SchemaValidator(ClientServices services)
+{
+    /// <summary>After this long, a batch lets other connections' batches have its slot.</summary>
+    private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(100);
+
+    // For the whole process, like the cores that it protects.
+    private static readonly SemaphoreSlim Slots = new(Math.Max(2, Environment.ProcessorCount / 2));
+
+    private readonly PacedBarrier _barrier = new(services.MetadataBarrier.TryPassAsync, services.Time);
+    private readonly LogThrottle<string> _warnings = new(services.Time);
+
+    /// <summary>
+    /// False if the batch can be posted now. Otherwise <paramref name="post"/> gets it later, after the caller's
+    /// earlier batches for that partition. One call at a time for each caller.
+    /// </summary>
+    public bool TryDefer(ServiceRequest request, ProduceWork work, Action<ProduceWork, ProduceReply> post)
+    {
+        var (partition, reply) = (work.Address, request.ProduceReply);
+        var check = partition.Config.ValidatesSchemas && work.Refusal is null
+            ? new BatchCheck(services, partition, work.Batch, TrustsCopies(request, partition.Topic))
+            : null;
+        if (request.Caller.Validations?.Has(partition.Group) != true && check?.TryPassAtOnce() != false)
+        {
+            return false;
+        }
+
+        var (queue, arrivedAt) = (request.Caller.Validations ??= new(), services.Time.GetTimestamp());
+        queue.Add(partition.Group, async () =>
+        {
+            if (check is not null)
+            {
+                work.Refusal = await RunAsync(check, work, queue, arrivedAt);
+                reply.Violations = check.Violations;
+            }
+
+            post(work, reply);
+        });
+        return true;
+    }
+
+    /// <summary>Counts refused records, and logs one a minute for each client, which may never hear of it.</summary>
+    public void OnRefused(Caller caller, IReadOnlyList<SchemaViolation> violations)
+    {
+        services.Metrics.SchemaViolations(violations.Sum(static one => one.Count));
+        if (_warnings.ShouldLog(caller.Holder))
+        {
+            services.Logger.RecordRefused(PrintableText.Escape(caller.Holder), violations[0].Reason);
+        }
+    }
+
+    /// <summary>Any client can mark a record as a copy, so that counts only for one that may also consume.</summary>
+    private static bool TrustsCopies(ServiceRequest request, string topic) =>
+        request.Access.Mode == AuthorizationMode.Off
+        || request.Access.Allows(AclResourceType.Topic, topic, AclOperation.Read);
+
+    private async Task<BatchValidation?> RunAsync(
+        BatchCheck check, ProduceWork work, ValidationQueue queue, long arrivedAt)
+    {
+        try
+        {
+            return await ProcessAsync(check, work, queue, arrivedAt);
+        }
+        catch (Exception error)
+        {
+            // The producer must get an answer, and its later batches their turn.
+            services.Logger.ValidationFaulted($"{work.Address}", error);
+            return new(ErrorCode.Internal, $"{work.Address}: schema validation failed. See the broker's log.");
+        }
+    }
+
+    // A closed connection does not end this: a producer with acks=0 may leave as soon as it has sent.
+    private async Task<BatchValidation?> ProcessAsync(
+        BatchCheck check, ProduceWork work, ValidationQueue queue, long arrivedAt)
+    {
+        while (!check.IsDone)
+        {
+            if (services.IsStopping)
+            {
+                return new(ErrorCode.ShuttingDown, $"Broker {services.Options.BrokerId} is stopping.");
+            }
+
+            if (services.Time.GetMilliseconds() >= work.DeadlineMilliseconds)
+            {
+                return check.Refusal
+                    ?? new(ErrorCode.TooManyRequests, $"{work.Address}: the batch's schema validation timed out.");
+            }
+
+            if (!check.NeedsCurrentMetadata)
+            {
+                await RunSliceAsync(check, queue);
+            }
+            else if (await _barrier.TryPassAsync(arrivedAt))
+            {
+                check.UseCurrentMetadata();
+            }
+            else
+            {
+                return new(
+                    ErrorCode.MetadataNotAvailable,
+                    $"{work.Address}: broker {services.Options.BrokerId} cannot confirm that it has all schemas.");
+            }
+        }
+
+        return check.Refusal;
+    }
+
+    private static async Task RunSliceAsync(BatchCheck check, ValidationQueue queue)
+    {
+        await queue.Turn.WaitAsync();
+        await Slots.WaitAsync();
+        try
+        {
+            if (check.MayBeSlow)
+            {
+                PoolHeadroom.Raise();
+            }
+
+            check.Continue(Slice);
+        }
+        finally
+        {
+            Slots.Release();
+            queue.Turn.Release();
+        }
+    }
+}
