@@ -1,9 +1,11 @@
 using System.Globalization;
 using ClusterLog.Queues;
 
-if (args is not ([_, "urgent" or "transactions", _] or [_, "keys" or "delayed", _, _]))
+if (args is not ([_, "urgent" or "transactions" or "schema-validation", _] or [_, "keys" or "delayed", _, _]))
 {
-    Console.Error.WriteLine("Usage: ClusterLog.Queues BROKERS (urgent RECORDS | keys CLIENTS TASK_MS | delayed RECORDS LEAD_SECONDS | transactions ROUNDS)");
+    Console.Error.WriteLine(
+        "Usage: ClusterLog.Queues BROKERS (urgent RECORDS | keys CLIENTS TASK_MS | delayed RECORDS LEAD_SECONDS "
+        + "| transactions ROUNDS | schema-validation ROUNDS)");
     return 2;
 }
 
@@ -13,6 +15,11 @@ var numbers = Array.ConvertAll(args[2..], static text => int.Parse(text, Culture
 if (args[1] == "transactions")
 {
     return await TransactionRun.RunAsync(args[0].Split(','), numbers[0], time) ? 0 : 1;
+}
+
+if (args[1] == "schema-validation")
+{
+    return await ValidationRun.RunAsync(args[0].Split(','), numbers[0], time) ? 0 : 1;
 }
 
 await using var queues = new FilledQueues(args[0].Split(','), time);

@@ -71,15 +71,18 @@ internal sealed class TransactionRun(Producer plain, TransactionalProducer trans
         return Median(ratios) >= 0.85;
     }
 
-    private async Task<double> MeasurePlainAsync()
+    private Task<double> MeasurePlainAsync() => MeasureAsync(plain, Bulk, time);
+
+    /// <summary>The records per second of one turn.</summary>
+    public static async Task<double> MeasureAsync(Producer producer, ProducerRecord record, TimeProvider time)
     {
         var (start, count) = (time.GetTimestamp(), 0);
         for (; count % 64 != 0 || time.GetElapsedTime(start) < Turn; count++)
         {
-            await plain.EnqueueAsync(Bulk);
+            await producer.EnqueueAsync(record);
         }
 
-        await plain.FlushAsync();
+        await producer.FlushAsync();
         return count / time.GetElapsedTime(start).TotalSeconds;
     }
 
@@ -103,7 +106,7 @@ internal sealed class TransactionRun(Producer plain, TransactionalProducer trans
         return (count / elapsed.TotalSeconds, elapsed.TotalMilliseconds / commits);
     }
 
-    private static double Median(IEnumerable<double> values)
+    public static double Median(IEnumerable<double> values)
     {
         double[] sorted = [.. values.Order()];
         return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;

@@ -39,6 +39,14 @@ public sealed class SequenceGapsTests
     }
 
     [Fact]
+    public void Explain_BatchesBehindAnInvalidOne_AreRetried()
+    {
+        Assert.Equal(KafkaError.InvalidRecord, Explain(0, KafkaError.InvalidRecord));
+        Assert.Equal(Retry, Explain(10, KafkaError.UnknownProducerId));
+        Assert.Equal(KafkaError.None, Explain(0, KafkaError.None));
+    }
+
+    [Fact]
     public void Explain_AnUnknownProducer_IsReportedAtOnce() =>
         Assert.Equal(KafkaError.UnknownProducerId, Explain(20, KafkaError.UnknownProducerId));
 
