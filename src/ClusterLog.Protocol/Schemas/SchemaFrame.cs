@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Buffers.Text;
 
 namespace ClusterLog.Protocol.Schemas;
 
@@ -9,6 +10,7 @@ namespace ClusterLog.Protocol.Schemas;
 /// 0, id (big-endian i32), Protobuf's message indexes
 /// 1, GUID (16 bytes, big-endian), Protobuf's message indexes
 /// </code>
+/// For protocols that carry only text, a header may also have the id as a decimal number, or the GUID with hyphens.
 /// </summary>
 internal readonly ref struct SchemaFrame
 {
@@ -30,6 +32,11 @@ internal readonly ref struct SchemaFrame
     /// <param name="header">The value of the schema id header; empty if there is none.</param>
     public static bool TryRead(ReadOnlySpan<byte> data, ReadOnlySpan<byte> header, out SchemaFrame frame)
     {
+        if (header is [> 1, ..])
+        {
+            return TryReadText(data, header, out frame);
+        }
+
         var source = header.IsEmpty ? data : header;
         var length = source switch
         {
@@ -63,4 +70,12 @@ internal readonly ref struct SchemaFrame
 
     /// <summary>The message indexes, if any, and the encoded value. Copies only if a header has indexes.</summary>
     public ReadOnlySpan<byte> GetPayload() => Indexes.IsEmpty ? Body : (byte[])[.. Indexes, .. Body];
+
+    private static bool TryReadText(ReadOnlySpan<byte> data, ReadOnlySpan<byte> header, out SchemaFrame frame)
+    {
+        var isId = Utf8Parser.TryParse(header, out int id, out var read) && read == header.Length && id > 0;
+        var isGuid = Utf8Parser.TryParse(header, out Guid guid, out read) && read == header.Length;
+        frame = new() { Id = isId ? id : 0, Guid = isGuid ? guid : Guid.Empty, Body = data };
+        return isId || isGuid;
+    }
 }

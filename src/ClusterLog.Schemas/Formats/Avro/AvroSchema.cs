@@ -68,6 +68,8 @@ internal sealed class AvroSchema : ParsedSchema
             ? AvroResolution.FindProblems(_root, avro._root)
             : ["The writer's schema is not an Avro schema."];
 
+    public override string? FindRecordName(ReadOnlySpan<byte> payload) => _root.Name is null ? null : _root.Label;
+
     public override string? Validate(ReadOnlySpan<byte> payload) =>
         IsRawBytes ? null : AvroValidator.Validate(_root, payload)?.ToString();
 

@@ -14,12 +14,17 @@ internal sealed class JsonSchemaDocument : ParsedSchema
 {
     private readonly JsonElement _source;
     private readonly SchemaNode _root;
+    private readonly string? _title;
     private string? _normalizedText;
 
     private JsonSchemaDocument(JsonElement source, SchemaNode root)
     {
         _source = source;
         _root = root;
+        _title = source.ValueKind == JsonValueKind.Object
+            && source.TryGetProperty("title", out var title) && title.ValueKind == JsonValueKind.String
+                ? title.GetString()
+                : null;
         Text = Encoding.UTF8.GetString(JsonText.Compact(JsonMarshal.GetRawUtf8Value(source)));
     }
 
@@ -44,6 +49,8 @@ internal sealed class JsonSchemaDocument : ParsedSchema
     public override IReadOnlyList<string> FindReadProblems(ParsedSchema writer) => writer is JsonSchemaDocument other
         ? CompatibilityCheck.Run(other._root, _root)
         : ["The writer's schema is not a JSON Schema."];
+
+    public override string? FindRecordName(ReadOnlySpan<byte> payload) => _title;
 
     public override string? Validate(ReadOnlySpan<byte> payload)
     {
