@@ -31,7 +31,7 @@ internal abstract class ParsedSchema
     /// </summary>
     public abstract IReadOnlyList<string> FindReadProblems(ParsedSchema writer);
 
-    /// <summary>The payload's type as the record name strategies put it into a subject; null if it has no name.</summary>
+    /// <summary>The full name of the payload's type, for subjects that are named by it; null if it has none.</summary>
     public virtual string? FindRecordName(ReadOnlySpan<byte> payload) => null;
 
     /// <summary>Returns null for a valid payload, or the reason with the field's path. Never throws.</summary>

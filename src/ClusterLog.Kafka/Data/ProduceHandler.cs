@@ -16,7 +16,7 @@ internal sealed class ProduceHandler(ClientServices services)
     /// <summary>Maximum invalid records that a response names per batch.</summary>
     private const int RecordErrorsMax = 100;
 
-    /// <summary>The same for schema violations. Clients tell the records that are not named from invalid ones.</summary>
+    /// <summary>The same for schema violations. Clients report records that are not named as valid.</summary>
     private const int ViolationsMax = 1_000;
 
     private readonly ProduceService _produce = new(services);

@@ -108,10 +108,12 @@ public sealed class SchemaValidationTests(SecureCluster secure) : IAsyncLifetime
     {
         await _user.Open("sqs").CreateAsync(Queue);
         var schema = await ValidateAsync(Queue, mode: "id");
-        using var sqs = new AmazonSQSClient(_user.Key.Id, _user.Key.Secret, SqsDriver.Configure<AmazonSQSConfig>(_user));
+        var config = SqsDriver.Configure<AmazonSQSConfig>(_user);
+        using var sqs = new AmazonSQSClient(_user.Key.Id, _user.Key.Secret, config);
         var url = (await sqs.GetQueueUrlAsync(Queue, _user.Token)).QueueUrl;
         var named = new SendMessageBatchRequestEntry("b", Valid(2)) { MessageAttributes = [] };
-        named.MessageAttributes[SchemaPayload.ValueHeader] = new() { DataType = "Number", StringValue = $"{schema.Id}" };
+        named.MessageAttributes[SchemaPayload.ValueHeader] =
+            new() { DataType = "Number", StringValue = $"{schema.Id}" };
 
         var response = await sqs.SendMessageBatchAsync(url, [new("a", Valid(1)), named], _user.Token);
 
@@ -131,7 +133,8 @@ public sealed class SchemaValidationTests(SecureCluster secure) : IAsyncLifetime
         var request = new PublishBatchRequest
         {
             TopicArn = topic,
-            PublishBatchRequestEntries = [new() { Id = "a", Message = Invalid }, new() { Id = "b", Message = Valid(1) }],
+            PublishBatchRequestEntries =
+                [new() { Id = "a", Message = Invalid }, new() { Id = "b", Message = Valid(1) }],
         };
 
         var failed = Assert.Single((await sns.PublishBatchAsync(request, _user.Token)).Failed);
@@ -168,7 +171,8 @@ public sealed class SchemaValidationTests(SecureCluster secure) : IAsyncLifetime
         await ValidateAsync(Other);
 
         await driver.RejectAsync(await driver.ReceiveAsync(Queue, 1));
-        await GatewayCluster.UntilAsync(async () => await _user.Open("native").CountDeadLettersAsync(Queue, Other) == 1);
+        var native = _user.Open("native");
+        await GatewayCluster.UntilAsync(async () => await native.CountDeadLettersAsync(Queue, Other) == 1);
         await secure.Admin.PurgeTopicAsync(Queue, cancellationToken: _user.Token);
         await _user.Open(redriver).RedriveAsync(Queue, Other);
 
