@@ -46,7 +46,8 @@ internal sealed class ErrorReply(
 
     private readonly ErrorBody _body = new(PrintableText.ForError(message), retryAfterMs)
     {
-        Leader = leader,
+        // They also cannot read nil in place of a leader, and ignore one without a term.
+        Leader = code == ErrorCode.SchemaViolation ? new(BrokerId: -1, Term: 0, Host: "", Port: 0) : leader,
         Violations = code == ErrorCode.SchemaViolation ? request.ProduceReply.Violations : [],
     };
 

@@ -8,8 +8,8 @@ namespace ClusterLog.Protocol.Frames;
 [WireRecord]
 internal sealed partial record ErrorBody(string Message, int RetryAfterMs)
 {
-    /// <summary>With NotLeader only: where to send the request instead, if that is known.</summary>
-    [WireOptional]
+    /// <summary>With NotLeader: where to send the request instead, if known. With violations: a placeholder.</summary>
+    [WireOptional(IfNull = NullField.OmitRest)]
     public LeaderHint? Leader { get; init; }
 
     /// <summary>With InvalidBatch only: the first records that fail schema validation, in order.</summary>

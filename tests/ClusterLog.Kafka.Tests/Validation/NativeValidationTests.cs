@@ -34,7 +34,7 @@ public sealed class NativeValidationTests(KafkaCluster cluster, SingleBroker sin
             Assert.Contains($"subject '{topic.Name}-value'", error.Message, StringComparison.Ordinal);
         });
         Assert.Contains($"schema id {foreign.Id} ", errors[0]!.Message, StringComparison.Ordinal);
-        Assert.Contains("no schema id", errors[1]!.Message, StringComparison.Ordinal);
+        Assert.Contains(mode == "id" ? "no schema id" : "JSON", errors[1]!.Message, StringComparison.Ordinal);
 
         static bool IsInvalid(int n) => n % 150 < 2;
 
