@@ -216,7 +216,7 @@ public sealed class SchemaValidationTests(SecureCluster secure) : IAsyncLifetime
         return version;
     }
 
-    private async Task<bool> TryProduceAsync(Credentials sender, ProducerRecord record)
+    private async Task<bool> TryProduceAsync(Client.Credentials sender, ProducerRecord record)
     {
         await using var client = secure.Cluster.Connect(sender);
         await using var producer = client.CreateProducer();
