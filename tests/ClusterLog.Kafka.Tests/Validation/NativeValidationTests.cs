@@ -117,6 +117,34 @@ public sealed class NativeValidationTests(KafkaCluster cluster, SingleBroker sin
     }
 
     [Fact]
+    public async Task Produce_AvroAndProtobuf_AreNamedByTheirRecordOrMessage_AndTheirPayloadIsChecked()
+    {
+        const string Avro = """{"type":"record","name":"acme.Count","fields":[{"name":"total","type":"int"}]}""";
+        const string Proto = """syntax = "proto3"; package acme; message A {} message B { string text = 1; }""";
+        var (topic, schemas) = (await CreateAsync(single, "payload"), single.Native.Admin.Schemas);
+        await topic.ConfigureAsync("schema.subject", "topic-record");
+        var avro = await schemas.RegisterAsync(
+            $"{topic.Name}-acme.Count", new(SchemaFormat.Avro, Avro), cancellationToken: Cancelled);
+        var proto = await schemas.RegisterAsync(
+            $"{topic.Name}-acme.B", new(SchemaFormat.Protobuf, Proto), cancellationToken: Cancelled);
+
+        // The message indexes 2, 2 select B, and 0 selects A.
+        byte[][] values =
+        [
+            [.. Frame(avro.Id, ""), 14],
+            [.. Frame(avro.Id, "")],
+            [.. Frame(proto.Id, ""), 2, 2, 10, 1, 65],
+            [.. Frame(proto.Id, ""), 2, 2, 10, 1, 255],
+            [.. Frame(proto.Id, ""), 0],
+        ];
+        var errors = await topic.ProduceAsync(values.Select(value => new ProducerRecord(topic.Name, value)));
+
+        Assert.Equal("+-+--", Outcomes(errors));
+        Assert.Contains("total", errors[1]!.Message, StringComparison.Ordinal);
+        Assert.Contains("text", errors[3]!.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Produce_AnIdThatWasJustRegistered_IsAcceptedByEveryLeader()
     {
         var topic = await CreateAsync(cluster, "id", partitions: 3);

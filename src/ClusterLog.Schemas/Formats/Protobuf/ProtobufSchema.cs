@@ -53,6 +53,9 @@ internal sealed class ProtobufSchema : ParsedSchema
         ? new Compatibility(_types).FindProblems(_file, other._file)
         : ["The writer's schema is not a Protobuf schema."];
 
+    public override string? FindRecordName(ReadOnlySpan<byte> payload) =>
+        MessageIndexes.Read(_file.Messages, ref payload, out var type, out _) is null ? type!.FullName : null;
+
     public override string? Validate(ReadOnlySpan<byte> payload) => Open(ref payload, out _);
 
     public override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter output)

@@ -22,4 +22,17 @@ internal static class TopicFacts
         " or ",
         topic.Config.Where(static one => one is { Key: TopicSetting.RetentionTime or TopicSetting.RetentionBytes, Value: not "-1" })
             .Select(static one => one.Value).DefaultIfEmpty("Unlimited"));
+
+    /// <summary>The listed settings, and the defaults of the schema settings, so that those can be edited.</summary>
+    public static KeyValuePair<string, string>[] SettingsOf(TopicDescription topic)
+    {
+        KeyValuePair<string, string>[] defaults =
+        [
+            new(TopicSetting.SchemaValidation, "off"),
+            new(TopicSetting.SchemaSubject, "topic"),
+            new(TopicSetting.KeySchemaValidation, "off"),
+            new(TopicSetting.KeySchemaSubject, "topic"),
+        ];
+        return [.. topic.Config.UnionBy(defaults, static one => one.Key)];
+    }
 }
