@@ -225,8 +225,16 @@ public sealed partial class SchemaAdmin
         (await CallAsync<GetSchemaRequest, GetSchemaResponse>(request, cancellationToken).ConfigureAwait(false)).Found;
 
     private async Task<IReadOnlyList<SubjectVersion>> ListPagesAsync(
-        ListSchemasRequest request, CancellationToken cancellationToken) =>
-        await EnumeratePagesAsync(request, cancellationToken).ToListAsync(cancellationToken).ConfigureAwait(false);
+        ListSchemasRequest request, CancellationToken cancellationToken)
+    {
+        var versions = new List<SubjectVersion>();
+        await foreach (var version in EnumeratePagesAsync(request, cancellationToken).ConfigureAwait(false))
+        {
+            versions.Add(version);
+        }
+
+        return versions;
+    }
 
     private async IAsyncEnumerable<SubjectVersion> EnumeratePagesAsync(
         ListSchemasRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
