@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 import cluster as harness
 
-KAFKA, AMQP = 3, 4
+KAFKA, AMQP, SCHEMA_REGISTRY = 3, 4, 6
 
 
 @dataclasses.dataclass(frozen=True)
@@ -27,7 +27,7 @@ def running(*options: str, port_base: int | None = harness.PORT_BASE) -> Iterato
     Without a port base, the server chooses its ports, among them each protocol's usual one.
     """
     if port_base is not None:
-        harness.refuse_used([port_base, port_base + KAFKA, port_base + AMQP])
+        harness.refuse_used([port_base, port_base + KAFKA, port_base + AMQP, port_base + SCHEMA_REGISTRY])
         options = (*options, "--port-base", str(port_base))
     with tempfile.TemporaryDirectory(prefix="clusterlog-") as folder:
         log, data = pathlib.Path(folder, "log"), pathlib.Path(folder, "data")

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Runs applications of EasyNetQ, MassTransit, Rebus, Wolverine and Streamiz against `dev`, with default settings.
+"""Runs applications of EasyNetQ, MassTransit, Rebus, Wolverine, Streamiz and Confluent's serializers against `dev`.
 
-NO_BUILD=1 skips the Release builds.
+All have their default settings. NO_BUILD=1 skips the Release builds.
 """
 import pathlib
 import subprocess
@@ -19,8 +19,9 @@ def main() -> None:
     harness.build(PROJECT)
     amqp = f"amqp://127.0.0.1:{harness.PORT_BASE + dev_server.AMQP}"
     kafka = f"127.0.0.1:{harness.PORT_BASE + dev_server.KAFKA}"
+    registry = f"http://127.0.0.1:{harness.PORT_BASE + dev_server.SCHEMA_REGISTRY}"
     with dev_server.running():
-        subprocess.run([*harness.launcher(PROGRAM), amqp, kafka], check=True)
+        subprocess.run([*harness.launcher(PROGRAM), amqp, kafka, registry], check=True)
 
 
 if __name__ == "__main__":

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""Runs kcat, kafka-python and KafkaJS against `dev` and `dev --secure`.
+"""Runs kcat, kafka-python and KafkaJS against `dev` and `dev --secure`, and Confluent's serializers for Node.
 
 Needs kcat, `npm ci` in this folder, and a Python with kafka-python, lz4, python-snappy and zstandard.
-Without PORT_BASE, `dev` takes its default ports and must offer Kafka at 9092. NO_BUILD=1 skips the Release build.
+Without PORT_BASE, `dev` takes its default ports and must offer Kafka at 9092 and the schema registry at 8081.
+NO_BUILD=1 skips the Release build.
 """
 import concurrent.futures
 import contextlib
@@ -140,11 +141,18 @@ def first_use(native, *others):
         expect(f"{client.name} creates a topic on first use", native.cli("consume", client.name), ["value"])
 
 
+def schema_serializers(client: Client) -> None:
+    port = harness.PORT_BASE + dev_server.SCHEMA_REGISTRY if "PORT_BASE" in os.environ else 8081
+    formats = client.run("node", HERE / "schema_serializers.mjs", client.address, f"http://127.0.0.1:{port}")
+    expect("Confluent's serializers write and read", sorted(formats), ["Avro", "Json", "Protobuf"])
+
+
 def main():
     harness.arguments(__doc__)
     harness.build()
     with dev() as clients:
         first_use(*clients)
+        schema_serializers(clients[-1])
         clients[0].cli("topic", "create", "shared", "--partitions", "6")
         exchange("every codec", clients, lambda client: client.codecs)
         exchange("from committed offsets", clients, lambda _: ["none"])

@@ -1,9 +1,9 @@
 using ClusterLog.Frameworks;
 
 // Runs applications of RabbitMQ and Kafka frameworks with their default settings. Only the addresses are given.
-if (args is not [var address, var kafka] || !Uri.TryCreate(address, UriKind.Absolute, out var broker))
+if (args is not [var address, var kafka, var registry] || !Uri.TryCreate(address, UriKind.Absolute, out var broker))
 {
-    Console.Error.WriteLine("Usage: ClusterLog.Frameworks amqp://HOST:PORT KAFKA_HOST:PORT");
+    Console.Error.WriteLine("Usage: ClusterLog.Frameworks amqp://HOST:PORT KAFKA_HOST:PORT SCHEMA_REGISTRY_URL");
     return 2;
 }
 
@@ -14,6 +14,7 @@ if (args is not [var address, var kafka] || !Uri.TryCreate(address, UriKind.Abso
     ("Rebus: send, publish, retries and the error queue", RebusApplication.RunAsync),
     ("Wolverine: publish, requests, retries and dead letters", WolverineApplication.RunAsync),
     ("Streamiz: an exactly-once word count that restores its store", _ => StreamizApplication.RunAsync(kafka)),
+    ("Confluent's Avro and JSON serializers", _ => SchemaApplication.RunAsync(kafka, registry)),
 ];
 var passed = await Task.WhenAll(applications.Select(async application =>
 {
