@@ -12,7 +12,7 @@ const confluent = require('@confluentinc/schemaregistry');
 const kafkajs = require('kafkajs');
 
 const [address, url] = process.argv.slice(2);
-const kafka = new kafkajs.Kafka({ brokers: [address], logLevel: kafkajs.logLevel.ERROR });
+const kafka = new kafkajs.Kafka({ brokers: [address], connectionTimeout: 30_000, logLevel: kafkajs.logLevel.ERROR });
 const connect = () => new confluent.SchemaRegistryClient({ baseURLs: [url] });
 const orders = [{ item: 'Grüße', quantity: 3 }, { item: 'tea', quantity: 70000 }];
 

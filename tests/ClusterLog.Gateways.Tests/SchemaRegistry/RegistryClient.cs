@@ -5,7 +5,7 @@ using ClusterLog.Gateways.Tests.Clusters;
 
 namespace ClusterLog.Gateways.Tests.SchemaRegistry;
 
-/// <summary>Calls the REST API of each broker in turn, so that every test also checks that they agree at once.</summary>
+/// <summary>Calls the REST API of each broker in turn, so that every test also checks that they agree.</summary>
 internal sealed class RegistryClient : IDisposable
 {
     private readonly GatewayCluster _cluster;

@@ -23,7 +23,8 @@ public static class SchemaApplication
             NewRecord(Item, "Grüße"),
             NewRecord(Item + """,{"name":"note","type":["null","string"],"default":null}""", "tea", ("note", "hot")),
         ];
-        var records = await ExchangeAsync(bootstrap, "avro", avro, new AvroDeserializer<GenericRecord>(readers), written);
+        var deserializer = new AvroDeserializer<GenericRecord>(readers);
+        var records = await ExchangeAsync(bootstrap, "avro", avro, deserializer, written);
         Expect.Equal("Grüße tea hot", $"{records[0]["item"]} {records[1]["item"]} {records[1]["note"]}", "The records");
         Expect.Equal("1 2", string.Join(' ', await readers.GetSubjectVersionsAsync("avro-value")), "The versions");
         Expect.Equal(HttpStatusCode.Conflict, await FindRefusalAsync(avro), "The status for a field without a default");
