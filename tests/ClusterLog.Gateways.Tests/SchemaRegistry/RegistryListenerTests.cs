@@ -1,6 +1,5 @@
 using System.Net;
 using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;

@@ -16,6 +16,7 @@ public sealed partial class DeploymentTests
         var known = SettingTable.All.Select(setting => setting.Variable).ToHashSet();
         var used = Files("docker/Dockerfile", "docker/compose.yaml", "docker/compose.kafka.yaml", "kubernetes/base/settings.env",
                 "docker/compose.gateways.yaml", "kubernetes/gateways/kustomization.yaml",
+                "docker/compose.schema-registry.yaml", "kubernetes/schema-registry/kustomization.yaml",
                 "kubernetes/base/statefulset.yaml", "kubernetes/development/kustomization.yaml", "kubernetes/kafka/kustomization.yaml")
             .SelectMany(text => Variable().Matches(text).Select(match => match.Value))
             .ToHashSet();
