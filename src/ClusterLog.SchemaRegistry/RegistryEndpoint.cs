@@ -63,6 +63,7 @@ internal sealed class RegistryEndpoint(
         // A page that uses DNS rebinding has no credentials, so a caller with a login may use any name.
         var caller = await LogInAsync(context);
         return caller.Session.User == SecurityNames.Anonymous
+            && !BrowserRules.HasPrivateHost(context.Request)
             && BrowserRules.FindHostRefusal(context.Request, options.AllowedHosts) is { } refusal
                 ? throw new RegistryException(403, refusal)
                 : caller;

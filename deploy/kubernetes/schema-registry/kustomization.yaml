@@ -1,5 +1,5 @@
 # The schema registry at clusterlog.NAMESPACE.svc:8081, with the client port's TLS, logins and network policy.
-# Without logins, Web.AllowedHosts must list the name that clients use. ../management adds the Service's names.
+# Without logins, a name other than SERVICE or SERVICE.NAMESPACE.svc[.cluster.local] must be in Web.AllowedHosts.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 

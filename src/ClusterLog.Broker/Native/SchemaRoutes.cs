@@ -43,7 +43,9 @@ internal static class SchemaRoutes
     [
         ApiRoute.Async<RegisterSchemaRequest>(async (request, body) => request.Succeed(new RegisterSchemaResponse(
             await registrations.RegisterAsync(
-                request, new(body.Subject, body.Schema, body.Normalize, body.Id, body.Number), body.TimeoutMs)))),
+                request,
+                new(body.Subject, body.Schema, body.Normalize, body.Id, body.Number, body.ImportedGuid),
+                body.TimeoutMs)))),
         ApiRoute.Async<DeleteSchemasRequest>(async (request, body) => request.Succeed(new DeleteSchemasResponse(
             await changes.DeleteAsync(
                 request, new(body.ChangeId, body.Subject, body.Number, body.IsPermanent), body.TimeoutMs)))),

@@ -30,18 +30,21 @@ public sealed partial class SchemaAdmin
     /// <see cref="ErrorCode.InvalidSchema"/>, <see cref="ErrorCode.IncompatibleSchema"/>,
     /// <see cref="ErrorCode.SchemaOperationNotPermitted"/> or <see cref="ErrorCode.SchemaRegistryFull"/>.
     /// </exception>
-    public async Task<SubjectVersion> RegisterAsync(
+    public Task<SubjectVersion> RegisterAsync(
         string subject,
         SchemaDefinition schema,
         bool normalize = false,
         int id = 0,
         int version = 0,
-        CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken = default) =>
+        SendAsync(new RegisterSchemaRequest(subject, schema, normalize, id, version, TimeoutMs: 0), cancellationToken);
+
+    /// <summary>Registers a schema. The request gets the client's timeout.</summary>
+    internal async Task<SubjectVersion> SendAsync(RegisterSchemaRequest request, CancellationToken cancellationToken)
     {
-        Validate(subject, schema);
+        Validate(request.Subject, request.Schema);
         var response = await CallAsync<RegisterSchemaRequest, RegisterSchemaResponse>(
-            new(subject, schema, normalize, id, version, _access.BrokerTimeoutMs), cancellationToken)
-            .ConfigureAwait(false);
+            request with { TimeoutMs = _access.BrokerTimeoutMs }, cancellationToken).ConfigureAwait(false);
         return response.Registered;
     }
 

@@ -34,7 +34,12 @@ internal sealed partial record PackedSchema(
     IReadOnlyList<Guid> Dependencies,
     int TextBytes,
     int MetadataBytes,
-    ReadOnlyMemory<byte> Body);
+    ReadOnlyMemory<byte> Body)
+{
+    /// <summary>The GUID that it had in the registry from which it was imported, if that differs.</summary>
+    [WireOptional]
+    public Guid ImportedGuid { get; init; }
+}
 
 /// <summary>A subject's version in an archive.</summary>
 [WireRecord]

@@ -23,5 +23,9 @@ public sealed partial record SchemaConfig
     [WireField]
     public string? Alias { get; init; }
 
+    /// <summary>A JSON object with the REST API's fields that are stored and have no effect.</summary>
+    [WireOptional]
+    internal string? Hints { get; init; }
+
     internal static SchemaConfig Empty { get; } = new();
 }

@@ -6,7 +6,7 @@ namespace ClusterLog.Protocol.Schemas;
 /// <param name="Subject">The subject. If the request named an alias, this is the alias's target.</param>
 /// <param name="Version">From 1.</param>
 /// <param name="Id">The schema's id, which records carry. It never stands for another schema.</param>
-/// <param name="Guid">Derived from the schema's content. A record can carry it in a header instead of the id.</param>
+/// <param name="Guid">Derived from the content, or imported. A record can carry it in a header instead of the id.</param>
 /// <param name="Schema">In a listing without definitions, it has only the format.</param>
 [WireRecord]
 public sealed partial record SubjectVersion(string Subject, int Version, int Id, Guid Guid, SchemaDefinition Schema)

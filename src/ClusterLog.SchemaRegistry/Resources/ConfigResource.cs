@@ -19,7 +19,8 @@ internal static class ConfigResource
     public static async Task<RegistryReply> PutAsync(RegistryCall call)
     {
         var config = Parse(call.Body);
-        await call.Schemas.UpdateConfigAsync(call.Scope, config, call.Aborted);
+        var hints = config.Hints is null ? null : ConfigHints.Merge(await ReadHintsAsync(call), config.Hints);
+        await call.Schemas.UpdateConfigAsync(call.Scope, config with { Hints = hints }, call.Aborted);
         return ToJson(config, UpdateField);
     }
 
@@ -59,8 +60,12 @@ internal static class ConfigResource
                 : null,
             Normalize = json.Flag("normalize"),
             Alias = json.Text("alias") is { } alias ? SubjectName.Parse(alias) : null,
+            Hints = ConfigHints.Read(json),
         };
     });
+
+    private static async Task<string?> ReadHintsAsync(RegistryCall call) =>
+        (await call.Schemas.GetConfigAsync(call.Scope, true, call.Aborted)).Hints;
 
     private static JsonObject ToJson(SchemaConfig config, string levelField)
     {
@@ -70,6 +75,6 @@ internal static class ConfigResource
             ["normalize"] = config.Normalize,
             ["alias"] = config.Alias,
         };
-        return new(fields.Where(static one => one.Value is not null));
+        return new(fields.Where(static one => one.Value is not null).Concat(ConfigHints.FieldsOf(config.Hints)));
     }
 }

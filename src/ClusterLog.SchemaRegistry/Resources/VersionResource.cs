@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.SchemaRegistry.Wire;
 
@@ -18,9 +19,13 @@ internal static class VersionResource
 
     public static async Task<RegistryReply> RegisterAsync(RegistryCall call)
     {
-        var (schema, id, version) = SchemaBody.Parse(call.Body);
-        return SchemaJson.OfVersion(
-            await call.Schemas.RegisterAsync(call.Subject, schema, call.Flag("normalize"), id, version, call.Aborted));
+        var body = SchemaBody.Parse(call.Body);
+        var request = new RegisterSchemaRequest(
+            call.Subject, body.Schema, call.Flag("normalize"), body.Id, body.Version, TimeoutMs: 0)
+        {
+            ImportedGuid = body.Guid,
+        };
+        return SchemaJson.OfVersion(await call.Schemas.SendAsync(request, call.Aborted));
     }
 
     public static async Task<RegistryReply> GetAsync(RegistryCall call) => SchemaJson.OfVersion(await FindAsync(call));

@@ -10,6 +10,9 @@ internal sealed record SchemaBody(SchemaDefinition Schema, int Id, int Version)
 {
     public const string NoRules = "the registry stores no rule sets, so clients would not run the rules.";
 
+    /// <summary>The GUID to import it with, or empty.</summary>
+    public Guid Guid { get; init; }
+
     public static SchemaBody Parse(ReadOnlyMemory<byte> body) => RequestJson.Read(body, static json =>
     {
         json.Refuse(RegistryError.InvalidRuleSet, NoRules, "ruleSet");
@@ -29,7 +32,12 @@ internal sealed record SchemaBody(SchemaDefinition Schema, int Id, int Version)
         };
 
         // Clients send -1 or 0 for "not set".
-        return new SchemaBody(schema, Math.Max(0, json.Number("id") ?? 0), Math.Max(0, json.Number("version") ?? 0));
+        return new SchemaBody(schema, Math.Max(0, json.Number("id") ?? 0), Math.Max(0, json.Number("version") ?? 0))
+        {
+            Guid = json.Text("guid") is not { Length: > 0 } text ? Guid.Empty
+                : Guid.TryParse(text, out var guid) ? guid
+                : throw new RegistryException(400, "'guid' must be a UUID."),
+        };
     });
 
     private static SchemaReference ParseReference(RequestJson json) => new(

@@ -157,6 +157,36 @@ public sealed class RegistryApiTests(SecureCluster secure) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Import_WithTheOtherRegistrysGuid_ResolvesItUntilTheSchemaIsDeleted()
+    {
+        using var admin = new RegistryClient(secure.Cluster, "admin", secure.Cluster.AdminPassword) { Name = _user };
+        var (guid, schema) = (Guid.NewGuid(), Record(Optional));
+        await admin.JsonAsync("PUT /mode/$", """{"mode":"IMPORT"}""");
+
+        await admin.RegisterAsync("$", schema, $$""","id":600001,"guid":"{{guid}}" """);
+
+        Assert.Equal(schema, (string?)(await _api.JsonAsync($"GET /schemas/guids/{guid}"))["schema"]);
+        Assert.Equal($"{guid}", (string?)(await _api.JsonAsync("GET /schemas/ids/600001"))["guid"]);
+        var other = Body(Record(Required), $$""","id":600002,"guid":"{{guid}}" """);
+        Assert.Contains("other content", await admin.FailsAsync(42205, "POST /subjects/$/versions", other));
+        await admin.JsonAsync("DELETE /subjects/$");
+        await admin.JsonAsync("DELETE /subjects/$?permanent=true");
+        await secure.Cluster.SyncAsync();
+        await _api.FailsAsync(40403, $"GET /schemas/guids/{guid}");
+    }
+
+    [Fact]
+    public async Task Config_FieldsWithoutEffect_AreKeptThroughUpdatesAndReported()
+    {
+        await _api.JsonAsync("PUT /config/$", """{"validateRules":false,"compatibilityPolicy":"LENIENT"}""");
+        await _api.JsonAsync("PUT /config/$", """{"validateRules":true}""");
+        await _api.JsonAsync("PUT /config/$", """{"compatibility":"FULL"}""");
+
+        await _api.ExpectAsync(
+            """{"compatibilityLevel":"FULL","validateRules":true,"compatibilityPolicy":"LENIENT"}""", "GET /config/$");
+    }
+
+    [Fact]
     public async Task Request_ThatCannotBeServed_GetsTheStandardErrorBody()
     {
         using var anonymous = new RegistryClient(secure.Cluster);

@@ -1,6 +1,5 @@
 using System.Net;
 using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
 
@@ -11,13 +10,17 @@ public sealed class RegistryListenerTests(SecureCluster secure)
     [Fact]
     public async Task Request_FromAPageOrForAnUnknownHost_IsRefused()
     {
-        await using var cluster = await StartAsync(1, static options => options.Web.AllowedHosts = "registry");
+        await using var cluster = await StartAsync(1, static options => options.Web.AllowedHosts = "sr.example");
         using var api = new RegistryClient(cluster);
         var headers = api.Http.DefaultRequestHeaders;
 
-        headers.Host = "registry:8081";
-        await api.ExpectAsync("""["."]""", "GET /contexts");
-        headers.Host = "rebound.example";
+        foreach (var host in (string[])["sr.example", "registry:8081", "sr.kafka.svc", "host.docker.internal"])
+        {
+            headers.Host = host;
+            await api.ExpectAsync("""["."]""", "GET /contexts");
+        }
+
+        headers.Host = "sr.svc.rebound.example";
         Assert.Contains("Web.AllowedHosts", await api.FailsAsync(403, "GET /subjects"));
         headers.Host = null;
         headers.Add("Origin", "https://page.example");

@@ -10,7 +10,9 @@ namespace ClusterLog.Broker.Services.Schemas;
 /// <summary>What to register.</summary>
 /// <param name="Id">Positive only in an import.</param>
 /// <param name="Number">Positive to choose the version.</param>
-internal sealed record Registration(string Subject, SchemaDefinition Schema, bool Normalizes, int Id, int Number);
+/// <param name="ImportedGuid">In an import, the schema's GUID in the other registry, if known.</param>
+internal sealed record Registration(
+    string Subject, SchemaDefinition Schema, bool Normalizes, int Id, int Number, Guid ImportedGuid);
 
 /// <summary>
 /// Registers schemas: checks against the current store, commits conditionally, and repeats on a conflict.
@@ -124,8 +126,14 @@ internal sealed class RegistrationService(SchemaCalls calls)
             return new(subject, existing, null);
         }
 
+        var packed = candidate.Pack(wanted.Id);
+        if (wanted.Id > 0 && wanted.ImportedGuid != packed.Guid)
+        {
+            packed = packed with { ImportedGuid = wanted.ImportedGuid };
+        }
+
         var command = new RegisterSchemaCommand(
-            subject, candidate.Pack(wanted.Id), wanted.Number, RegistrationRules.Fingerprint(store, subject));
+            subject, packed, wanted.Number, RegistrationRules.Fingerprint(store, subject));
         if (command.ApplyTo(store) is { Store: null } refusal)
         {
             throw SchemaCalls.ToException(refusal);

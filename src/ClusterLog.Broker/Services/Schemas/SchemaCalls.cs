@@ -56,14 +56,14 @@ internal sealed class SchemaCalls(ClientServices services)
     /// <exception cref="BrokerException">UnknownSchema or AccessDenied.</exception>
     public static StoredVersion FindSchema(SubjectAccess access, SchemaStore store, int id, Guid guid)
     {
-        var schema = (guid == Guid.Empty ? store.Find(id) : store.Find(guid))
+        var schema = (guid == Guid.Empty ? store.Find(id) : store.FindByAnyGuid(guid))
             ?? throw new BrokerException(
                 ErrorCode.UnknownSchema, guid == Guid.Empty ? $"Schema {id} not found." : $"Schema {guid} not found.");
-        return access.RequireAny(schema, guid == Guid.Empty ? store.VersionsOf(id) : store.VersionsOf(guid));
+        return access.RequireAny(schema, guid == Guid.Empty ? store.VersionsOf(id) : store.VersionsOf(schema.Guid));
     }
 
     public static SubjectVersion Describe(StoredVersion version, SchemaDefinition definition) =>
-        new(version.Subject, version.Number, version.Schema.Id, version.Schema.Guid, definition)
+        new(version.Subject, version.Number, version.Schema.Id, version.Schema.PublicGuid, definition)
         {
             IsDeleted = version.IsDeleted,
         };

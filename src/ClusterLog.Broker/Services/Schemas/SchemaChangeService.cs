@@ -9,6 +9,8 @@ namespace ClusterLog.Broker.Services.Schemas;
 /// <summary>Deletes versions and changes settings. Neither follows an alias.</summary>
 internal sealed class SchemaChangeService(SchemaCalls calls)
 {
+    private const int HintsLengthMax = 1_000;
+
     public static void Validate(SchemaSettings settings)
     {
         var problem = settings switch
@@ -17,6 +19,8 @@ internal sealed class SchemaChangeService(SchemaCalls calls)
             { Config.Compatibility: > SchemaCompatibility.FullTransitive and var level } =>
                 $"Compatibility level {level} is unknown.",
             { Subject: "", Config.Alias.Length: > 0 } => "Only a subject can have an alias.",
+            { Config.Hints.Length: > HintsLengthMax } =>
+                $"The configuration's other fields may have at most {HintsLengthMax} characters.",
             _ => null,
         };
         if (problem is not null)

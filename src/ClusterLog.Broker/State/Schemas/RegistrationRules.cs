@@ -91,6 +91,8 @@ internal static class RegistrationRules
         SchemaStore store, StoredSubject subject, PackedSchema schema, int number) =>
         !store.AllowsId(schema.Id, schema.Guid)
             ? NotPermitted($"Id {schema.Id} belongs or belonged to another schema, and ids are never reused.")
+        : store.FindByAnyGuid(schema.ImportedGuid) is { } other && other.Guid != schema.Guid
+            ? NotPermitted($"GUID {schema.ImportedGuid} belongs to schema {other.Id}, which has other content.")
         : subject.Find(number) is { } taken && taken.Schema.Id != schema.Id
             ? NotPermitted($"Version {number} of subject {Quote(subject.Name)} already has schema {taken.Schema.Id}.")
         : null;

@@ -92,6 +92,9 @@ internal static class SchemaEdits
         ById = store.ById.Add(schema.Id, schema),
         IdsByGuid = store.IdsByGuid.SetItem(
             schema.Guid, store.IdsByGuid.GetValueOrDefault(schema.Guid, []).Add(schema.Id).Sort()),
+        IdsByImportedGuid = schema.PublicGuid == schema.Guid
+            ? store.IdsByImportedGuid
+            : Add(store.IdsByImportedGuid, schema.PublicGuid, schema.Id),
         Referrers = schema.Packed.References.Aggregate(
             store.Referrers, (all, reference) => Add(all, KeyOf(reference), schema.Id)),
         Retired = store.Retired.Remove(schema.Id),
@@ -106,6 +109,7 @@ internal static class SchemaEdits
         {
             ById = store.ById.Remove(schema.Id),
             IdsByGuid = ids.IsEmpty ? store.IdsByGuid.Remove(schema.Guid) : store.IdsByGuid.SetItem(schema.Guid, ids),
+            IdsByImportedGuid = Remove(store.IdsByImportedGuid, schema.PublicGuid, schema.Id),
             Referrers = schema.Packed.References.Aggregate(
                 store.Referrers, (all, reference) => Remove(all, KeyOf(reference), schema.Id)),
             SizeBytes = store.SizeBytes - schema.SizeBytes,

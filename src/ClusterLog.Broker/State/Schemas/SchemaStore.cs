@@ -21,6 +21,10 @@ internal sealed record SchemaStore
     public ImmutableDictionary<Guid, ImmutableArray<int>> IdsByGuid { get; init; } =
         ImmutableDictionary<Guid, ImmutableArray<int>>.Empty;
 
+    /// <summary>The ids that were imported with each GUID of another registry.</summary>
+    public ImmutableDictionary<Guid, ImmutableSortedSet<int>> IdsByImportedGuid { get; init; } =
+        ImmutableDictionary<Guid, ImmutableSortedSet<int>>.Empty;
+
     /// <summary>The versions of each id.</summary>
     public ImmutableDictionary<int, ImmutableSortedSet<VersionKey>> Uses { get; init; } =
         ImmutableDictionary<int, ImmutableSortedSet<VersionKey>>.Empty;
@@ -51,8 +55,12 @@ internal sealed record SchemaStore
     /// <summary>Does not allocate.</summary>
     public StoredSchema? Find(Guid guid) => IdsByGuid.TryGetValue(guid, out var ids) ? ById[ids[0]] : null;
 
+    /// <summary>By the GUID of its content, or by an imported one. Does not allocate.</summary>
+    public StoredSchema? FindByAnyGuid(Guid guid) =>
+        Find(guid) ?? (IdsByImportedGuid.TryGetValue(guid, out var ids) ? ById[ids.Min] : null);
+
     /// <summary>The schema that a key or value names. Does not allocate.</summary>
-    public StoredSchema? Find(in SchemaFrame frame) => frame.Id > 0 ? Find(frame.Id) : Find(frame.Guid);
+    public StoredSchema? Find(in SchemaFrame frame) => frame.Id > 0 ? Find(frame.Id) : FindByAnyGuid(frame.Guid);
 
     public StoredVersion? Find(VersionKey key) =>
         Subjects.TryGetValue(key.Subject, out var subject) ? subject.Find(key.Number) : null;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Serialization;
@@ -12,7 +13,12 @@ internal static class SchemaStoreCodec
 {
     private const int FieldCount = 2;
 
-    public static SchemaArchive ToArchive(SchemaStore store)
+    // Deleting a topic causes a checkpoint, and building the archive would take most of its time.
+    private static readonly ConditionalWeakTable<SchemaStore, SchemaArchive> Archives = [];
+
+    public static SchemaArchive ToArchive(SchemaStore store) => Archives.GetValue(store, BuildArchive);
+
+    private static SchemaArchive BuildArchive(SchemaStore store)
     {
         // A schema is deeper than all that it references.
         var schemas = store.ById.Values.OrderBy(static one => ((long)one.Depth << 32) + one.Id).ToList();

@@ -33,6 +33,7 @@ internal static class SettingsRules
         Compatibility = change.Compatibility ?? current.Compatibility,
         Normalize = change.Normalize ?? current.Normalize,
         Alias = change.Alias is "" ? null : change.Alias ?? current.Alias,
+        Hints = change.Hints ?? current.Hints,
     };
 
     private static SchemaOutcome? RefuseImport(SchemaStore store, SchemaSettings change)

@@ -18,6 +18,9 @@ internal sealed class StoredSchema(PackedSchema packed, ImmutableArray<StoredSch
     /// <summary>Equal for equal content. Only an import gives the same content several ids.</summary>
     public Guid Guid => packed.Guid;
 
+    /// <summary>The GUID that clients are given. An imported one is also understood by the other registry.</summary>
+    public Guid PublicGuid => packed.ImportedGuid == Guid.Empty ? packed.Guid : packed.ImportedGuid;
+
     public SchemaFormat Format => packed.Format;
 
     /// <summary>The length of its longest chain of references.</summary>

@@ -25,7 +25,7 @@ internal sealed record StoredSubject(SchemaSettings Settings, ImmutableList<Stor
     public long SizeBytes => IsEmpty
         ? 0
         : ((Versions.Count + 1L) * (SchemaStoreLimits.OverheadBytes + Encoding.UTF8.GetByteCount(Name)))
-            + Encoding.UTF8.GetByteCount(Settings.Config.Alias ?? "");
+            + Encoding.UTF8.GetByteCount(Settings.Config.Alias + Settings.Config.Hints);
 
     public StoredVersion? Find(int number) => IndexOf(number) is >= 0 and var index ? Versions[index] : null;
 

@@ -9,7 +9,12 @@ namespace ClusterLog.Protocol.Messages;
 /// <param name="TimeoutMs">How long to wait for the commit.</param>
 [WireRequest<RegisterSchemaResponse>(185)]
 internal sealed partial record RegisterSchemaRequest(
-    string Subject, SchemaDefinition Schema, bool Normalize, int Id, int Number, int TimeoutMs);
+    string Subject, SchemaDefinition Schema, bool Normalize, int Id, int Number, int TimeoutMs)
+{
+    /// <summary>With an id, the GUID that the schema had in the other registry.</summary>
+    [WireOptional]
+    public Guid ImportedGuid { get; init; }
+}
 
 /// <summary>The new or existing version.</summary>
 [WireRecord]
