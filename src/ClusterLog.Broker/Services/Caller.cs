@@ -2,7 +2,6 @@ using System.Net;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Services.Validation;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Protocol.Security;

@@ -13,7 +13,6 @@ using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services.Registry;
-using ClusterLog.Broker.Services.Validation;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
@@ -88,7 +87,8 @@ internal sealed class ClientServices
     public ConnectionRegistry Connections =>
         LazyInitializer.EnsureInitialized(ref field, () => new(Options.BrokerId, Time));
 
-    public SchemaValidator Validator => field ?? LazyInitializer.EnsureInitialized(ref field, () => new(this));
+    /// <summary>The clients whose invalid record was logged recently.</summary>
+    public LogThrottle<string> SchemaWarnings => LazyInitializer.EnsureInitialized(ref field, () => new(Time));
 
     public LeaseOwners LeaseOwners { get; } = new();
 

@@ -1,8 +1,9 @@
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Schemas;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Services;
@@ -85,7 +86,7 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
         EndWait();
         if (code == ErrorCode.SchemaViolation)
         {
-            Services.Validator.OnRefused(request.Caller, Violations);
+            ReportViolations();
         }
 
         request.Fail(code, message, RetryAfterMs(code));
@@ -95,6 +96,16 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
     {
         EndWait();
         request.Fail(ErrorCode.NotLeader, message, leader: (leader, term));
+    }
+
+    /// <summary>Counts refused records, and logs one a minute for each client, which may never hear of it.</summary>
+    private void ReportViolations()
+    {
+        Services.Metrics.SchemaViolations(Violations.Sum(static one => one.Count));
+        if (Services.SchemaWarnings.ShouldLog(request.Caller.Holder))
+        {
+            Services.Logger.RecordRefused(PrintableText.Escape(request.Caller.Holder), Violations[0].Reason);
+        }
     }
 
     private void EndWait()

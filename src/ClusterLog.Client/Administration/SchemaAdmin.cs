@@ -37,14 +37,22 @@ public sealed partial class SchemaAdmin
         int id = 0,
         int version = 0,
         CancellationToken cancellationToken = default) =>
-        SendAsync(new RegisterSchemaRequest(subject, schema, normalize, id, version, TimeoutMs: 0), cancellationToken);
+        RegisterAsync(subject, schema, normalize, id, version, Guid.Empty, cancellationToken);
 
-    /// <summary>Registers a schema. The request gets the client's timeout.</summary>
-    internal async Task<SubjectVersion> SendAsync(RegisterSchemaRequest request, CancellationToken cancellationToken)
+    /// <summary>The same, where an import also keeps the GUID from the other registry.</summary>
+    internal async Task<SubjectVersion> RegisterAsync(
+        string subject,
+        SchemaDefinition schema,
+        bool normalize,
+        int id,
+        int version,
+        Guid importedGuid,
+        CancellationToken cancellationToken)
     {
-        Validate(request.Subject, request.Schema);
+        Validate(subject, schema);
         var response = await CallAsync<RegisterSchemaRequest, RegisterSchemaResponse>(
-            request with { TimeoutMs = _access.BrokerTimeoutMs }, cancellationToken).ConfigureAwait(false);
+            new(subject, schema, normalize, id, version, _access.BrokerTimeoutMs) { ImportedGuid = importedGuid },
+            cancellationToken).ConfigureAwait(false);
         return response.Registered;
     }
 

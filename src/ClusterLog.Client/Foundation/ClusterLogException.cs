@@ -1,5 +1,6 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Schemas;
 
 namespace ClusterLog.Client;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
-using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Schemas;
 
 namespace ClusterLog.Client.Producing;
 

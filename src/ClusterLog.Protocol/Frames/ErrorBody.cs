@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Frames;

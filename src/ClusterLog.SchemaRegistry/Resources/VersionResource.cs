@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.SchemaRegistry.Wire;
 
@@ -20,12 +19,8 @@ internal static class VersionResource
     public static async Task<RegistryReply> RegisterAsync(RegistryCall call)
     {
         var body = SchemaBody.Parse(call.Body);
-        var request = new RegisterSchemaRequest(
-            call.Subject, body.Schema, call.Flag("normalize"), body.Id, body.Version, TimeoutMs: 0)
-        {
-            ImportedGuid = body.Guid,
-        };
-        return SchemaJson.OfVersion(await call.Schemas.SendAsync(request, call.Aborted));
+        return SchemaJson.OfVersion(await call.Schemas.RegisterAsync(
+            call.Subject, body.Schema, call.Flag("normalize"), body.Id, body.Version, body.Guid, call.Aborted));
     }
 
     public static async Task<RegistryReply> GetAsync(RegistryCall call) => SchemaJson.OfVersion(await FindAsync(call));

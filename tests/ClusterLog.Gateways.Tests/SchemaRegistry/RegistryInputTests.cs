@@ -27,7 +27,8 @@ public sealed class RegistryInputTests
     [InlineData("id", "1.5", 400)]
     [InlineData("metadata", "[]", 400)]
     [InlineData("ruleSet", """{"domainRules":[],"migrationRules":null}""", null)]
-    [InlineData("guid", "\"any\"", null)]
+    [InlineData("guid", "\"any\"", 400)]
+    [InlineData("guid", "\"7b3c1c9e-54f0-1d6a-3e0b-9c41d2a6f801\"", null)]
     [InlineData("subject", "\"any\"", null)]
     public void SchemaBody_Field_IsAcceptedOrRefusedByName(string field, string value, int? code) =>
         AssertOutcome(field, code, () => SchemaBody.Parse(Bytes($$"""{"schema":"x","{{field}}":{{value}} }""")));

@@ -1,5 +1,6 @@
 using System.Net;
 using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
 

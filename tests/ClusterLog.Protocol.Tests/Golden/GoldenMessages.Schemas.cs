@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Schemas;
 
@@ -26,6 +27,14 @@ internal static partial class GoldenMessages
         return
         [
             .. Pair(new RegisterSchemaRequest("s", schema, true, 4, 3, 9), new RegisterSchemaResponse(version)),
+            new GoldenRequest<RegisterSchemaRequest>(
+                "RegisterSchemaRequest.Guid", 185, new("s", schema, true, 4, 3, 9) { ImportedGuid = Guid.AllBitsSet }),
+            new GoldenResponse<ErrorBody>(
+                "ErrorBody.Leader.Violations",
+                null,
+                12,
+                new("m", 0) { Leader = new(-1, 0, "", 0), Violations = [new(2, 3, "r")] },
+                ErrorCode.InvalidBatch),
             .. Pair(new GetSchemaRequest(4, default, null, -1, true, "f"), new GetSchemaResponse(version)),
             .. Pair(new LookupSchemaRequest("s", schema, true, false, "f"), new LookupSchemaResponse(version)),
             .. Pair(

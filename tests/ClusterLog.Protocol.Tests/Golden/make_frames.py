@@ -333,6 +333,8 @@ for key, (api, request, response) in enumerate([
 ], start=185):
     FRAMES[f"{api}Request"] = [key, 1, key, *request]
     FRAMES[f"{api}Response"] = [key, 0, *response]
+FRAMES["RegisterSchemaRequest.Guid"] = FRAMES["RegisterSchemaRequest"] + [b"\xff" * 16]
+FRAMES["ErrorBody.Leader.Violations"] = [12, 21, "m", 0, [-1, 0, "", 0], [[2, 3, "r"]]]
 FRAMES["RestoreClusterRequest.Schemas"] = FRAMES["RestoreClusterRequest"] + [True]
 
 if __name__ == "__main__":

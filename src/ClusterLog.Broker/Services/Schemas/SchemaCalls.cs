@@ -13,6 +13,8 @@ internal sealed class SchemaCalls(ClientServices services)
     /// <summary>A smaller schema is decompressed on the connection's thread.</summary>
     private const int InlineBytesMax = 32 << 10;
 
+    private const int HintsLengthMax = 1_000;
+
     // Further work waits its turn, so that a flood of schemas leaves cores for records.
     private readonly TaskScheduler _workers = new ConcurrentExclusiveSchedulerPair(
         TaskScheduler.Default, Math.Max(2, Environment.ProcessorCount / 2)).ConcurrentScheduler;
@@ -28,6 +30,24 @@ internal sealed class SchemaCalls(ClientServices services)
         {
             throw new BrokerException(
                 ErrorCode.InvalidSchemaVersion, $"A version must be positive, or -1 for the latest; found {number}.");
+        }
+    }
+
+    public static void ValidateSettings(SchemaSettings settings)
+    {
+        var problem = settings switch
+        {
+            { Mode: > SchemaMode.Import } => $"Mode {settings.Mode} is unknown.",
+            { Config.Compatibility: > SchemaCompatibility.FullTransitive and var level } =>
+                $"Compatibility level {level} is unknown.",
+            { Subject: "", Config.Alias.Length: > 0 } => "Only a subject can have an alias.",
+            { Config.Hints.Length: > HintsLengthMax } =>
+                $"The configuration's other fields may have at most {HintsLengthMax} characters.",
+            _ => null,
+        };
+        if (problem is not null)
+        {
+            throw new BrokerException(ErrorCode.InvalidArgument, problem);
         }
     }
 

@@ -1,12 +1,8 @@
-using System.Buffers;
-using System.Security.Cryptography;
 using System.Text;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol.Compression;
-using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Security;
-using ClusterLog.Protocol.Serialization;
 using ClusterLog.Schemas;
 
 namespace ClusterLog.Broker.Services.Schemas;
@@ -147,28 +143,5 @@ internal sealed class SchemaCandidate
         return parsed.NormalizedText == Parsed.NormalizedText;
     }
 
-    /// <summary>
-    /// A version 8 UUID from SHA-256. It covers the content of the references, because the number of a permanently
-    /// deleted version can be used again. Stored GUIDs depend on this layout.
-    /// </summary>
-    private Guid GuidOf(string text)
-    {
-        var content = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(content);
-        writer.Write((long)Format);
-        WireText.Write(ref writer, text);
-        WireText.Write(ref writer, _definition.Metadata);
-        foreach (var (reference, schema) in _definition.References.Zip(_dependencies))
-        {
-            writer.Write(reference.Name);
-            writer.Write(reference.Subject);
-            writer.Write(reference.Version);
-            WireId.Write(ref writer, schema.Guid);
-        }
-
-        writer.Flush();
-        var hash = SHA256.HashData(content.WrittenSpan);
-        (hash[6], hash[8]) = ((byte)(0x80 | (hash[6] & 0x0F)), (byte)(0x80 | (hash[8] & 0x3F)));
-        return new(hash.AsSpan(0, 16), bigEndian: true);
-    }
+    private Guid GuidOf(string text) => SchemaGuid.Of(_definition with { Text = text }, _dependencies);
 }

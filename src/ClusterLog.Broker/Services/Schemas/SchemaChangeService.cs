@@ -9,26 +9,6 @@ namespace ClusterLog.Broker.Services.Schemas;
 /// <summary>Deletes versions and changes settings. Neither follows an alias.</summary>
 internal sealed class SchemaChangeService(SchemaCalls calls)
 {
-    private const int HintsLengthMax = 1_000;
-
-    public static void Validate(SchemaSettings settings)
-    {
-        var problem = settings switch
-        {
-            { Mode: > SchemaMode.Import } => $"Mode {settings.Mode} is unknown.",
-            { Config.Compatibility: > SchemaCompatibility.FullTransitive and var level } =>
-                $"Compatibility level {level} is unknown.",
-            { Subject: "", Config.Alias.Length: > 0 } => "Only a subject can have an alias.",
-            { Config.Hints.Length: > HintsLengthMax } =>
-                $"The configuration's other fields may have at most {HintsLengthMax} characters.",
-            _ => null,
-        };
-        if (problem is not null)
-        {
-            throw new BrokerException(ErrorCode.InvalidArgument, problem);
-        }
-    }
-
     /// <summary>Returns the deleted versions.</summary>
     public async Task<IReadOnlyList<int>> DeleteAsync(
         ServiceRequest request, DeleteSchemasCommand command, int timeoutMs)
@@ -62,7 +42,7 @@ internal sealed class SchemaChangeService(SchemaCalls calls)
             access.Require(settings.Subject, AclOperation.AlterConfigs);
         }
 
-        Validate(settings);
+        SchemaCalls.ValidateSettings(settings);
         if (settings.Config.Alias is { Length: > 0 } target)
         {
             access.Require(target, AclOperation.Read);

@@ -60,7 +60,7 @@ internal sealed class SchemaReadService(SchemaCalls calls)
         var (access, store) = (new SubjectAccess(request), await calls.ReadAsync());
         var subject = store.SubjectOf(access.Resolve(store, name, AclOperation.Read));
         SchemaCalls.ValidateNumber(number);
-        SchemaChangeService.Validate(new(name, new() { Compatibility = level }, null));
+        SchemaCalls.ValidateSettings(new(name, new() { Compatibility = level }, null));
         var version = number > 0 ? subject.Find(number.Value) : subject.Latest;
         if (number > 0 && version is not { IsDeleted: false })
         {

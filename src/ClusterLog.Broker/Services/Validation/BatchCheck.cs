@@ -2,8 +2,8 @@ using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
-using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Redrives;
+using ClusterLog.Protocol.Schemas;
 
 namespace ClusterLog.Broker.Services.Validation;
 

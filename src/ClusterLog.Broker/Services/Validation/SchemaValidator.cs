@@ -1,12 +1,9 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
-using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Security;
-using ClusterLog.Protocol.Text;
 using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Broker.Services.Validation;
@@ -25,7 +22,6 @@ internal sealed class SchemaValidator(ClientServices services)
     private static readonly SemaphoreSlim Slots = new(Math.Max(2, Environment.ProcessorCount / 2));
 
     private readonly PacedBarrier _barrier = new(services.MetadataBarrier.TryPassAsync, services.Time);
-    private readonly LogThrottle<string> _warnings = new(services.Time);
 
     /// <summary>
     /// False if the batch can be posted now. Otherwise <paramref name="post"/> gets it later, after the caller's
@@ -54,16 +50,6 @@ internal sealed class SchemaValidator(ClientServices services)
             post(work, reply);
         });
         return true;
-    }
-
-    /// <summary>Counts refused records, and logs one a minute for each client, which may never hear of it.</summary>
-    public void OnRefused(Caller caller, IReadOnlyList<SchemaViolation> violations)
-    {
-        services.Metrics.SchemaViolations(violations.Sum(static one => one.Count));
-        if (_warnings.ShouldLog(caller.Holder))
-        {
-            services.Logger.RecordRefused(PrintableText.Escape(caller.Holder), violations[0].Reason);
-        }
     }
 
     /// <summary>Any client can mark a record as a copy, so that counts only for one that may also consume.</summary>

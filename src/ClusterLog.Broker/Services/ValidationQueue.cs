@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using ClusterLog.Raft;
 
-namespace ClusterLog.Broker.Services.Validation;
+namespace ClusterLog.Broker.Services;
 
 /// <summary>
 /// Keeps the order of one connection's batches for each partition while they are validated on the thread pool. The

@@ -1,6 +1,6 @@
 using ClusterLog.Protocol.Serialization;
 
-namespace ClusterLog.Protocol.Frames;
+namespace ClusterLog.Protocol.Schemas;
 
 /// <summary>Consecutive records of a batch that fail schema validation for the same reason.</summary>
 /// <param name="First">The index of the first of them in the batch.</param>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace ClusterLog.Broker.Services.Validation;
+namespace ClusterLog.Broker.Services;
 
 /// <summary>Log messages of schema validation: ids 5450 to 5459.</summary>
 internal static partial class ValidationLog
