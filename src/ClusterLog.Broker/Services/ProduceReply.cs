@@ -99,7 +99,7 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
     }
 
     /// <summary>Counts refused records, and logs one a minute for each client, which may never hear of it.</summary>
-    private void ReportViolations()
+    public void ReportViolations()
     {
         Services.Metrics.SchemaViolations(Violations.Sum(static one => one.Count));
         if (Services.SchemaWarnings.ShouldLog(request.Caller.Holder))

@@ -35,6 +35,9 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     /// <summary>The name in metrics and logs.</summary>
     public abstract string ApiName { get; }
 
+    /// <summary>Whether the protocol sends no reply, so that the caller cannot resend what is refused.</summary>
+    public bool IsUnacknowledged { get; init; }
+
     private bool IsDisconnected => caller.Closed.IsCancellationRequested && !services.IsStopping;
 
     /// <summary>Whether fetches and the latest offset include open and aborted transactions.</summary>

@@ -73,7 +73,7 @@ internal sealed class ProduceHandler(ClientServices services)
                         : throw new KafkaErrorException(KafkaError.InvalidRequiredAcks, $"acks must be 0, 1 or all; found {body.Acks}.");
                     var isTransactional = header.IsTransactional || body.TransactionalId is { Length: > 0 };
                     var batch = new ImportedBatch(stored, partition.Records.Length, isTransactional);
-                    var call = await StartAsync(request, target, batch, body.TimeoutMs, startedAt);
+                    var call = await StartAsync(request, target, batch, body, startedAt);
                     batches.Enqueue(new(target, header.BaseSequence, call, null));
                 }
                 catch (KafkaErrorException refusal)
@@ -116,12 +116,13 @@ internal sealed class ProduceHandler(ClientServices services)
 
     // Backpressure waits here. As an error it would lose batches with acks=0, and let later ones overtake a retry.
     private async ValueTask<KafkaCall> StartAsync(
-        KafkaRequest request, TopicPartition target, ImportedBatch batch, int timeoutMs, long startedAt)
+        KafkaRequest request, TopicPartition target, ImportedBatch batch, ProduceRequest body, long startedAt)
     {
+        var timeoutMs = body.TimeoutMs;
         await request.Connection.Caller.ProduceShare.WaitForTurnAsync();
         while (true)
         {
-            var call = new KafkaCall(request);
+            var call = new KafkaCall(request) { IsUnacknowledged = body.Acks == 0 };
             var key = new PartitionKey(target.Topic, target.Partition);
             var ((bytes, summary), sentBytes, isTransactional) = batch;
             _produce.Produce(

@@ -44,6 +44,27 @@ public sealed class KafkaValidationTests(KafkaCluster cluster, SingleBroker sing
         static bool IsInvalid(int n) => n is 0 or 6;
     }
 
+    [Theory]
+    [InlineData("none")]
+    [InlineData("gzip")]
+    public async Task Produce_MixedBatchesWithoutAcks_StoreEveryValidRecordInOrder(string codec)
+    {
+        var topic = await CreateAsync(single, "payload");
+        var config = single.Config("enable.idempotence=false", "acks=0", $"compression.type={codec}", "linger.ms=100");
+        using var producer = new ProducerBuilder<Null, byte[]>(config).Build();
+        await topic.ProduceAsync([new(topic.Name, topic.Valid(-1))]);
+
+        // More runs of invalid records than a response would list.
+        var numbers = Enumerable.Range(0, 1_200).ToList();
+        foreach (var n in numbers)
+        {
+            producer.Produce(topic.Name, new() { Value = n % 3 < 2 ? topic.Mistyped() : topic.Valid(n) });
+        }
+
+        await UntilAsync(async () => (await topic.ReadAsync()).Contains(Json(numbers[^1])));
+        Assert.Equal(numbers.Where(n => n % 3 == 2).Prepend(-1).Select(Json), await topic.ReadAsync());
+    }
+
     [Fact]
     public async Task Produce_InvalidRecords_AreListedWithTheirReason()
     {

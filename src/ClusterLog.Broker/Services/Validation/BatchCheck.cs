@@ -37,6 +37,9 @@ internal sealed class BatchCheck
 
     public List<SchemaViolation> Violations { get; } = [];
 
+    /// <summary>Whether to find all violations. To save memory, they then share the first one's reason.</summary>
+    public bool FindsAll { get; init; }
+
     public bool IsDone { get; private set; }
 
     /// <summary>Whether the next record may fail only because this broker lacks a recent registration.</summary>
@@ -89,7 +92,7 @@ internal sealed class BatchCheck
         }
 
         var startedAt = _services.Time.GetTimestamp();
-        while (Violations.Count < ViolationsMax && reader.TryRead(out var record))
+        while ((FindsAll || Violations.Count < ViolationsMax) && reader.TryRead(out var record))
         {
             if ((_fields.Key?.Check(record) ?? _fields.Value?.Check(record)) is { } problem && !IsExempt(record))
             {
@@ -99,7 +102,7 @@ internal sealed class BatchCheck
                     return;
                 }
 
-                Add(problem.Reason);
+                Add(FindsAll && Violations is [var first, ..] ? first.Reason : problem.Reason);
             }
 
             _next++;

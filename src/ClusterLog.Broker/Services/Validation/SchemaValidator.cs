@@ -1,10 +1,12 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Threads;
+using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Services.Validation;
 
@@ -32,6 +34,9 @@ internal sealed class SchemaValidator(ClientServices services)
         var (partition, reply) = (work.Address, request.ProduceReply);
         var check = partition.Config.ValidatesSchemas && work.Refusal is null
             ? new BatchCheck(services, partition, work.Batch, TrustsCopies(request, partition.Topic))
+            {
+                FindsAll = request.IsUnacknowledged && work.Header.ProducerId < 0,
+            }
             : null;
         if (request.Caller.Validations?.Has(partition.Group) != true && check?.TryPassAtOnce() != false)
         {
@@ -43,8 +48,13 @@ internal sealed class SchemaValidator(ClientServices services)
         {
             if (check is not null)
             {
-                work.Refusal = await RunAsync(check, work, queue, arrivedAt);
                 reply.Violations = check.Violations;
+                work.Refusal = await RunAsync(check, work, queue, arrivedAt);
+                if (work.Refusal is null && check.Violations.Count > 0)
+                {
+                    reply.RecordCount = work.Header.RecordCount;
+                    reply.ReportViolations();
+                }
             }
 
             post(work, reply);
@@ -91,7 +101,7 @@ internal sealed class SchemaValidator(ClientServices services)
 
             if (!check.NeedsCurrentMetadata)
             {
-                await RunSliceAsync(check, queue);
+                await RunInSlotAsync(check, queue, () => check.Continue(Slice));
             }
             else if (await _barrier.TryPassAsync(arrivedAt))
             {
@@ -105,10 +115,33 @@ internal sealed class SchemaValidator(ClientServices services)
             }
         }
 
-        return check.Refusal;
+        var refusal = check.Refusal;
+        if (check.FindsAll && refusal?.Error == ErrorCode.SchemaViolation)
+        {
+            await RunInSlotAsync(check, queue, () => refusal = TryKeepValidRecords(check, work) ? null : refusal);
+        }
+
+        return refusal;
     }
 
-    private static async Task RunSliceAsync(BatchCheck check, ValidationQueue queue)
+    private bool TryKeepValidRecords(BatchCheck check, ProduceWork work)
+    {
+        var valid = ValidRecords.Copy(work.Batch, check.Violations, services.Payloads);
+
+        // The producer may have compressed better than the broker does.
+        var bytesMax = services.Options.Limits.FrameBytesMax - ProtocolLimits.ProduceOverheadBytesMax;
+        if (valid.IsEmpty || valid.Length > Math.Max(bytesMax, work.Batch.Length))
+        {
+            PayloadSlice.Discard(valid);
+            return false;
+        }
+
+        work.Replace(valid);
+        work.MessageIds = BatchMessageIds.TryRead(valid.Span, work.Header);
+        return true;
+    }
+
+    private static async Task RunInSlotAsync(BatchCheck check, ValidationQueue queue, Action step)
     {
         await queue.Turn.WaitAsync();
         await Slots.WaitAsync();
@@ -119,7 +152,7 @@ internal sealed class SchemaValidator(ClientServices services)
                 PoolHeadroom.Raise();
             }
 
-            check.Continue(Slice);
+            step();
         }
         finally
         {

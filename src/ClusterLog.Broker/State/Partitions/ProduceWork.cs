@@ -126,9 +126,15 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
                 $"{Address}: with append times the batch has {prepared.Length} bytes; the maximum is {bytesMax}.");
         }
 
+        Replace(prepared);
+    }
+
+    /// <summary>Takes over a rewritten batch, before the work is posted.</summary>
+    public void Replace(Memory<byte> batch)
+    {
         PayloadSlice.Discard(Batch);
-        _ = RecordBatchHeader.TryRead(prepared.Span, out var header);
-        (Batch, Header) = (prepared, header);
+        _ = RecordBatchHeader.TryRead(batch.Span, out var header);
+        (Batch, Header) = (batch, header);
     }
 
     /// <summary>Gives the bytes that are about to be proposed their offset, term and, if it applies, time.</summary>
