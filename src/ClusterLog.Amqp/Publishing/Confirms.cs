@@ -10,7 +10,7 @@ namespace ClusterLog.Amqp.Publishing;
 /// <summary>Tracks a channel's publishes until all their copies are committed, and confirms them in order. Thread safe.</summary>
 internal sealed class Confirms(ConnectionState connection, int channel, QueueWriter writer)
 {
-    /// <summary>Without details, because a publisher may have no right to know an exchange's queues.</summary>
+    /// <summary>Without details, for a publisher that has no right to know an exchange's queues.</summary>
     private static readonly ClusterLogException RoutedViolation =
         new(ErrorCode.SchemaViolation, "no queue stored the message: it fails a bound queue's schema validation");
 
@@ -160,8 +160,9 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
             pending.Refusal = reason switch
             {
                 DropReason.Restoring or DropReason.TenantLimit => report.Error,
-                DropReason.TooLarge or DropReason.Rejected => pending.Refusal ?? report.Error,
-                DropReason.SchemaViolation => pending.Refusal ?? RoutedViolation,
+                DropReason.SchemaViolation when writer.Access.HasUsedGrant => pending.Refusal ?? RoutedViolation,
+                DropReason.SchemaViolation or DropReason.TooLarge or DropReason.Rejected =>
+                    pending.Refusal ?? report.Error,
                 _ => pending.Refusal,
             };
         }

@@ -17,6 +17,10 @@ internal sealed class PublishAccess(VirtualHost host)
     private readonly Dictionary<string, CopyPath> _paths = [];
     private readonly Dictionary<CatalogEntry, bool> _trusted = new(ReferenceEqualityComparer.Instance);
     private long _version;
+    private volatile bool _hasUsedGrant;
+
+    /// <summary>Whether a copy has gone to a queue on which the publisher has no right. Any thread.</summary>
+    public bool HasUsedGrant => _hasUsedGrant;
 
     /// <summary>Fails without Write on an exchange, or on the topic of a queue that a message names.</summary>
     public void Authorize(string resource)
@@ -33,9 +37,13 @@ internal sealed class PublishAccess(VirtualHost host)
     public CopyPath PathTo(Queue queue)
     {
         Refresh();
-        return _paths.TryGetValue(queue.Topic, out var path)
-            ? path
-            : _paths[queue.Topic] = host.Broker.Routes.PathTo(host.Lease.Caller, Action, queue.Topic);
+        if (!_paths.TryGetValue(queue.Topic, out var path))
+        {
+            path = _paths[queue.Topic] = host.Broker.Routes.PathTo(host.Lease.Caller, Action, queue.Topic);
+            _hasUsedGrant |= path == CopyPath.Granted;
+        }
+
+        return path;
     }
 
     /// <inheritdoc cref="ILocalRoutes.IsTrusted"/>

@@ -134,12 +134,16 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
             throw new AwsException("ServiceUnavailable", "No queue stored the message: rights have changed.", 503);
         }
 
-        var isInvalid = outcomes.Any(static one => one.Refusal == DropReason.SchemaViolation);
-        if (isInvalid || outcomes.Any(static one => one is { Refusal: DropReason.TooLarge, IsByAttributes: false }))
+        if (outcomes.Any(static one => one.Refusal == DropReason.SchemaViolation))
         {
-            throw AwsException.Invalid(isInvalid
-                ? "No queue stored the message: it fails a subscribed queue's schema validation."
-                : "No queue stored the message: it exceeds a subscribed queue's record limit.");
+            var reason = outcomes.FirstOrDefault(static one => one.Violation is not null).Violation;
+            throw AwsException.Invalid(
+                $"No queue stored the message. {reason ?? "It fails a subscribed queue's schema validation."}");
+        }
+
+        if (outcomes.Any(static one => one is { Refusal: DropReason.TooLarge, IsByAttributes: false }))
+        {
+            throw AwsException.Invalid("No queue stored the message: it exceeds a subscribed queue's record limit.");
         }
     }
 
@@ -169,8 +173,8 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
         var (message, bytes) = (notification.CopyFor(call, subscription, _key), notification.BytesFor(subscription));
         var first = subscription.QueueName is { } name
             ? await SendAsync(subscription, name, message, bytes, isLetter: false)
-            : new(subscription.Destination, await StoreAsync(
-                subscription, HttpQueue.ToRecord(call, topic, subscription, "Notification", notification.Id, message)));
+            : await StoreAsync(
+                subscription, HttpQueue.ToRecord(call, topic, subscription, "Notification", notification.Id, message));
         if (first.Refusal is not { } reason)
         {
             return [first];
@@ -197,8 +201,8 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
         }
 
         var record = queue!.ToRecord(message, Guid.NewGuid().ToString(), call.Lease.User);
-        var id = DeduplicationId(queue, message, isLetter ? subscription : null);
-        return new(queue.Topic, await StoreAsync(subscription, record with { MessageId = id }));
+        var id = CopyDeduplication.IdOf(topic, queue, message, isLetter ? subscription : null);
+        return await StoreAsync(subscription, record with { MessageId = id });
     }
 
     private DropReason? FindRefusal(Queue? queue, int bytes)
@@ -219,7 +223,7 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
     }
 
     /// <summary>Returns why the destination did not take the record. A failure of the cluster is thrown.</summary>
-    private async Task<DropReason?> StoreAsync(Subscription subscription, ProducerRecord record)
+    private async Task<Outcome> StoreAsync(Subscription subscription, ProducerRecord record)
     {
         CopyPath path;
         try
@@ -229,13 +233,13 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
         catch (ClusterLogException error) when (error.Code == ErrorCode.AccessDenied)
         {
             // The need for this dead-letter queue showed only now. Other copies may be stored, so it cannot refuse.
-            return DropReason.Unauthorized;
+            return new(record.Topic, DropReason.Unauthorized);
         }
 
         var id = call.Broker.FindTopic(record.Topic)?.Id;
         if (id is null || (path == CopyPath.Granted && !call.Broker.Routes.IsTrusted(subscription.Entry)))
         {
-            return id is null ? DropReason.Missing : DropReason.Unauthorized;
+            return new(record.Topic, id is null ? DropReason.Missing : DropReason.Unauthorized);
         }
 
         try
@@ -243,7 +247,7 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
             await (path == CopyPath.Direct ? call.Lease : call.Lease.Routing)
                 .Producer.ProduceAsync(record, call.Aborted);
             call.Connection?.Record(ResourceUse.Producer(record.Topic));
-            return null;
+            return new(record.Topic, Refusal: null);
         }
         catch (ClusterLogException error) when (error.Code == ErrorCode.AccessDenied)
         {
@@ -255,20 +259,21 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
             _tenantRefusal = error;
             return call.Broker.Routes.SharesTenant(topic.Entry.Key.Resource, record.Topic)
                 ? throw AwsException.From(error)
-                : DropReason.TenantLimit;
+                : new(record.Topic, DropReason.TenantLimit);
         }
         catch (ClusterLogException error)
         {
             if (CopyRefusals.ReasonOf(error.Code) is not DropReason.Failed and var reason)
             {
-                return reason;
+                var isShown = reason == DropReason.SchemaViolation && path != CopyPath.Granted;
+                return new(record.Topic, reason, Violation: isShown ? error.Message : null);
             }
 
             // The queue's leader may hear of its deletion before this broker does.
             var mayBeGone = error.Code is ErrorCode.UnknownTopic or ErrorCode.TopicRecreated;
             if (IsGone() || (mayBeGone && await call.Broker.TrySyncAsync().WaitAsync(call.Aborted) && IsGone()))
             {
-                return DropReason.Missing;
+                return new(record.Topic, DropReason.Missing);
             }
 
             throw call.HideIn(error, record.Topic);
@@ -277,23 +282,10 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
         bool IsGone() => call.Broker.FindTopic(record.Topic)?.Id != id;
     }
 
-    /// <summary>
-    /// Each queue deduplicates for the topic, in the wider of their two scopes. A standard queue keeps topics apart,
-    /// and a dead-letter queue the subscriptions that failed.
-    /// </summary>
-    private string? DeduplicationId(Queue queue, QueueMessage message, Subscription? failed)
-    {
-        var isPerQueue = queue["DeduplicationScope"] == "queue";
-        var id = topic.Definition.Get("FifoThroughputScope") == "MessageGroup" && !isPerQueue
-            ? message.DeduplicationIdInGroup
-            : message.DeduplicationId;
-        return id is null || (isPerQueue && failed is null)
-            ? id
-            : MessageText.Sha256($"{failed?.Name ?? topic.Name}\n{id}");
-    }
-
     /// <param name="Topic">The topic that was to store the copy.</param>
     /// <param name="Refusal">Null if it did.</param>
     /// <param name="IsByAttributes">Whether the queue's attributes refused it, as they would in SQS.</param>
-    private readonly record struct Outcome(string Topic, DropReason? Refusal, bool IsByAttributes = false);
+    /// <param name="Violation">Why it is invalid, if the publisher has the right to write to that topic.</param>
+    private readonly record struct Outcome(
+        string Topic, DropReason? Refusal, bool IsByAttributes = false, string? Violation = null);
 }

@@ -92,6 +92,8 @@ public sealed class SchemaValidationTests(SecureCluster secure) : IAsyncLifetime
         await using var channel = await connection.CreateChannelAsync(new(true, true), _user.Token);
 
         await Assert.ThrowsAsync<PublishException>(() => PublishAsync(Invalid));
+        var returned = await Assert.ThrowsAsync<PublishReturnException>(() => PublishAsync(Invalid, mandatory: true));
+        Assert.Contains("amount", returned.ReplyText, StringComparison.Ordinal);
         await driver.RouteAsync(exchange, Other);
         await PublishAsync(Invalid);
         await PublishAsync(Valid(1));
@@ -99,8 +101,8 @@ public sealed class SchemaValidationTests(SecureCluster secure) : IAsyncLifetime
         Assert.Equal([Valid(1)], await ReadAsync(Queue));
         Assert.Equal([Invalid, Valid(1)], await ReadAsync(Other));
 
-        Task PublishAsync(string body) =>
-            channel.BasicPublishAsync(exchange, string.Empty, Encoding.UTF8.GetBytes(body), _user.Token).AsTask();
+        Task PublishAsync(string body, bool mandatory = false) => channel
+            .BasicPublishAsync(exchange, string.Empty, mandatory, Encoding.UTF8.GetBytes(body), _user.Token).AsTask();
     }
 
     [Fact]
@@ -142,6 +144,7 @@ public sealed class SchemaValidationTests(SecureCluster secure) : IAsyncLifetime
         await sns.PublishAsync(topic, Invalid, _user.Token);
 
         Assert.Equal(("a", "InvalidParameter"), (failed.Id, failed.Code));
+        Assert.Contains("amount", failed.Message, StringComparison.Ordinal);
         Assert.Equal([Valid(1)], await ReadAsync(Queue));
         Assert.Equal([Invalid], await ReadAsync(Other));
 

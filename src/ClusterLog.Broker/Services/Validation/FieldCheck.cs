@@ -101,12 +101,16 @@ internal sealed class FieldCheck
     private Problem? CheckUnframed(ReadOnlySpan<byte> data)
     {
         var takesJson = _mode == SchemaValidation.Payload && _strategy == SubjectStrategy.Topic;
-        if (takesJson && Store.SubjectOf(Store.Resolve(Subject)).Latest is { Schema.Format: SchemaFormat.Json } latest)
+        var latest = _strategy == SubjectStrategy.Topic ? Store.SubjectOf(Store.Resolve(Subject)).Latest : null;
+        if (takesJson && latest is { Schema.Format: SchemaFormat.Json })
         {
             return CheckPayload(latest, data, isLatest: true);
         }
 
-        return Refuse($"subject '{Subject}'", $"it has no schema id, as a prefix or in {HeaderName}", takesJson);
+        var reason = _strategy == SubjectStrategy.Topic && latest is null
+            ? "the subject has no versions. Register a schema there"
+            : $"it has no schema id, as a prefix or in {HeaderName}";
+        return Refuse($"subject '{Subject}'", reason, takesJson);
     }
 
     private Problem? CheckPayload(StoredVersion version, ReadOnlySpan<byte> payload, bool isLatest) =>
