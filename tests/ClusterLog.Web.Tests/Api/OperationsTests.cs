@@ -69,6 +69,9 @@ public sealed class OperationsTests(SecureCluster secure)
 
         await api.OkAsync("POST topics/t/records", "{'records':[{'value':1}]}");
         await WebCluster.UntilAsync(async () => (await api.OkAsync("GET push"))["items/state"] == "failing");
+
+        // The error is stored separately from the failed attempt.
+        await WebCluster.UntilAsync(async () => (await api.OkAsync("GET push"))["items/lastError"] != "null");
         Assert.Contains("refused", (await api.OkAsync("GET push"))["items/lastError"]);
         await api.OkAsync("DELETE subscriptions/s/push");
         (await api.OkAsync("GET push")).Has("items", "");
