@@ -82,6 +82,11 @@ internal sealed class JsonRecordWriter : IRecordWriter
             _json.WriteString("subject", result.Subject);
             _json.WriteNumber("version", result.Version);
             _json.WriteString("format", SchemaWords.Of(result.Format));
+            if (result.MessageName is { } message)
+            {
+                _json.WriteString("message", message);
+            }
+
             _json.WriteEndObject();
         }
     }

@@ -38,6 +38,9 @@ internal sealed class JsonRecordReader(JsonObjectReader objects, ProducerRecord 
     public long Line => objects.Line;
 
     /// <inheritdoc/>
+    public (string? Key, string? Value) Messages { get; private set; }
+
+    /// <inheritdoc/>
     public bool TryRead(out ProducerRecord record, out int bytes)
     {
         using var document = objects.Read();
@@ -58,6 +61,7 @@ internal sealed class JsonRecordReader(JsonObjectReader objects, ProducerRecord 
             throw new FormatException("the field 'value' is missing. For a tombstone, write \"value\": null");
         }
 
+        Messages = (MessageOf(json, "keySchema"), MessageOf(json, "valueSchema"));
         var (deliverAt, expireAt) = (json.Time("deliverAt"), json.Time("expireAt"));
         var record = template with
         {
@@ -75,6 +79,9 @@ internal sealed class JsonRecordReader(JsonObjectReader objects, ProducerRecord 
         };
         return record with { Partition = template.Partition ?? (int?)Partition(json, record) };
     }
+
+    private static string? MessageOf(JsonElement json, string name) =>
+        json.Field(name) is { ValueKind: JsonValueKind.Object } schema ? schema.Text("message") : null;
 
     private long? Partition(JsonElement json, in ProducerRecord record)
     {

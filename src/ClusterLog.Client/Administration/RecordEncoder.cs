@@ -51,10 +51,20 @@ internal sealed class RecordEncoder
 
     /// <summary>Encodes records in place, up to the first that fails. Null keys and values stay null.</summary>
     /// <returns>The index of the record that failed and the reason, or null.</returns>
+    public Task<(int Index, string Reason)?> EncodeAsync(
+        IList<ProducerRecord> records, CancellationToken cancellationToken) =>
+        EncodeAsync(records, messages: null, cancellationToken);
+
+    /// <summary>The same, with each record's Protobuf messages. A chosen message overrides them.</summary>
     public async Task<(int Index, string Reason)?> EncodeAsync(
-        IList<ProducerRecord> records, CancellationToken cancellationToken)
+        IList<ProducerRecord> records,
+        IReadOnlyList<(string? Key, string? Value)>? messages,
+        CancellationToken cancellationToken)
     {
-        var payloads = records.SelectMany(record => new[] { With(_key, record.Key), With(_value, record.Value) });
+        var payloads = records.SelectMany((record, i) => new[]
+        {
+            With(_key, record.Key, messages?[i].Key), With(_value, record.Value, messages?[i].Value),
+        });
         var results = await _schemas.EncodeUpToAsync(
             [.. payloads.OfType<JsonPayload>()], ResultBytesMax, cancellationToken).ConfigureAwait(false);
         for (int i = 0, next = 0; i < records.Count; i++)
@@ -85,8 +95,10 @@ internal sealed class RecordEncoder
         return null;
     }
 
-    private static JsonPayload? With(JsonPayload? schema, ReadOnlyMemory<byte>? json) =>
-        schema is not null && json is { } data ? schema with { Json = data } : null;
+    private static JsonPayload? With(JsonPayload? schema, ReadOnlyMemory<byte>? json, string? message) =>
+        schema is not null && json is { } data
+            ? schema with { Json = data, MessageName = schema.MessageName ?? message }
+            : null;
 
     private static string? Refusal(string part, JsonPayload? schema, ConvertedPayload? result) =>
         result is null or { Error: ErrorCode.None }

@@ -30,4 +30,8 @@ public sealed partial record ConvertedPayload(ErrorCode Error, string Message)
     /// <summary>The schema's version in that subject.</summary>
     [WireField]
     public int Version { get; init; }
+
+    /// <summary>After decoding Protobuf, the message's full name, if the data has message indexes.</summary>
+    [WireOptional]
+    public string? MessageName { get; init; }
 }

@@ -90,7 +90,7 @@ internal sealed class RecordJson(DecodedRecord decoded)
         result is { Error: ErrorCode.None } ? new(result.Data) : null;
 
     private static RecordSchema? SchemaOf(ConvertedPayload? result) => result is { SchemaId: > 0 }
-        ? new(result.SchemaId, result.Subject, result.Version, SchemaWords.Of(result.Format))
+        ? new(result.SchemaId, result.Subject, result.Version, SchemaWords.Of(result.Format), result.MessageName)
         : null;
 
     private static string? ErrorOf(ConvertedPayload? result) =>
@@ -100,7 +100,12 @@ internal sealed class RecordJson(DecodedRecord decoded)
 
     private static byte[]? BinaryOf(ReadOnlyMemory<byte>? bytes) => bytes is { Span: var span } && !Utf8.IsValid(span) ? span.ToArray() : null;
 
-    internal sealed record RecordSchema(int Id, string Subject, int Version, string Format);
+    internal sealed record RecordSchema(
+        int Id,
+        string Subject,
+        int Version,
+        string Format,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Message = null);
 
     internal sealed record HeaderJson(
         string Name, string? Value = null, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] byte[]? ValueBase64 = null);

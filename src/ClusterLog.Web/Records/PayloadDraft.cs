@@ -33,16 +33,18 @@ internal sealed class PayloadDraft
     /// <summary>Edits a payload as JSON if it was decoded.</summary>
     public static PayloadDraft OfDecoded(ReadOnlyMemory<byte>? payload, ConvertedPayload? decoded)
     {
-        // The result does not name the Protobuf message, so only the first one can be encoded again.
-        if (payload is not { } bytes
-            || decoded is not { Error: ErrorCode.None, Data.Length: <= BytesMax }
-            || (decoded.Format == SchemaFormat.Protobuf && bytes.Span is not [0, _, _, _, _, 0, ..]))
+        if (payload is not { } bytes || decoded is not { Error: ErrorCode.None, Data.Length: <= BytesMax })
         {
             return Of(payload);
         }
 
         var text = SchemaText.Pretty(Encoding.UTF8.GetString(decoded.Data.Span));
-        var schema = new SchemaDraft { Subject = decoded.Subject, Version = $"{decoded.Version}" };
+        var schema = new SchemaDraft
+        {
+            Subject = decoded.Subject,
+            Version = $"{decoded.Version}",
+            Message = decoded.MessageName ?? "",
+        };
         return text.Length > BytesMax ? Of(payload) : new()
         {
             Format = PayloadFormat.Schema,

@@ -9,8 +9,10 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
+using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Schemas;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Broker.Tests.State;
@@ -64,6 +66,20 @@ public sealed class LimitsPageTests
         ["ACLs"] = SecurityLimits.AclsMax,
         ["Quotas"] = SecurityLimits.QuotasMax,
         ["Highest broker id"] = Private(typeof(BrokerOptionsValidator), "BrokerIdMax"),
+        ["Size of the registry"] = SchemaStoreLimits.BytesMax,
+        ["Versions per subject, including soft-deleted ones"] = SchemaStoreLimits.VersionsMax,
+        ["Name of a subject or reference"] = SchemaStoreLimits.NameBytesMax,
+        ["Text of a schema"] = SchemaLimits.SchemaBytesMax,
+        ["Text of a schema with all that it references"] = SchemaLimits.ResolvedBytesMax,
+        ["Metadata of a schema"] = SchemaStoreLimits.MetadataBytesMax,
+        ["Schemas that one references, directly or not"] = SchemaLimits.ReferencesMax,
+        ["Chain of references"] = SchemaLimits.ReferenceDepthMax,
+        ["Nesting in a schema's text"] = SchemaLimits.SchemaDepthMax,
+        ["Nesting in a key or value"] = SchemaLimits.PayloadDepthMax,
+        ["Pattern matching for one JSON value"] = (long)SchemaLimits.PatternTimeMax.TotalMilliseconds,
+        ["Key or value to decode, or JSON to encode"] = Protocol.ProtocolLimits.FrameBytesMax,
+        ["Result of decoding or encoding"] = Protocol.ProtocolLimits.LargeRecordBytesMax,
+        ["Permanently deleted ids that are remembered"] = SchemaStoreLimits.RetiredMax,
         ["Catalog updates remembered for retries"] = Private(typeof(CatalogRules), "RecentUpdatesMax"),
         ["Security changes remembered for retries"] = SecurityLimits.RecentChangesMax,
         ["State of one partition, coordinator or the metadata"] = SnapshotJoiner.StateBytesMax,
@@ -79,9 +95,13 @@ public sealed class LimitsPageTests
         Assert.Equal(Limits, rows.ToDictionary(static cells => cells[1], static cells => Parse(cells[2])));
     }
 
-    private static long Parse(string value) => value.Split(' ') is [var number, "MiB"]
-        ? Parse(number) * MiB
-        : long.Parse(value, NumberStyles.AllowThousands, CultureInfo.InvariantCulture);
+    private static long Parse(string value) => value.Split(' ') switch
+    {
+        [var number, "MiB"] => Parse(number) * MiB,
+        [var number, "KiB"] => Parse(number) << 10,
+        [var number, "bytes" or "ms"] => Parse(number),
+        _ => long.Parse(value, NumberStyles.AllowThousands, CultureInfo.InvariantCulture),
+    };
 
     private static int Private(Type type, string constant) =>
         (int)type.GetField(constant, BindingFlags.NonPublic | BindingFlags.Static)!.GetRawConstantValue()!;

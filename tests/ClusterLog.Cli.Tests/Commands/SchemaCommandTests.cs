@@ -102,6 +102,34 @@ public sealed class SchemaCommandTests(SchemaCluster cli) : IClassFixture<Schema
         Assert.Contains("'value':null,'keyJson':7,", await OutputAsync("consume keyed --decode -o json"));
     }
 
+    [Fact]
+    public async Task Get_WithAKeySchema_FindsTheEncodedKey()
+    {
+        await cli.RunAsync("topic create stock --partitions 2 --config cleanup=compact");
+        await cli.RunAsync($"schema register stock-key {Avro}", "'long'");
+        await cli.RunAsync("produce stock --key-subject stock-key --key 7", "seven\n");
+
+        Assert.Equal("seven\n", await OutputAsync("get stock 7 --key-subject stock-key"));
+        await cli.RunAsync("get stock x --key-subject stock-key", exitCode: ExitCode.Failed);
+    }
+
+    [Fact]
+    public async Task Produce_DecodedProtobufRecords_KeepsEachOnesMessage()
+    {
+        const string Proto = "syntax='proto3'; message A { string id = 1; } message B { string id = 2; }";
+        await cli.RunAsync("topic create events --partitions 1");
+        await cli.RunAsync("topic create copies --partitions 1");
+        await cli.RunAsync("schema register events-value - --format protobuf", Proto);
+        await cli.RunAsync("produce events --value-message B", "{'id':'x'}");
+        await cli.RunAsync("produce events --encode", "{'id':'y'}");
+
+        var decoded = await OutputAsync("consume events --decode -o json");
+        await cli.RunAsync("produce copies --format json --value-subject events-value", decoded);
+
+        Assert.Contains("'message':'B'", decoded, StringComparison.Ordinal);
+        Assert.Equal(await OutputAsync("consume events"), await OutputAsync("consume copies"));
+    }
+
     private static string Record(string moreFields = "") =>
         $"{{'type':'record','name':'R','fields':[{{'name':'n','type':'int'}}{moreFields}]}}";
 

@@ -27,14 +27,6 @@ internal static partial class GoldenMessages
         return
         [
             .. Pair(new RegisterSchemaRequest("s", schema, true, 4, 3, 9), new RegisterSchemaResponse(version)),
-            new GoldenRequest<RegisterSchemaRequest>(
-                "RegisterSchemaRequest.Guid", 185, new("s", schema, true, 4, 3, 9) { ImportedGuid = Guid.AllBitsSet }),
-            new GoldenResponse<ErrorBody>(
-                "ErrorBody.Leader.Violations",
-                null,
-                12,
-                new("m", 0) { Leader = new(-1, 0, "", 0), Violations = [new(2, 3, "r")] },
-                ErrorCode.InvalidBatch),
             .. Pair(new GetSchemaRequest(4, default, null, -1, true, "f"), new GetSchemaResponse(version)),
             .. Pair(new LookupSchemaRequest("s", schema, true, false, "f"), new LookupSchemaResponse(version)),
             .. Pair(
@@ -51,6 +43,14 @@ internal static partial class GoldenMessages
                 new EncodePayloadsResponse([converted])),
             .. Pair(new ExportSchemasRequest(), new ExportSchemasResponse(archive)),
             .. Pair(new RestoreSchemasRequest(archive, true), new RestoreSchemasResponse(["c"])),
+            new GoldenRequest<RegisterSchemaRequest>(
+                "RegisterSchemaRequest.Guid", 185, new("s", schema, true, 4, 3, 9) { ImportedGuid = Guid.AllBitsSet }),
+            new GoldenResponse<ErrorBody>(
+                "ErrorBody.Leader.Violations",
+                null,
+                12,
+                new("m", 0) { Leader = new(-1, 0, "", 0), Violations = [new(2, 3, "r")] },
+                ErrorCode.InvalidBatch),
             new GoldenRequest<RestoreClusterRequest>(
                 "RestoreClusterRequest.Schemas", 60, new(7, new(one), ["t"], "u", 3, true) { RestoresSchemas = true }),
         ];

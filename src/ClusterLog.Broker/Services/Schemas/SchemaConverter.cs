@@ -64,25 +64,29 @@ internal sealed class SchemaConverter(SchemaCalls calls)
         !SchemaFrame.TryRead(payload.Data.Span, payload.Header.Span, out var frame)
         || (store.Find(frame) is { } schema && store.VersionsOf(schema.Id).Any(one => access.CanRead(one.Subject)));
 
-    private void Decode(SchemaPayload payload, StoredSchema schema, IBufferWriter<byte> output)
+    /// <summary>Returns the name of the Protobuf message.</summary>
+    private string? Decode(SchemaPayload payload, StoredSchema schema, IBufferWriter<byte> output)
     {
         _ = SchemaFrame.TryRead(payload.Data.Span, payload.Header.Span, out var frame);
         using var writer = new Utf8JsonWriter(output, JsonOptions);
-        calls.Services.ParsedSchemas.Get(schema).Decode(frame.GetPayload(), writer);
+        var parsed = calls.Services.ParsedSchemas.Get(schema);
+        parsed.Decode(frame.GetPayload(), writer);
+        return schema.Format == SchemaFormat.Protobuf ? parsed.FindRecordName(frame.GetPayload()) : null;
     }
 
-    private void Encode(JsonPayload payload, StoredSchema schema, IBufferWriter<byte> output)
+    private string? Encode(JsonPayload payload, StoredSchema schema, IBufferWriter<byte> output)
     {
         using var json = JsonDocument.Parse(payload.Json, new() { MaxDepth = JsonDepthMax });
         SchemaFrame.WritePrefix(output, schema.Id);
         calls.Services.ParsedSchemas.Get(schema).Encode(json.RootElement, payload.MessageName, output);
+        return null;
     }
 
     private Task<List<ConvertedPayload>> ConvertAsync<T>(
         ServiceRequest request,
         IReadOnlyList<T> payloads,
         Func<T, StoredVersion> find,
-        Action<T, StoredSchema, IBufferWriter<byte>> convert) => calls.RunAsync(request, () =>
+        Func<T, StoredSchema, IBufferWriter<byte>, string?> convert) => calls.RunAsync(request, () =>
         {
             if (request.Access.Mode == AuthorizationMode.Enforce)
             {
@@ -98,8 +102,10 @@ internal sealed class SchemaConverter(SchemaCalls calls)
             while (results.Count < payloads.Count
                 && (results.Count == 0 || (bytes < ResponseBytes && time.GetElapsedTime(started) < BatchTimeMax)))
             {
-                results.Add(Convert(payloads[results.Count], find, convert, resultBytesMax));
-                bytes += results[^1].Data.Length + results[^1].Message.Length + results[^1].Subject.Length;
+                var result = Convert(payloads[results.Count], find, convert, resultBytesMax);
+                results.Add(result);
+                bytes += result.Data.Length + result.Message.Length + result.Subject.Length;
+                bytes += result.MessageName?.Length ?? 0;
             }
 
             request.HoldRecords(bytes);
@@ -107,7 +113,10 @@ internal sealed class SchemaConverter(SchemaCalls calls)
         });
 
     private static ConvertedPayload Convert<T>(
-        T payload, Func<T, StoredVersion> find, Action<T, StoredSchema, IBufferWriter<byte>> convert, int bytesMax)
+        T payload,
+        Func<T, StoredVersion> find,
+        Func<T, StoredSchema, IBufferWriter<byte>, string?> convert,
+        int bytesMax)
     {
         var result = new ConvertedPayload(ErrorCode.None, "");
         try
@@ -115,9 +124,9 @@ internal sealed class SchemaConverter(SchemaCalls calls)
             var (subject, number, schema, _) = find(payload);
             result = result with { SchemaId = schema.Id, Format = schema.Format, Subject = subject, Version = number };
             var output = new ArrayBufferWriter<byte>();
-            convert(payload, schema, output);
+            var messageName = convert(payload, schema, output);
             return output.WrittenCount <= bytesMax
-                ? result with { Data = output.WrittenSpan.ToArray() }
+                ? result with { Data = output.WrittenSpan.ToArray(), MessageName = messageName }
                 : Fail(
                     ErrorCode.RecordTooLarge, $"The result has {output.WrittenCount} bytes; the limit is {bytesMax}.");
         }

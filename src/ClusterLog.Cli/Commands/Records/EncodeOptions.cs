@@ -4,7 +4,7 @@ using ClusterLog.Protocol.Schemas;
 
 namespace ClusterLog.Cli.Commands;
 
-/// <summary>The options of `produce` that choose schemas for JSON keys and values.</summary>
+/// <summary>The options that choose schemas for JSON keys and values.</summary>
 internal sealed class EncodeOptions
 {
     private readonly Part _key = new("key");
@@ -16,6 +16,8 @@ internal sealed class EncodeOptions
     };
 
     public IEnumerable<Option> All => [_encode, .. _value.All, .. _key.All];
+
+    public IEnumerable<Option> OfKeys => _key.All;
 
     /// <summary>Null if keys are sent as they are.</summary>
     public SchemaChoice? Key(ParseResult parse, string topic) =>

@@ -14,6 +14,7 @@ internal sealed class EncodingReader(IRecordReader source, ProduceRequest reques
 {
     private readonly List<ProducerRecord> _records = [];
     private readonly List<long> _lines = [];
+    private readonly List<(string? Key, string? Value)> _messages = [];
     private (long Line, FormatException Error)? _failure;
     private int _next;
     private long _number;
@@ -46,6 +47,7 @@ internal sealed class EncodingReader(IRecordReader source, ProduceRequest reques
     {
         _records.Clear();
         _lines.Clear();
+        _messages.Clear();
         _next = 0;
         try
         {
@@ -59,7 +61,7 @@ internal sealed class EncodingReader(IRecordReader source, ProduceRequest reques
             _failure = (source.Line, error);
         }
 
-        if (await encoder.EncodeAsync(_records, cancellationToken) is var (index, reason))
+        if (await encoder.EncodeAsync(_records, _messages, cancellationToken) is var (index, reason))
         {
             _failure = (_lines[index], new FormatException(reason));
             _records.RemoveRange(index, _records.Count - index);
@@ -98,5 +100,6 @@ internal sealed class EncodingReader(IRecordReader source, ProduceRequest reques
         request.Complete(ref record, ++_number);
         _records.Add(record);
         _lines.Add(line);
+        _messages.Add(source.Messages);
     }
 }

@@ -1,6 +1,9 @@
 using System.CommandLine;
 using System.Text;
 using ClusterLog.Cli.Connection;
+using ClusterLog.Client;
+using ClusterLog.Client.Administration;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -16,7 +19,7 @@ internal static class GetCommand
         {
             Description = "Print partition, offset and time before the value, with a tab after each",
         };
-        var decode = new DecodeOptions();
+        var (decode, encode) = (new DecodeOptions(), new EncodeOptions());
         var command = new CliCommand(
             "get",
             "Print the latest record of a key of a compacted topic",
@@ -25,6 +28,11 @@ internal static class GetCommand
         {
             topic, key, metadata, decode.Decode, decode.NoDecode,
         };
+        foreach (var option in encode.OfKeys)
+        {
+            command.Add(option);
+        }
+
         command.Details =
             "Requires a topic with cleanup=compact. The read reflects every write acknowledged before it began. A "
             + "missing or deleted key prints nothing and exits with 1 (KeyNotFound).";
@@ -33,19 +41,35 @@ internal static class GetCommand
             var context = new CommandContext(host, parse);
             var layout = new RecordLayout(
                 context.Format, KeySeparator: null, parse.GetValue(metadata), decode.IsWanted(parse, context));
+            var name = parse.GetRequiredValue(topic);
             return RunAsync(
-                context, parse.GetRequiredValue(topic), parse.GetRequiredValue(key), layout, cancellationToken);
+                context, name, parse.GetRequiredValue(key), encode.Key(parse, name), layout, cancellationToken);
         });
         return command;
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, string topic, string key, RecordLayout layout, CancellationToken cancellationToken)
+        CommandContext context,
+        string topic,
+        string key,
+        SchemaChoice? schema,
+        RecordLayout layout,
+        CancellationToken cancellationToken)
     {
         var cluster = context.Connect();
         try
         {
-            var found = await cluster.GetAsync(topic, Encoding.UTF8.GetBytes(key), cancellationToken);
+            ProducerRecord[] wanted = [new(topic) { Key = Encoding.UTF8.GetBytes(key) }];
+            if (schema is not null)
+            {
+                var encoder = await RecordEncoder.OpenAsync(cluster.Schemas, schema, value: null, cancellationToken);
+                if (await encoder.EncodeAsync(wanted, cancellationToken) is var (_, reason))
+                {
+                    throw new ClusterLogException(ErrorCode.InvalidArgument, reason);
+                }
+            }
+
+            var found = await cluster.GetAsync(topic, wanted[0].Key!.Value, cancellationToken);
             if (found is not { } record)
             {
                 await context.Console.Error.WriteLineAsync(

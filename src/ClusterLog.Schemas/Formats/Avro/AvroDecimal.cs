@@ -24,8 +24,8 @@ internal sealed partial record AvroDecimal(int Precision, int Scale) : AvroLogic
     /// <summary>Whether a JSON string, with its quotes, holds a number such as <c>"12"</c> or <c>"-1.5"</c>.</summary>
     public static bool IsQuotedNumber(string json) => QuotedNumber().IsMatch(json);
 
-    /// <summary>Returns a JSON number, or null if <see cref="Parse"/> would not give the same bytes for it.</summary>
-    public string? Format(AvroType type, ReadOnlySpan<byte> bytes)
+    /// <summary>Returns a JSON number, or null if <see cref="Parse"/> would refuse it. Ignores padding.</summary>
+    public string? Format(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length > DigitsMax || Scale > DigitsMax)
         {
@@ -34,8 +34,7 @@ internal sealed partial record AvroDecimal(int Precision, int Scale) : AvroLogic
 
         var unscaled = new BigInteger(bytes, isBigEndian: true);
         var digits = BigInteger.Abs(unscaled).ToString(CultureInfo.InvariantCulture);
-        var isPadded = type.Kind == AvroKind.Bytes && unscaled.GetByteCount() != bytes.Length;
-        if (isPadded || digits.Length > Math.Min(Precision, DigitsMax))
+        if (bytes.IsEmpty || digits.Length > Math.Min(Precision, DigitsMax))
         {
             return null;
         }

@@ -64,7 +64,7 @@ internal sealed class AvroDecoder(Utf8JsonWriter output)
         CheckSize(bytes.Length);
         if (type.Logical is AvroDecimal number)
         {
-            output.WriteRawValue(number.Format(type, bytes) ?? EscapeAll(bytes), skipInputValidation: true);
+            output.WriteRawValue(number.Format(bytes) ?? EscapeAll(bytes), skipInputValidation: true);
         }
         else if (type.Kind == AvroKind.String)
         {
@@ -198,7 +198,7 @@ internal sealed class AvroDecoder(Utf8JsonWriter output)
     private static bool HasUsualShape(AvroType type, AvroInput ahead) => type switch
     {
         { Logical: AvroTime time } => time.Format(ReadLong(ref ahead)) is not null,
-        { Logical: AvroDecimal number } => number.Format(type, ReadBytes(type, ref ahead)) is not null,
+        { Logical: AvroDecimal number } => number.Format(ReadBytes(type, ref ahead)) is not null,
         { Kind: AvroKind.Float or AvroKind.Double } => AvroFloats.Format(ReadBytes(type, ref ahead)) is null,
         _ => true,
     };

@@ -53,8 +53,18 @@ internal sealed class ProtobufSchema : ParsedSchema
         ? new Compatibility(_types).FindProblems(_file, other._file)
         : ["The writer's schema is not a Protobuf schema."];
 
-    public override string? FindRecordName(ReadOnlySpan<byte> payload) =>
-        MessageIndexes.Read(_file.Messages, ref payload, out var type, out _) is null ? type!.FullName : null;
+    public override string? FindRecordName(ReadOnlySpan<byte> payload)
+    {
+        var body = payload;
+        if (MessageIndexes.Read(_file.Messages, ref body, out var type, out var alternative) is not null)
+        {
+            return null;
+        }
+
+        return alternative is not null && Open(ref payload, out var fitting) is null
+            ? fitting!.FullName
+            : type!.FullName;
+    }
 
     public override string? Validate(ReadOnlySpan<byte> payload) => Open(ref payload, out _);
 

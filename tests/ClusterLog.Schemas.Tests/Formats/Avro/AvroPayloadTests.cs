@@ -32,7 +32,6 @@ public sealed class AvroPayloadTests
     [InlineData("{'type':'long','logicalType':'local-timestamp-nanos'}", "02", "'1970-01-01T00:00:00.000000001'")]
     [InlineData(Money, "3039", "123.45")]
     [InlineData(Money, "ff", "-0.01")]
-    [InlineData(Money, "0001", "'\\u0000\\u0001'")]
     [InlineData("{'type':'fixed','name':'F','size':3,'logicalType':'decimal','precision':4}", "fffffe", "-2")]
     [InlineData(Uuid, "123e4567e89b12d3a456426614174000", "'123e4567-e89b-12d3-a456-426614174000'")]
     public void DecodeAndEncode_Value_HasItsReadableForm(string type, string hex, string json)
@@ -40,6 +39,12 @@ public sealed class AvroPayloadTests
         Assert.Equal(AvroText.Json(json), AvroText.Decode(AvroText.Parse(type), Convert.FromHexString(hex)));
         Encode_OtherForm_IsAccepted(type, json, hex);
     }
+
+    [Theory]
+    [InlineData("ff80", "-1.28")]
+    [InlineData("0001", "0.01")]
+    public void Decode_PaddedDecimal_IsANumber(string hex, string json) =>
+        Assert.Equal(json, AvroText.Decode(AvroText.Parse(Money), Convert.FromHexString(hex)));
 
     [Theory]
     [InlineData("['null','string']", "{'string':'a'}", "020261")]

@@ -1,3 +1,4 @@
+using System.Numerics;
 using Avro;
 using Avro.Generic;
 using Avro.IO;
@@ -30,7 +31,7 @@ internal sealed class RandomAvroData(Random random)
         { Tag: Schema.Type.Long } => Bits() >> random.Next(64),
         { Tag: Schema.Type.Float } => BitConverter.Int32BitsToSingle((int)Bits() >> random.Next(12)),
         { Tag: Schema.Type.Double } => BitConverter.Int64BitsToDouble(Bits() >> random.Next(14)),
-        { Tag: Schema.Type.Bytes } => Bytes(random.Next(4)),
+        { Tag: Schema.Type.Bytes } => WithoutPadding(Bytes(random.Next(4))),
         { Tag: Schema.Type.String } => Text(),
         _ => null,
     };
@@ -47,6 +48,10 @@ internal sealed class RandomAvroData(Random random)
     private string Text() => Texts[random.Next(Texts.Length)];
 
     private long Bits() => random.NextInt64(long.MinValue, long.MaxValue);
+
+    // They may stand for a decimal, which loses its padding when it is decoded.
+    private static byte[] WithoutPadding(byte[] bytes) =>
+        bytes.Length == 0 ? bytes : new BigInteger(bytes, isBigEndian: true).ToByteArray(isBigEndian: true);
 
     private byte[] Bytes(int count) => random.GetItems<byte>([0, 1, 0x2E, 0x31, 0x7F, 0x80, 0xFF], count);
 }

@@ -36,6 +36,7 @@ public sealed class JsonSchemaPayloadTests
     [InlineData("{'maxLength':1}", @"'\ud83d\ude00'", @"'e\u0301'", "$: must have at most 1 characters")]
     [InlineData(@"{'pattern':'^\\d+$'}", "'12'", @"'12\n'", "$: must match")]
     [InlineData(@"{'pattern':'^[\\w-.]+\\_$'}", "'a-b._'", "'é_'", "$: must match")]
+    [InlineData(@"{'pattern':'^\\p{Alnum}[\\p{Punct}-]+$'}", "'a[-~'", "'é['", "$: must match")]
     [InlineData("{'pattern':'^(?!x)😀+$'}", "'😀😀'", "'x'", "$: must match")]
     [InlineData("{'uniqueItems':true}", "[1,'1',[1]]", "[{'a':1,'b':2},{'b':2.0,'a':1}]", "$: must not have equal")]
     [InlineData("{'items':[{}],'additionalItems':{'type':'null'}}", "[1,null]", "[1,null,2]", "$[2]: expected null")]

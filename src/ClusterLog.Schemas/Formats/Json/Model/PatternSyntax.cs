@@ -96,6 +96,21 @@ internal static partial class PatternSyntax
         @"\s" => Spaces,
         @"\S" => @"\u0000-\u0008\u000E-\u001F!-\u009F\u00A1-\u167F\u1681-\u1FFF\u200B-\u2027\u202A-\u202E"
             + @"\u2030-\u205E\u2060-\u2FFF\u3001-\uFEFE\uFF00-\uFFFF",
+
+        // ECMA-262 lacks these POSIX classes, but Java's validators take them, so schemas have them.
+        @"\p{Alpha}" => "A-Za-z",
+        @"\p{Alnum}" => "0-9A-Za-z",
+        @"\p{Digit}" => "0-9",
+        @"\p{XDigit}" => "0-9A-Fa-f",
+        @"\p{Lower}" => "a-z",
+        @"\p{Upper}" => "A-Z",
+        @"\p{Punct}" => @"!-/:-@\[-`{-~",
+        @"\p{Graph}" => "!-~",
+        @"\p{Print}" => " -~",
+        @"\p{Blank}" => @" \t",
+        @"\p{Space}" => @"\t-\r ",
+        @"\p{Cntrl}" => @"\u0000-\u001F\u007F",
+        @"\p{ASCII}" => @"\u0000-\u007F",
         _ => null,
     };
 
