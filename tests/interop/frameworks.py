@@ -20,8 +20,9 @@ def main() -> None:
     amqp = f"amqp://127.0.0.1:{harness.PORT_BASE + dev_server.AMQP}"
     kafka = f"127.0.0.1:{harness.PORT_BASE + dev_server.KAFKA}"
     registry = f"http://127.0.0.1:{harness.PORT_BASE + dev_server.SCHEMA_REGISTRY}"
+    native = f"127.0.0.1:{harness.PORT_BASE}"
     with dev_server.running():
-        subprocess.run([*harness.launcher(PROGRAM), amqp, kafka, registry], check=True)
+        subprocess.run([*harness.launcher(PROGRAM), amqp, kafka, registry, native], check=True)
 
 
 if __name__ == "__main__":

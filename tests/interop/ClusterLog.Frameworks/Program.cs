@@ -1,9 +1,11 @@
 using ClusterLog.Frameworks;
 
 // Runs applications of RabbitMQ and Kafka frameworks with their default settings. Only the addresses are given.
-if (args is not [var address, var kafka, var registry] || !Uri.TryCreate(address, UriKind.Absolute, out var broker))
+if (args is not [var address, var kafka, var registry, var native]
+    || !Uri.TryCreate(address, UriKind.Absolute, out var broker))
 {
-    Console.Error.WriteLine("Usage: ClusterLog.Frameworks amqp://HOST:PORT KAFKA_HOST:PORT SCHEMA_REGISTRY_URL");
+    Console.Error.WriteLine(
+        "Usage: ClusterLog.Frameworks amqp://HOST:PORT KAFKA_HOST:PORT SCHEMA_REGISTRY_URL NATIVE_HOST:PORT");
     return 2;
 }
 
@@ -15,6 +17,7 @@ if (args is not [var address, var kafka, var registry] || !Uri.TryCreate(address
     ("Wolverine: publish, requests, retries and dead letters", WolverineApplication.RunAsync),
     ("Streamiz: an exactly-once word count that restores its store", _ => StreamizApplication.RunAsync(kafka)),
     ("Confluent's Avro and JSON serializers", _ => SchemaApplication.RunAsync(kafka, registry)),
+    ("The same in the native client", _ => NativeSchemaApplication.RunAsync(native, kafka, registry)),
 ];
 var passed = await Task.WhenAll(applications.Select(async application =>
 {
