@@ -52,6 +52,8 @@ public sealed partial class ConsoleAccessTests(AccessCluster cluster) : IClassFi
         Of("/sns", "Describe Topic sns.b-shop") with { Lists = "b-shop" },
         Of("/sns/view?name=$", "Describe Topic sns.b-shop") with { NotFound = "UnknownTopic" },
         Of("/push", "Describe Subscription b-shop-push") with { Lists = "b-shop" },
+        Of("/schemas", "Read Subject b-shop") with { Lists = "b-shop" },
+        Of("/schemas/view?name=$", "Read Subject b-shop"),
         Of("/settings", "DescribeConfigs Cluster *"),
         Of("/tiering", Describe),
         Of("/backups", Describe),

@@ -7,11 +7,11 @@ const avro = (...fields) =>
 test('register and compare versions, then produce, search and read Avro records', async ({ page, cluster, logIn }) => {
   const dialog = page.getByRole('dialog');
   const title = page.getByRole('heading', { level: 1 });
-  await post(cluster, 'topics', { name: 'parcels', partitions: 1 });
+  await post(cluster, 'topics', { name: 'pallets', partitions: 1 });
   await logIn('/schemas');
   await submit(page, {}, 'Register schema');
-  await submit(dialog, { Subject: 'parcels-value', Schema: avro() }, 'Register');
-  await expect(title).toHaveText('parcels-value');
+  await submit(dialog, { Subject: 'pallets-value', Schema: avro() }, 'Register');
+  await expect(title).toHaveText('pallets-value');
 
   await submit(page, {}, 'Register version');
   await submit(dialog, { Schema: avro({ name: 'city', type: 'string' }) }, 'Check compatibility');
@@ -25,24 +25,24 @@ test('register and compare versions, then produce, search and read Avro records'
   await screenshot(page, 'schema-diff');
 
   await page.getByRole('link', { name: 'Open topic' }).click();
-  await expect(title).toHaveText('parcels');
-  await expect(page.getByRole('group', { name: 'Schemas' })).toContainText('parcels-value');
+  await expect(title).toHaveText('pallets');
+  await expect(page.getByRole('group', { name: 'Schemas' })).toContainText('pallets-value');
   await submit(page, {}, 'Produce record');
   await submit(dialog, { Value: '{"weight":"heavy"}' }, 'Produce');
   await expect(dialog.getByRole('alert')).toContainText('weight');
   await screenshot(page, 'schema-produce');
   await submit(dialog, { Value: '{"weight":4711,"city":"Köln"}' }, 'Produce');
   await expect(dialog).toBeHidden();
-  await post(cluster, 'topics/parcels/records', { records: [{ value: 'other' }] });
+  await post(cluster, 'topics/pallets/records', { records: [{ value: 'other' }] });
 
-  await page.goto('/topics/view?name=parcels&text=4711');
+  await page.goto('/topics/view?name=pallets&text=4711');
   await expect(page.locator('td.value')).toHaveText(['{"weight":4711,"city":"Köln"}']);
   await row(page, '4711').getByRole('button').click();
-  const link = page.getByRole('group', { name: 'Value' }).getByRole('link', { name: 'parcels-value, version 2' });
+  const link = page.getByRole('group', { name: 'Value' }).getByRole('link', { name: 'pallets-value, version 2' });
   await expect(link).toBeVisible();
   await screenshot(page, 'schema-record');
   await link.click();
-  await expect(title).toHaveText('parcels-value');
+  await expect(title).toHaveText('pallets-value');
 });
 
 test('a subject with any characters can be configured and deleted', async ({ page, logIn }) => {
