@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ClusterLog.Protocol.Schemas;
 using Confluent.Kafka;
 
 namespace ClusterLog.Client.Confluent;
@@ -84,7 +85,7 @@ public static class ConfluentRecords
         ArgumentNullException.ThrowIfNull(serializer);
 
         // Headers copied from a consumed record can name its schema, which readers would prefer to the new id.
-        var idHeader = component == MessageComponentType.Key ? "__key_schema_id" : "__value_schema_id";
+        var idHeader = component == MessageComponentType.Key ? SchemaPayload.KeyHeader : SchemaPayload.ValueHeader;
         var headers = ToKafka(record.Headers ?? []);
         headers.Remove(idHeader);
         var bytes = data is null
