@@ -21,6 +21,7 @@ public class LogEventTests
         ["ClusterLog.Aws"] = (9200, 9299),
         ["ClusterLog.Backup"] = (9300, 9399),
         ["ClusterLog.SchemaRegistry"] = (9400, 9499),
+        ["ClusterLog.Links"] = (9500, 9599),
     };
 
     private static readonly LogEvent[] Events = SourceFile.All.SelectMany(Find).ToArray();

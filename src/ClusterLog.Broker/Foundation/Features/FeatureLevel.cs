@@ -44,6 +44,7 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// 26     batches stored in Kafka's record format; the limit of replicas per broker
 /// 27     bundles of Raft messages between peers; paused subscriptions and groups
 /// 28     the schema registry, ACLs on subjects, and schema validation on topics
+/// 29     links and mirror topics
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -142,6 +143,9 @@ internal static class FeatureLevel
     /// <summary>Enables the schema registry and schema validation.</summary>
     public const int Schemas = 28;
 
+    /// <summary>Enables links to other clusters, and their mirror topics.</summary>
+    public const int Links = 29;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, Schemas);
+    public static FeatureLevels Spoken { get; } = new(First, Links);
 }

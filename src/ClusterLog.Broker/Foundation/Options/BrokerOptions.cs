@@ -130,6 +130,8 @@ internal sealed class BrokerOptions
 
     public PushSettings Push { get; } = new();
 
+    public LinkSettings Links { get; } = new();
+
     public WebSettings Web { get; } = new();
 
     /// <summary>Lets the hosting process add middleware and routes, which health checks and metrics bypass. Not a setting.</summary>

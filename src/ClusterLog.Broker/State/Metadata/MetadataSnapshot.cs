@@ -79,6 +79,10 @@ internal sealed record MetadataSnapshot
     /// <summary>The schema registry.</summary>
     public SchemaStore Schemas { get; init; } = SchemaStore.Empty;
 
+    /// <summary>The links to other clusters, by name.</summary>
+    public ImmutableSortedDictionary<string, LinkInfo> Links { get; init; } =
+        ImmutableSortedDictionary.Create<string, LinkInfo>(StringComparer.Ordinal);
+
     /// <summary>The latest catalog updates, oldest first, by which retries are recognized.</summary>
     public ImmutableList<(long Id, long Version)> CatalogUpdates { get; init; } = [];
 

@@ -120,6 +120,12 @@ internal sealed record TopicConfig
     /// <summary>Set until a restore finishes. Clients cannot read or write the topic, and retention waits.</summary>
     public bool IsRestoring { get; init; }
 
+    /// <summary>The link that copies into the topic, until its promotion; otherwise empty. Read-only.</summary>
+    public string MirrorLink { get; init; } = "";
+
+    /// <summary>Whether only a link writes to the topic.</summary>
+    public bool IsMirror => MirrorLink.Length > 0;
+
     /// <summary>Whether records go once all subscriptions are done with them.</summary>
     public bool DeletesAcked => Cleanup.Has(CleanupPolicy.Acked);
 

@@ -191,6 +191,17 @@ internal static class TopicDescriptors
         IsListed = _ => false,
     };
 
+    public static readonly Setting<TopicConfig, string> MirrorLink = new(
+        "mirror.link",
+        new TextType(static _ => null),
+        config => config.MirrorLink,
+        (config, value) => config with { MirrorLink = value })
+    {
+        Level = FeatureLevel.Links,
+        IsReadOnly = true,
+        IsListed = config => config.IsMirror,
+    };
+
     public static readonly KafkaValuesDescriptor KafkaValues = new();
 
     /// <summary>The stored layout. A new setting is a new group at the end.</summary>
@@ -217,7 +228,8 @@ internal static class TopicDescriptors
             SchemaDescriptors.ValueValidation,
             SchemaDescriptors.ValueSubject,
             SchemaDescriptors.KeyValidation,
-            SchemaDescriptors.KeySubject));
+            SchemaDescriptors.KeySubject),
+        new(MirrorLink));
 
     private static int LevelOfRetention(long limit) => limit == 0 ? FeatureLevel.KafkaTools : FeatureLevel.First;
 }

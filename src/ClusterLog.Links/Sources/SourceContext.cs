@@ -1,0 +1,8 @@
+using ClusterLog.Broker.Services;
+using ClusterLog.Protocol.Links;
+
+namespace ClusterLog.Links.Sources;
+
+/// <summary>What a source needs to connect.</summary>
+/// <param name="Services">Those of the broker that runs the link.</param>
+internal sealed record SourceContext(LinkDefinition Definition, LinkSecrets Secrets, ClientServices Services);
