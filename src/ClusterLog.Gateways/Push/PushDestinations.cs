@@ -28,37 +28,19 @@ internal sealed class PushDestinations(DestinationList allowed, string? caFile =
     }
 
     /// <summary>A handler without redirects, proxies or cookies, whose every connection is checked.</summary>
-    public SocketsHttpHandler CreateHandler() => new()
+    public SocketsHttpHandler CreateHandler()
     {
-        AllowAutoRedirect = false,
-        UseProxy = false,
-        UseCookies = false,
-        SslOptions = _trust.CreateOptions(),
-        ConnectTimeout = TimeSpan.FromSeconds(10),
-        PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-        ConnectCallback = async (context, token) => await FindAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, token) is [_, ..] addresses
-            ? await Dial(addresses, context.DnsEndPoint.Port, token)
-            : throw new IOException("The destination is not in Push.AllowedDestinations."),
-    };
-
-    private async Task<IPAddress[]> FindAsync(string host, int port, CancellationToken cancellationToken)
-    {
-        IPAddress[] found = !allowed.MayAllow(host, port) ? [] : IPAddress.TryParse(host, out var literal) ? [literal] : await Resolve(host, cancellationToken);
-        return Array.FindAll(found, address => allowed.Allows(host, port, address));
+        var handler = CheckedConnections.CreateHandler(async (context, token) =>
+            await FindAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, token) is [_, ..] addresses
+                ? await Dial(addresses, context.DnsEndPoint.Port, token)
+                : throw new IOException("The destination is not in Push.AllowedDestinations."));
+        handler.SslOptions = _trust.CreateOptions();
+        return handler;
     }
 
-    private static async Task<Stream> DialAsync(IPAddress[] addresses, int port, CancellationToken cancellationToken)
-    {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(addresses, port, cancellationToken);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
+    private Task<IPAddress[]> FindAsync(string host, int port, CancellationToken cancellationToken) =>
+        CheckedConnections.FindAsync(allowed, host, port, Resolve, cancellationToken);
+
+    private static async Task<Stream> DialAsync(IPAddress[] addresses, int port, CancellationToken cancellationToken) =>
+        new NetworkStream(await CheckedConnections.DialAsync(addresses, port, cancellationToken), ownsSocket: true);
 }

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace ClusterLog.Protocol.Transports;
 
-/// <summary>The stream below a <see cref="StreamLayer"/>. It owns neither its input nor its socket.</summary>
+/// <summary>The stream below a <see cref="StreamLayer"/>. By default it owns neither its input nor its socket.</summary>
 /// <param name="input">The bytes received from the socket.</param>
 /// <param name="socket">Written directly, so a completed write has reached the operating system.</param>
 internal sealed class RawStream(Stream input, Socket socket) : Stream
@@ -15,6 +15,9 @@ internal sealed class RawStream(Stream input, Socket socket) : Stream
 
     /// <summary>While true, reads continue on the thread pool, so public-key operations do not stall a socket thread.</summary>
     public bool IsHandshaking { get; set; } = true;
+
+    /// <summary>Whether disposing it disposes its input, for a layer that is used without its transport.</summary>
+    public bool OwnsInput { get; set; }
 
     public override bool CanRead => true;
 
@@ -72,6 +75,16 @@ internal sealed class RawStream(Stream input, Socket socket) : Stream
     public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
 
     public override void SetLength(long value) => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing && OwnsInput)
+        {
+            input.Dispose();
+        }
+
+        base.Dispose(disposing);
+    }
 
     private async ValueTask<int> ReadAndYieldAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {

@@ -23,6 +23,15 @@ internal sealed record TlsFiles(string? CaFile, string? CertificateFile, string?
             certificate is null ? null : ParseIdentity(certificate, key, password is null ? null : Decode(password).Split('\r', '\n')[0]));
     }
 
+    /// <summary>Parses PEM text in place of the files, whose paths then only name it in errors. Empty: none.</summary>
+    /// <exception cref="IOException">A text is invalid.</exception>
+    public TlsSnapshot Parse(string ca, string certificate, string key) => new(
+        Digest: "",
+        ca.Length == 0 ? null : ParseCertificates(CaFile, Encoding.UTF8.GetBytes(ca)),
+        certificate.Length == 0
+            ? null
+            : ParseIdentity(Encoding.UTF8.GetBytes(certificate), Encoding.UTF8.GetBytes(key), password: null));
+
     private static byte[]? Read(string? path)
     {
         if (string.IsNullOrEmpty(path))
