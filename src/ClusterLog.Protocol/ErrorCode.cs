@@ -365,4 +365,8 @@ public enum ErrorCode : short
     /// <summary>The schema registry or the subject has reached its limit.</summary>
     /// <remarks>Permanently delete unused versions.</remarks>
     SchemaRegistryFull = 195,
+
+    /// <summary>The topic is a mirror, so only its link can write to it or delete its records.</summary>
+    /// <remarks>Write to the source, or run <c>clusterlog link promote</c>.</remarks>
+    ReadOnlyMirror = 200,
 }

@@ -96,6 +96,7 @@ public static class ErrorCodes
             [ErrorCode.SchemaReferenced] = (false, "another schema references the version"),
             [ErrorCode.InvalidSubject] = (false, "the subject's name is invalid"),
             [ErrorCode.SchemaRegistryFull] = (false, "the schema registry is full"),
+            [ErrorCode.ReadOnlyMirror] = (false, "the topic is a read-only mirror"),
         }.ToFrozenDictionary();
 
     /// <summary>

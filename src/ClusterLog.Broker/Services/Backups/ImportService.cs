@@ -164,15 +164,11 @@ internal sealed class ImportService(ClientServices services)
             : throw new BrokerException(ErrorCode.InvalidArgument, $"{key.Topic}/{key.Partition} is not being restored.");
     }
 
-    // A batch that cannot be applied would stop every replica.
     private static void Validate(ReadOnlySpan<byte> batch, PartitionInfo target)
     {
         _ = RecordBatchHeader.TryRead(batch, out var header);
-        var problem = RecordBatchValidator.ValidateStored(batch) is { IsValid: false } invalid ? invalid.Message
-            : header.Attributes.IsControl ? "it is a transaction marker"
-            : header.Attributes.IsKafka ? "it has record format 1, and backups hold only native batches"
-            : DeliveryBlock.TryRead(batch, header, out _, out var unreadable) ? null
-            : unreadable;
+        var problem = PartitionImport.FindProblem(batch, header)
+            ?? (header.Attributes.IsKafka ? "it has record format 1, and backups hold only native batches" : null);
         if (problem is not null)
         {
             throw new BrokerException(ErrorCode.InvalidBatch, $"The batch at offset {header.BaseOffset} of {target} is invalid: {problem}.");

@@ -71,7 +71,9 @@ internal sealed record PartitionInfo(
     /// have them from the first record on once that has changed.
     /// </summary>
     public ImmutableArray<SubscriptionInfo> ServedSubscriptions =>
-        IsDurabilityPending || Config.IsRestoring || Config.RefuseQueues() is not null ? [] : Subscriptions;
+        IsDurabilityPending || Config.IsRestoring || Config.IsMirror || Config.RefuseQueues() is not null
+            ? []
+            : Subscriptions;
 
     /// <summary>
     /// The metadata entry as of which <see cref="Subscriptions"/> are all there are: one that is not among them, and has no higher
@@ -118,6 +120,11 @@ internal sealed record PartitionInfo(
     /// <summary>The replica that runs on a broker: one that is to be there, or one that is leaving; else none.</summary>
     public ReplicaId RunningOn(int broker) =>
         Find(Replicas, broker) is { IsNone: false } placed ? placed : Find(Leaving, broker);
+
+    /// <summary>The message of <see cref="ErrorCode.ReadOnlyMirror"/>.</summary>
+    public string DescribeReadOnly() =>
+        $"Topic \"{Topic}\" is a read-only mirror of link \"{Config.MirrorLink}\". Write to its source, "
+        + $"or run \"clusterlog link promote {Config.MirrorLink}\".";
 
     public override string ToString() => $"{Topic}/{Partition}";
 

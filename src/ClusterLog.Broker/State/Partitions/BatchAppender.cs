@@ -50,7 +50,8 @@ internal sealed class BatchAppender
             return;
         }
 
-        if ((work.MessageIds is not null || _partition.ExistingMessageIds is not null) && !IsReadyFor(work))
+        var usesMessageIds = work.MessageIds is not null || _partition.ExistingMessageIds is not null;
+        if (!_partition.Admits(work) || (usesMessageIds && !IsReadyFor(work)))
         {
             return;
         }

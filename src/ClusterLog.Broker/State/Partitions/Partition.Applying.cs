@@ -38,7 +38,8 @@ internal sealed partial class Partition
                 $"{Address}: the {batch.Length} bytes of entry {entry.Index} are not a record batch.");
         }
 
-        CountArrivals(header.Attributes.IsControl ? 0 : header.OffsetCount, header.MaxTimestamp);
+        var isGap = WasCreatedEmpty(batch, header);
+        CountArrivals(header.Attributes.IsControl || isGap ? 0 : header.OffsetCount, header.MaxTimestamp);
         Span<byte> identity = stackalloc byte[CompactedBatch.IdentityBytes];
         var producedBytes = CompactedBatch.WriteIdentity(batch, header, identity);
         SizeBytes += producedBytes;
@@ -51,7 +52,7 @@ internal sealed partial class Partition
         {
             DeliveriesFrom = Math.Min(DeliveriesFrom, entry.BaseOffset);
         }
-        else if (Records.Empty is { } empty && WasCreatedEmpty(batch, header))
+        else if (Records.Empty is { } empty && isGap)
         {
             empty.Append(entry.BaseOffset, entry.NextOffset, header.OffsetCount);
         }
@@ -68,7 +69,7 @@ internal sealed partial class Partition
     }
 
     // Not by its record count: a replica may get a batch that compaction has emptied, where others got the full one.
-    private static bool WasCreatedEmpty(ReadOnlySpan<byte> batch, in RecordBatchHeader header) =>
+    public static bool WasCreatedEmpty(ReadOnlySpan<byte> batch, in RecordBatchHeader header) =>
         header.Attributes.IsCompacted
             ? CompactedBatch.OriginalCrc(batch) == 0 && CompactedBatch.OriginalLength(batch) == CompactedBatch.RecordsAt
             : header.Crc == 0 && batch.Length == CompactedBatch.RecordsAt;
@@ -124,9 +125,7 @@ internal sealed partial class Partition
         switch (PartitionCommandCodec.Decode(entry.Payload, out var error))
         {
             case TrimCommand trim:
-                Trimmer.Apply(trim);
-                Transactions?.TrimTo(Math.Min(Trimmer.KeptFrom, MessageIdsFrom));
-                Records.Empty?.TrimTo(StartOffset);
+                ApplyTrim(trim);
                 break;
             case CleanedCommand cleaned:
                 Tombstones.Apply(cleaned);
@@ -173,6 +172,13 @@ internal sealed partial class Partition
             case ImportCommand import:
                 ApplyImport(import);
                 break;
+            case MirroredCommand mirrored:
+                Mirror.Apply(mirrored);
+                ApplyTrim(new TrimCommand(mirrored.StartOffset));
+                break;
+            case MirrorFenceCommand fence:
+                Mirror.Apply(fence);
+                break;
             case UploadedCommand uploaded:
                 Trimmer.Apply(uploaded);
                 break;
@@ -203,6 +209,13 @@ internal sealed partial class Partition
                 throw new InvalidDataException(
                     $"{Address}: entry {entry.Index} is not a command that this version supports: {error}");
         }
+    }
+
+    private void ApplyTrim(TrimCommand trim)
+    {
+        Trimmer.Apply(trim);
+        Transactions?.TrimTo(Math.Min(Trimmer.KeptFrom, MessageIdsFrom));
+        Records.Empty?.TrimTo(StartOffset);
     }
 
     private void ApplyImport(ImportCommand import)

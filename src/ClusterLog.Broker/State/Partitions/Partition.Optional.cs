@@ -7,12 +7,13 @@ using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Partitions;
 
-/// <content>The state that is created on first use: queues, message ids and transactions.</content>
+/// <content>The state that is created on first use: queues, message ids, transactions and mirroring.</content>
 internal sealed partial class Partition
 {
     private PartitionQueues? _queues;
     private ArrivalRate? _arrivals;
     private MessageIdIndex? _messageIds;
+    private PartitionMirror? _mirror;
 
     /// <summary>
     /// The offset of the first batch that says how its records are to be delivered, or is part of a transaction; <see cref="long.MaxValue"/>
@@ -64,6 +65,9 @@ internal sealed partial class Partition
     /// <inheritdoc cref="BatchAppender.Producers"/>
     public ProducerTable Producers => _appender.Producers;
 
+    /// <summary>Created on first use.</summary>
+    public PartitionMirror Mirror => _mirror ??= new PartitionMirror(this);
+
     /// <summary>Null until the first transaction.</summary>
     public PartitionTransactions? Transactions { get; private set; }
 
@@ -76,6 +80,9 @@ internal sealed partial class Partition
     public AbortedOffsets Aborted => Transactions?.Aborted ?? default;
 
     public TransactionResult LastTransactionResult => Transactions!.LastResult;
+
+    /// <inheritdoc cref="PartitionMirror.Admits"/>
+    public bool Admits(Proposal write) => (_mirror is null && !Address.Config.IsMirror) || Mirror.Admits(write);
 
     public void Propose(Proposal proposal, ParticipantCommand command) => (Transactions ??= new()).Propose(this, proposal, command);
 
@@ -101,6 +108,14 @@ internal sealed partial class Partition
         if (DeliveriesFrom < HighWatermark)
         {
             Queues.Priorities.AddUnknown(HighWatermark);
+        }
+    }
+
+    private void RestoreMirror(MirrorProgress? progress)
+    {
+        if (progress is not null || _mirror is not null)
+        {
+            Mirror.Progress = progress;
         }
     }
 

@@ -182,6 +182,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
             Holds = Trimmer.Holds.IsEmpty ? null : Trimmer.Holds,
             AppendTimes = Ages.Times,
             Empty = Records.Empty,
+            Mirror = _mirror?.Progress,
             Transactions = Transactions is { Ledger.IsEmpty: false } used ? used : null,
         });
 
@@ -202,6 +203,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         (Transactions, Records.Empty) = (state.Transactions, state.Empty);
         RestoreQueues(state.Queues);
         RestoreMessageIds(state.MessageIds);
+        RestoreMirror(state.Mirror);
         (Ages.Times, Delays) = (state.AppendTimes, new DelayIndex(this));
         state.Producers.Capacity = _appender.Producers.Capacity;
         _appender.Restore(state.Producers);

@@ -6,7 +6,9 @@ using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Partitions;
 
-/// <summary>Appends a backup's batches and state on a partition's leader. Any call may be repeated.</summary>
+/// <summary>
+/// Appends another cluster's batches at their offsets, for a restore or a mirror. Any call may be repeated.
+/// </summary>
 internal static class PartitionImport
 {
     /// <param name="proposal">Completes when everything is committed.</param>
@@ -57,13 +59,20 @@ internal static class PartitionImport
         }
     }
 
-    private static bool TryAppend(Partition partition, Proposal proposal, Memory<byte> batch, in RecordBatchHeader header)
+    /// <summary>Why a batch must not be appended, or null. One that cannot be applied would stop every replica.</summary>
+    public static string? FindProblem(ReadOnlySpan<byte> batch, in RecordBatchHeader header) =>
+        RecordBatchValidator.ValidateStored(batch) is { IsValid: false } invalid ? invalid.Message
+        : header.Attributes.IsControl ? "it is a transaction marker"
+        : header.RecordCount > 0 && Partition.WasCreatedEmpty(batch, header) ? "it has records, but is marked as a gap"
+        : DeliveryBlock.TryRead(batch, header, out _, out var unreadable) ? null
+        : unreadable;
+
+    /// <summary>Proposes a batch that starts at the log's end. If the log refuses it, fails the proposal.</summary>
+    public static bool TryAppend(Partition partition, Proposal proposal, Memory<byte> batch, in RecordBatchHeader header)
     {
         var replica = partition.Replica;
-
-        // Producer ids of the old cluster may be issued again in this one.
-        (header with { Term = replica.Term.Value, ProducerId = -1, ProducerEpoch = -1, BaseSequence = -1 }).Write(batch.Span);
-        RecordBatchHeader.Seal(batch.Span);
+        RemoveProducer(batch.Span, header);
+        RecordBatchHeader.PatchTerm(batch.Span, replica.Term.Value);
         var append = new UnattendedProposal { DeadlineMilliseconds = proposal.DeadlineMilliseconds };
         partition.Ages.OnAppending(header.BaseOffset, header.MaxTimestamp);
         replica.Propose(append, EntryKind.Data, header.OffsetCount, header.MaxTimestamp, batch);
@@ -76,7 +85,7 @@ internal static class PartitionImport
     }
 
     // Records stay on disk while their message ids count, and the ids of the whole history would count as new.
-    private static void ExpireMessageIds(Partition partition, Proposal proposal) => partition.Replica.Propose(
+    public static void ExpireMessageIds(Partition partition, Proposal proposal) => partition.Replica.Propose(
         new UnattendedProposal { DeadlineMilliseconds = proposal.DeadlineMilliseconds },
         EntryKind.Command,
         offsetCount: 0,
@@ -84,11 +93,25 @@ internal static class PartitionImport
         new MessageIdClockCommand(ClockMs: 0, KeepMs: 0).Encode());
 
     // A deposed leader lacks what its successor has imported, so only a confirmed leader reports a gap.
-    private static void Refuse(Partition partition, Proposal proposal, string reason) => partition.Replica.RequestRead(
+    public static void Refuse(Partition partition, Proposal proposal, string reason) => partition.Replica.RequestRead(
         new ConfirmedRefusal(proposal, $"{partition.Address} ends at {partition.Replica.Log.NextOffset}; {reason}.")
         {
             DeadlineMilliseconds = proposal.DeadlineMilliseconds,
         });
+
+    // Producer ids of the other cluster may be issued again in this one. The CRC for Kafka consumers covers no id.
+    private static void RemoveProducer(Span<byte> batch, in RecordBatchHeader header)
+    {
+        if (header.IsIdempotent)
+        {
+            var covered = batch[RecordBatchHeader.LengthAt..RecordBatchHeader.Size];
+            var shift = new ChecksumShift(batch.Length - RecordBatchHeader.Size);
+            var restCrc = shift.Toggle(covered, header.Crc);
+            var anonymous = header with { ProducerId = -1, ProducerEpoch = -1, BaseSequence = -1 };
+            anonymous.Write(batch);
+            (anonymous with { Crc = shift.Toggle(covered, restCrc) }).Write(batch);
+        }
+    }
 
     private sealed class ConfirmedRefusal(Proposal proposal, string reason) : PendingRead
     {

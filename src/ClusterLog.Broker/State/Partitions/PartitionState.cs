@@ -51,4 +51,7 @@ internal readonly record struct PartitionState(
 
     /// <summary>Null before the partition's <see cref="TrackEmptyCommand"/>.</summary>
     public EmptyOffsets? Empty { get; init; }
+
+    /// <summary>Null unless the partition is or was a mirror.</summary>
+    public MirrorProgress? Mirror { get; init; }
 }

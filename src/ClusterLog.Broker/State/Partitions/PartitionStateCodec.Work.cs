@@ -61,6 +61,12 @@ internal static partial class PartitionStateCodec
         }
 
         state.Empty?.Write(ref writer);
+        if (state.Empty is null && count > FieldCountWithEmpty)
+        {
+            writer.WriteNil();
+        }
+
+        state.Mirror?.Write(ref writer);
     }
 
     private static PartitionState ReadWhatIsWork(ref WireReader reader, int count, PartitionState state, ref int known)
@@ -131,8 +137,15 @@ internal static partial class PartitionStateCodec
 
         if (count >= FieldCountWithEmpty)
         {
-            state = state with { Empty = EmptyOffsets.Read(ref reader, state.HighWatermark) };
+            var isNone = count > FieldCountWithEmpty && reader.TryReadNil();
+            state = state with { Empty = isNone ? null : EmptyOffsets.Read(ref reader, state.HighWatermark) };
             known = FieldCountWithEmpty;
+        }
+
+        if (count >= FieldCountWithMirror)
+        {
+            state = state with { Mirror = MirrorProgress.Read(ref reader, state.HighWatermark) };
+            known = FieldCountWithMirror;
         }
 
         return state;

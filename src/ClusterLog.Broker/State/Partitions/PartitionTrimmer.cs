@@ -60,7 +60,7 @@ internal sealed class PartitionTrimmer(Partition partition)
         {
             work.Complete();
         }
-        else
+        else if (partition.Admits(work))
         {
             ProposeStart(work, work.StartOffset);
         }

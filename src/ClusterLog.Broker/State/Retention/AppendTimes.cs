@@ -26,6 +26,34 @@ internal sealed class AppendTimes(long trackedFrom)
         }
     }
 
+    /// <summary>Adds a mark, or replaces the last one if that is of the same second.</summary>
+    public void AddOrExtend(long end, long at)
+    {
+        if (_marks is [.., var last] && last.At / 1000 == at / 1000)
+        {
+            _marks[^1] = (end, Math.Max(last.At, at));
+        }
+        else
+        {
+            Add(end, at);
+        }
+    }
+
+    /// <summary>
+    /// For a promoted mirror, whose source kept records that are older than the cutoff. Each stays for as long again
+    /// as it is overdue, and at most as long as a new record.
+    /// </summary>
+    public void DeferExpired(long cutoff, long now)
+    {
+        for (var i = 0; i < _marks.Count; i++)
+        {
+            if (_marks[i] is var (end, at) && at < cutoff)
+            {
+                _marks[i] = (end, Math.Min(now, cutoff + (cutoff - at)));
+            }
+        }
+    }
+
     /// <summary>Drops the marks of deleted records.</summary>
     public void TrimTo(long start) => _marks.RemoveRange(0, IndexOf(start));
 

@@ -39,7 +39,9 @@ internal sealed class RecordAges(IRetentionHost partition)
     public bool IsTracking => IsNeeded && Replica.Services.FeatureLevel() >= FeatureLevel.Safeguards;
 
     // Tracking continues when the limit is removed: after a gap, old records would look new.
-    private bool IsNeeded => _shortestLimit != Never || _hasBackdated || Times is not null;
+    // A mirror gets its marks with the copied records.
+    private bool IsNeeded =>
+        (_shortestLimit != Never || _hasBackdated || Times is not null) && !partition.Address.Config.IsMirror;
 
     private long TrackedFrom => Times?.TrackedFrom ?? _appended.First;
 

@@ -1,0 +1,25 @@
+using ClusterLog.Protocol.Batches;
+
+namespace ClusterLog.Broker.State.Partitions;
+
+/// <summary>All committed records that a source has from one offset up to another, ready to be appended.</summary>
+/// <param name="Batches">
+/// Valid, ascending and within the range, with gaps anywhere. Those that the log takes are replaced by empty ones.
+/// </param>
+/// <param name="StartOffset">The mirror is trimmed to this offset.</param>
+/// <param name="Checkpoint">As of <paramref name="NextOffset"/>, or <see cref="MirrorCheckpoint.None"/>.</param>
+internal sealed record CopiedRange(
+    long From, Memory<byte>[] Batches, long NextOffset, long StartOffset, MirrorCheckpoint Checkpoint)
+{
+    /// <summary>An empty batch for the start of a gap. It covers at most <see cref="int.MaxValue"/> offsets.</summary>
+    public static byte[] EmptyBatch(long first, long end, long timestamp) => TransactionMarker.Empty(new()
+    {
+        BaseOffset = first,
+        LastOffsetDelta = (int)Math.Min(end - first, int.MaxValue) - 1,
+        BaseTimestamp = timestamp,
+        MaxTimestamp = timestamp,
+        ProducerId = -1,
+        ProducerEpoch = -1,
+        BaseSequence = -1,
+    });
+}

@@ -1,0 +1,103 @@
+using ClusterLog.Broker.Foundation.Clocks;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Protocol.Batches;
+
+namespace ClusterLog.Broker.State.Partitions;
+
+/// <summary>Proposes the batches of one <see cref="CopiedRange"/>, and empty batches for its gaps.</summary>
+/// <param name="proposal">Is failed if the log refuses an entry.</param>
+/// <param name="isHistory">
+/// Whether the mirror has never caught up. History ages by its timestamps, and later records from their copy.
+/// </param>
+internal struct MirrorAppender(Partition partition, Proposal proposal, bool isHistory)
+{
+    private long _newestMs = partition.Ages.Times?.Marks is [.., var last] ? last.At : 0;
+    private bool _hasRecords;
+    private bool _hasExpiredIds;
+    private bool _tracksEmpty;
+
+    /// <summary>The time from which the appended records age; 0 if there are none, or the clock is unchecked.</summary>
+    public readonly long AgesFromMs => !_hasRecords || Clock.Trust < ClockTrust.Bounded ? 0
+        : Math.Max(1, isHistory ? Math.Min(_newestMs, Clock.LatestMs) : Clock.LatestMs);
+
+    private readonly long End => partition.Replica.Log.NextOffset;
+
+    private readonly ClusterClock Clock => partition.Replica.Services.Clock;
+
+    /// <summary>The range must start at or before the log's end. What the log has of it is skipped.</summary>
+    public bool TryAppend(CopiedRange range)
+    {
+        var (batches, gapTimestamp) = (range.Batches, _newestMs);
+        for (var i = 0; i < batches.Length; i++)
+        {
+            // A batch without records becomes part of a gap.
+            _ = RecordBatchHeader.TryRead(batches[i].Span, out var header);
+            if (header.NextOffset <= End || header.RecordCount == 0)
+            {
+                continue;
+            }
+
+            if (header.BaseOffset < End)
+            {
+                PartitionImport.Refuse(partition, proposal, $"the batch starts at {header.BaseOffset}");
+                return false;
+            }
+
+            ExpireMessageIdsBefore(header);
+            if (!TryFillTo(header.BaseOffset, header.BaseTimestamp)
+                || !PartitionImport.TryAppend(partition, proposal, batches[i], header))
+            {
+                return false;
+            }
+
+            (batches[i], gapTimestamp, _hasRecords) = (default, header.MaxTimestamp, true);
+        }
+
+        ExpireMessageIds();
+        return TryFillTo(range.NextOffset, gapTimestamp);
+    }
+
+    private bool TryFillTo(long offset, long timestamp)
+    {
+        if (End < offset && !_tracksEmpty)
+        {
+            _tracksEmpty = true;
+            TrackEmptyCommand.ProposeBefore(partition, proposal);
+        }
+
+        while (End < offset)
+        {
+            var batch = CopiedRange.EmptyBatch(End, offset, timestamp);
+            _ = RecordBatchHeader.TryRead(batch, out var header);
+            if (!PartitionImport.TryAppend(partition, proposal, batch, header))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    // The command expires all earlier ids, so it goes between the last old batch and the first recent one.
+    private void ExpireMessageIdsBefore(in RecordBatchHeader next)
+    {
+        _newestMs = Math.Max(_newestMs, next.MaxTimestamp);
+        if (isHistory && _newestMs < partition.UnixNow - partition.Address.Config.DeduplicationMs)
+        {
+            _hasExpiredIds |= next.Attributes.HasDeliveries;
+        }
+        else
+        {
+            ExpireMessageIds();
+        }
+    }
+
+    private void ExpireMessageIds()
+    {
+        if (_hasExpiredIds)
+        {
+            _hasExpiredIds = false;
+            PartitionImport.ExpireMessageIds(partition, proposal);
+        }
+    }
+}

@@ -1,0 +1,147 @@
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Retention;
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.State.Partitions;
+
+/// <summary>
+/// Decides who may write to a partition that is or was a mirror. Owned by the group's shard.
+/// </summary>
+/// <remarks>
+/// Invariant: every replica's log is copied entries, then a fence, then produced entries. A serving leader has applied
+/// all entries of earlier terms, so its applied state and its own proposals tell it whether the log has a fence.
+/// </remarks>
+internal sealed class PartitionMirror(Partition partition)
+{
+    // The terms in which this replica last proposed a copy and a fence.
+    private Term? _copiedIn;
+    private Term? _fencedIn;
+
+    /// <summary>Replicated; null before the first command.</summary>
+    public MirrorProgress? Progress { get; set; }
+
+    public MirrorPosition Position
+    {
+        get
+        {
+            var (isFenced, offset, checkpoint) = Progress ?? MirrorProgress.Initial;
+            var end = isFenced ? offset : partition.HighWatermark;
+
+            // Batches may commit without their command. An older mark would make the source seem truncated.
+            var mark = offset == end ? checkpoint.Mark : MirrorCheckpoint.NoMark;
+            return new(Math.Min(partition.StartOffset, end), end, isFenced, checkpoint with { Mark = mark });
+        }
+    }
+
+    private Replica Replica => partition.Replica;
+
+    private bool HasFenceInLog => Progress is { IsFenced: true } || _fencedIn == Replica.Term;
+
+    /// <summary>On a serving leader: appends what the log lacks of a range, then trims and stores the checkpoint.</summary>
+    /// <param name="proposal">Completes when all of that is committed.</param>
+    public void Append(Proposal proposal, CopiedRange range)
+    {
+        if (HasFenceInLog || !partition.Address.Config.IsMirror)
+        {
+            proposal.Fail(ErrorCode.ProducerFenced, $"{partition.Address} is fenced, so it takes no more copies.");
+            return;
+        }
+
+        if (range.From > Replica.Log.NextOffset)
+        {
+            PartitionImport.Refuse(partition, proposal, $"the copy starts at {range.From}");
+            return;
+        }
+
+        _copiedIn = Replica.Term;
+        var appender = new MirrorAppender(partition, proposal, isHistory: Position.Checkpoint.CaughtUpAtMs <= 0);
+        if (!appender.TryAppend(range))
+        {
+            return;
+        }
+
+        // The checkpoint of a late or repeated call may describe an earlier end.
+        var checkpoint = range.NextOffset == Replica.Log.NextOffset ? range.Checkpoint : MirrorCheckpoint.None;
+        var isStored = checkpoint == MirrorCheckpoint.None || checkpoint == Position.Checkpoint;
+        var start = Math.Min(range.StartOffset, Replica.Log.NextOffset);
+        if (isStored && start <= partition.StartOffset && range.NextOffset <= partition.HighWatermark)
+        {
+            proposal.Complete();
+            return;
+        }
+
+        Propose(proposal, new MirroredCommand(Math.Max(0, start), appender.AgesFromMs, checkpoint).Encode());
+    }
+
+    /// <summary>On a serving leader: ends the copy. May be repeated.</summary>
+    public void Fence(Proposal proposal, MirrorCheckpoint checkpoint)
+    {
+        if (Progress is { IsFenced: true })
+        {
+            proposal.Complete();
+            return;
+        }
+
+        var config = partition.Address.Config;
+        var now = Math.Max(0, Replica.Services.Clock.LatestMs);
+        var cutoff = Excess.CutoffOf(config.HasRetention ? Excess.LimitOf(config.RetentionMs) : 0, now);
+        Propose(proposal, new MirrorFenceCommand(now, Math.Max(0, cutoff), checkpoint).Encode());
+        if (!proposal.IsAnswered)
+        {
+            _fencedIn = Replica.Term;
+        }
+    }
+
+    /// <summary>On a serving leader: whether anyone but the link may write or trim. If not, fails the proposal.</summary>
+    public bool Admits(Proposal write)
+    {
+        var address = partition.Address;
+        if (address.Config.IsMirror && HasFenceInLog)
+        {
+            // The promotion may be complete, with this broker's metadata behind.
+            write.Fail(ErrorCode.MetadataNotAvailable, $"Topic \"{address.Topic}\" is being promoted.");
+        }
+        else if (address.Config.IsMirror)
+        {
+            write.Fail(ErrorCode.ReadOnlyMirror, address.DescribeReadOnly());
+        }
+        else if (!HasFenceInLog && (Progress is not null || _copiedIn == Replica.Term))
+        {
+            // A deposed leader, or a restored mirror whose link was left out.
+            var fence = new UnattendedProposal { DeadlineMilliseconds = write.DeadlineMilliseconds };
+            Fence(fence, MirrorCheckpoint.None);
+            if (fence.IsAnswered)
+            {
+                write.Fail(ErrorCode.TooManyRequests, $"{address} is busy or is changing its leader.");
+            }
+        }
+
+        return !write.IsAnswered;
+    }
+
+    public void Apply(MirroredCommand command)
+    {
+        Progress = command.Checkpoint == MirrorCheckpoint.None
+            ? Progress ?? MirrorProgress.Initial
+            : new(IsFenced: false, partition.HighWatermark, command.Checkpoint);
+        var times = partition.Ages.Times ??= new AppendTimes(trackedFrom: 0);
+        if (command.AgesFromMs > 0)
+        {
+            times.AddOrExtend(partition.HighWatermark, command.AgesFromMs);
+        }
+    }
+
+    public void Apply(MirrorFenceCommand fence)
+    {
+        if (Progress is not { IsFenced: true })
+        {
+            var checkpoint = fence.Checkpoint == MirrorCheckpoint.None ? Position.Checkpoint : fence.Checkpoint;
+            Progress = new(IsFenced: true, partition.HighWatermark, checkpoint);
+            (partition.Ages.Times ??= new AppendTimes(trackedFrom: 0)).DeferExpired(fence.ExpiredBeforeMs, fence.NowMs);
+        }
+    }
+
+    private void Propose(Proposal proposal, ReadOnlyMemory<byte> command) =>
+        Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command);
+}
