@@ -369,4 +369,18 @@ public enum ErrorCode : short
     /// <summary>The topic is a mirror, so only its link can write to it or delete its records.</summary>
     /// <remarks>Write to the source, or run <c>clusterlog link promote</c>.</remarks>
     ReadOnlyMirror = 200,
+
+    /// <summary>The link does not exist.</summary>
+    UnknownLink = 201,
+
+    /// <summary>A link with this name already exists.</summary>
+    LinkAlreadyExists = 202,
+
+    /// <summary>The state of the link or of one of its topics does not allow the request.</summary>
+    /// <remarks>The message says what to do first.</remarks>
+    InvalidLinkState = 203,
+
+    /// <summary>An address of the link's source is not on the brokers' allow-list.</summary>
+    /// <remarks>Add it to Links.AllowedSources on every broker.</remarks>
+    SourceNotAllowed = 204,
 }

@@ -97,6 +97,10 @@ public static class ErrorCodes
             [ErrorCode.InvalidSubject] = (false, "the subject's name is invalid"),
             [ErrorCode.SchemaRegistryFull] = (false, "the schema registry is full"),
             [ErrorCode.ReadOnlyMirror] = (false, "the topic is a read-only mirror"),
+            [ErrorCode.UnknownLink] = (false, "the link does not exist"),
+            [ErrorCode.LinkAlreadyExists] = (false, "the link already exists"),
+            [ErrorCode.InvalidLinkState] = (false, "the state of the link does not allow this"),
+            [ErrorCode.SourceNotAllowed] = (false, "the link's source is not on the allow-list"),
         }.ToFrozenDictionary();
 
     /// <summary>

@@ -130,6 +130,7 @@ internal sealed partial class BrokerParts
                 _names.OnSnapshot(snapshot, logger);
                 Membership.FollowMembers(snapshot);
                 Watches.OnSnapshot(snapshot);
+                Clients.Links.OnSnapshot(snapshot);
             },
             AfterReplicasChange = () => Groups.Coordinators.OnMetadata(Shards),
         };
@@ -174,6 +175,7 @@ internal sealed partial class BrokerParts
                 Pauses = new(Clients),
                 MasterKeys = Clients.MasterKeys,
                 Shares = new(Clients),
+                Links = Clients.Links,
             },
             Balancer,
             new JoinDoor(peers, Options.JoinToken, Metadata, MetadataService, logger));

@@ -145,6 +145,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         await DisposeAsync(_trimming);
         await DisposeAsync(Balancer);
         await DisposeAsync(ClientConnections);
+        await DisposeAsync(Clients?.Links);
         await DisposeAsync(Reaper);
         await DisposeAsync(LimitRaiser);
         await DisposeAsync(SessionRounds);
@@ -228,6 +229,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         CreateMembership(loggers);
         AuditBuffers = AuditSetup.NewBuffers(Options, Metrics, Time, loggers, () => Metadata.Snapshot);
         CreateClients(logger);
+        Clients.Links = new(Clients, loggers, Fail);
         CreateQueues(loggers);
         CreateSurvey(logger);
         Balancer = new(Options.BrokerId, Metadata, Shards, Mesh, Time, loggers.CreateLogger(LogCategories.LeaderBalancer));

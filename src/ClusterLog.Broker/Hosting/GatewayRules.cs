@@ -26,6 +26,8 @@ internal static class GatewayRules
         .. Listener("SchemaRegistry", o => o.SchemaRegistry),
         new("Push.AllowedDestinations", o => $"\"{o.Push.AllowedDestinations}\"", _ => DestinationList.Expected,
             o => DestinationList.Parse(o.Push.AllowedDestinations) is not null),
+        new("Links.AllowedSources", o => $"\"{o.Links.AllowedSources}\"", _ => DestinationList.Expected,
+            o => DestinationList.ParseSources(o.Links.AllowedSources) is not null),
         OptionRule.Number("Gateways.ClientsMax", o => o.Gateways.ClientsMax, 1, 4096),
         OptionRule.Time("Gateways.RequestTimeout", o => o.Gateways.RequestTimeout, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5)),
     ];

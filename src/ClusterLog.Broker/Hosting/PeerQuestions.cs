@@ -11,6 +11,7 @@ using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Controllers.Transactions;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Serialization;
@@ -56,6 +57,8 @@ internal sealed class PeerQuestions(
 
     public ShareLeaders? Shares { get; init; }
 
+    public LinkHost? Links { get; init; }
+
     /// <summary>The answer; what cannot be read is answered in words by the metadata service.</summary>
     public ValueTask<ReadOnlyMemory<byte>> OnRequestAsync(
         ReplicaId peer, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
@@ -88,6 +91,8 @@ internal sealed class PeerQuestions(
             PauseLink.Kind when reader.Ok && Pauses is not null => Pauses.AnswerAsync(request, cancellationToken),
             MasterKeySurvey.Kind when reader.Ok && MasterKeys is not null => ValueTask.FromResult(MasterKeys.Answer()),
             ShareLeaders.Kind when reader.Ok && Shares is not null => Shares.AnswerAsync(request),
+            LinkHost.Kind when reader.Ok && Links is { IsAvailable: true } =>
+                Links.Engine.AnswerAsync(request, cancellationToken),
             QuorumQuestion.Kind when reader.Ok && shards is not null => QuorumQuestion.AnswerAsync(shards),
             _ => metadata.OnRequestAsync(peer, request, cancellationToken),
         };

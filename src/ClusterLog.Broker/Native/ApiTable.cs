@@ -39,6 +39,7 @@ internal sealed class ApiTable
             .. Brokers(new(services), new(services)),
             .. Security(new(services)),
             .. SchemaRoutes.Of(new(services)),
+            .. LinkRoutes.Of(new(services)),
             .. TenantRoutes.Of(new(services)),
             .. TransactionRoutes.Of(new(services)),
             .. ConnectionRoutes.Of(new(services)),

@@ -108,6 +108,9 @@ internal sealed class ClientServices
     public MasterKeySurvey MasterKeys =>
         field ??= MasterKeySurvey.Of(Options.BrokerId, Storage, Peers, Metadata, Time);
 
+    /// <summary>Set while the broker is built.</summary>
+    public LinkHost Links { get; set; } = null!;
+
     /// <summary>Null without tiered storage.</summary>
     public OrphanCollector? Collector { get; init; }
 

@@ -42,6 +42,9 @@ public sealed partial class Admin
     /// <summary>Manages tenants and shows their usage.</summary>
     public TenantAdmin Tenants => new(_access);
 
+    /// <summary>Manages links, which copy topics from another cluster.</summary>
+    public LinkAdmin Links => new(_access);
+
     /// <summary>The schema registry.</summary>
     public SchemaAdmin Schemas => new(_access);
 

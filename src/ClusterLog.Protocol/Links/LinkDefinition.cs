@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Links;
@@ -45,10 +46,12 @@ public sealed partial record LinkDefinition(
 
     /// <summary>The trusted CAs, as PEM. Default: empty, for those of the brokers' operating system.</summary>
     [WireField]
+    [WireCodec(typeof(WireText), WireName = "bin")]
     public string CaCertificates { get; init; } = "";
 
     /// <summary>The client certificate and its intermediates, as PEM. Default: empty, for none.</summary>
     [WireField]
+    [WireCodec(typeof(WireText), WireName = "bin")]
     public string ClientCertificate { get; init; } = "";
 
     /// <summary>The user to log in as. Default: empty, for no SASL login.</summary>

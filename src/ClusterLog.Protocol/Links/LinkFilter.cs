@@ -5,13 +5,23 @@ namespace ClusterLog.Protocol.Links;
 /// <summary>The topics or the groups that a link copies. Immutable.</summary>
 internal sealed class LinkFilter(IEnumerable<string> included, IEnumerable<string> excluded)
 {
-    private readonly GlobPattern[] _included = [.. included.Select(static text => new GlobPattern(text))];
-    private readonly GlobPattern[] _excluded = [.. excluded.Select(static text => new GlobPattern(text))];
+    private readonly Selection _included = new(included.ToLookup(IsPattern));
+    private readonly Selection _excluded = new(excluded.ToLookup(IsPattern));
 
     public static LinkFilter TopicsOf(LinkDefinition link) => new(link.Topics, link.ExcludedTopics);
 
     public static LinkFilter GroupsOf(LinkDefinition link) => new(link.Groups, link.ExcludedGroups);
 
-    public bool Matches(string name) =>
-        Array.Exists(_included, one => one.Matches(name)) && !Array.Exists(_excluded, one => one.Matches(name));
+    public static bool IsPattern(string text) => text.Contains('*', StringComparison.Ordinal);
+
+    public bool Matches(string name) => _included.Has(name) && !_excluded.Has(name);
+
+    // A link may list thousands of plain names, so those are not compared one by one.
+    private sealed class Selection(ILookup<bool, string> byIsPattern)
+    {
+        private readonly HashSet<string> _names = [.. byIsPattern[false]];
+        private readonly GlobPattern[] _patterns = [.. byIsPattern[true].Select(static text => new GlobPattern(text))];
+
+        public bool Has(string name) => _names.Contains(name) || Array.Exists(_patterns, one => one.Matches(name));
+    }
 }

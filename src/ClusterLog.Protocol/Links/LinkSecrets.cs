@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Links;
@@ -12,6 +13,7 @@ public sealed partial record LinkSecrets
 
     /// <summary>The unencrypted PEM key of <see cref="LinkDefinition.ClientCertificate"/>.</summary>
     [WireField]
+    [WireCodec(typeof(WireText), WireName = "bin")]
     public string ClientKey { get; init; } = "";
 
     /// <summary>The password of <see cref="LinkDefinition.RegistryUser"/>.</summary>

@@ -22,9 +22,20 @@ internal sealed class DestinationList
         ],
         static text => IPNetwork.Parse(text));
 
-    private readonly Rule[] _rules;
+    private static readonly IPNetwork[] Private = Array.ConvertAll(
+        ["10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "198.18.0.0/15", "fc00::/7"],
+        static text => IPNetwork.Parse(text));
 
-    private DestinationList(Rule[] rules) => _rules = rules;
+    // The metadata services of Alibaba, AWS, Google and Oracle that lie within the private ranges.
+    private static readonly IPNetwork[] CloudMetadata = Array.ConvertAll(
+        ["100.100.100.200/32", "fd00:ec2::/32", "fd20:ce::254/128", "fd00:c1::a9fe:a9fe/128"],
+        static text => IPNetwork.Parse(text));
+
+    private readonly Rule[] _rules;
+    private readonly bool _namesAllowPrivate;
+
+    private DestinationList(Rule[] rules, bool namesAllowPrivate = false) =>
+        (_rules, _namesAllowPrivate) = (rules, namesAllowPrivate);
 
     /// <summary>Null if malformed.</summary>
     public static DestinationList? Parse(string text)
@@ -32,6 +43,13 @@ internal sealed class DestinationList
         var rules = Array.ConvertAll(text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries), ParseRule);
         return Array.IndexOf(rules, null) < 0 ? new([.. rules.OfType<Rule>()]) : null;
     }
+
+    /// <summary>
+    /// The allow-list for links; null if malformed. Brokers usually live in private networks, so a host name or
+    /// <c>*.domain</c> also allows private addresses, and a host name also loopback. A bare <c>*</c> does not.
+    /// </summary>
+    public static DestinationList? ParseSources(string text) =>
+        Parse(text) is { } list ? new(list._rules, namesAllowPrivate: true) : null;
 
     /// <summary>False if the destination is refused whatever its name resolves to.</summary>
     public bool MayAllow(string host, int port) => IPAddress.TryParse(host, out var address)
@@ -42,8 +60,16 @@ internal sealed class DestinationList
     public bool Allows(string host, int port, IPAddress address)
     {
         address = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
-        return _rules.Any(rule => rule.HasPort(port) && (rule.Network?.Contains(address) ?? (rule.HasName(host) && IsPublic(address))));
+        return _rules.Any(rule => rule.HasPort(port)
+            && (rule.Network?.Contains(address) ?? (rule.HasName(host) && NameAllows(rule.Name, address))));
     }
+
+    private bool NameAllows(string name, IPAddress address) =>
+        IsPublic(address)
+        || (_namesAllowPrivate && name != "*" && (IPAddress.IsLoopback(address) ? name[0] != '*' : IsPrivate(address)));
+
+    private static bool IsPrivate(IPAddress address) =>
+        Private.Any(network => network.Contains(address)) && !CloudMetadata.Any(network => network.Contains(address));
 
     private static bool IsPublic(IPAddress address) =>
         (address.AddressFamily == AddressFamily.InterNetwork || GlobalUnicast.Contains(address)) && !Internal.Any(network => network.Contains(address));

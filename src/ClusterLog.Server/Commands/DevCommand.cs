@@ -80,6 +80,12 @@ internal sealed class DevCommand
         HelpName = "LIST",
     };
 
+    private readonly Option<string> _links = new("--link-allow")
+    {
+        Description = "Addresses that links may copy from, such as localhost. Default: none.",
+        HelpName = "LIST",
+    };
+
     private readonly Option<string[]> _apply = new("--apply")
     {
         Description = "Create what this YAML or JSON file declares before reporting ready. Repeatable.",
@@ -100,6 +106,7 @@ internal sealed class DevCommand
             dev._level,
             dev._secure,
             dev._push,
+            dev._links,
             dev._certificateUrl,
             dev._apply,
             dev._demo,
@@ -120,6 +127,7 @@ internal sealed class DevCommand
         {
             broker.Aws.SigningCertUrl = parsed.GetValue(_certificateUrl) ?? "";
             broker.Push.AllowedDestinations = parsed.GetValue(_push) ?? "";
+            broker.Links.AllowedSources = parsed.GetValue(_links) ?? "";
         }
 
         if (data.Contains(',', StringComparison.Ordinal))

@@ -52,5 +52,8 @@ internal static class GatewaySettingTable
         Setting.Text("Push.AllowedDestinations", "--push-allow",
             "Comma-separated addresses, CIDR networks and public host names that push subscriptions may reach. Set it on every broker.",
             o => o.Push.AllowedDestinations, (o, v) => o.Push.AllowedDestinations = v) with { DefaultText = "none: push is off" },
+        Setting.Text("Links.AllowedSources", "--link-allow",
+            "Comma-separated addresses, CIDR networks and host names that links may copy from. Set it on every broker.",
+            o => o.Links.AllowedSources, (o, v) => o.Links.AllowedSources = v) with { DefaultText = "none" },
     ];
 }

@@ -145,6 +145,12 @@ internal sealed class BrokerOptions
     /// </summary>
     internal Func<RedriveRun, Task>? RunRedrive { get; set; }
 
+    /// <summary>
+    /// Creates the link engine. Its types belong to a higher layer, so set it with
+    /// <see cref="Services.LinkHost.AddTo"/>. Without it, links are refused. Not a setting.
+    /// </summary>
+    internal Delegate? CreateLinkEngine { get; set; }
+
     /// <summary>Lists the settings without secrets. Only the hosting process knows them all. Not a setting.</summary>
     internal Func<IReadOnlyList<Protocol.Reports.BrokerSetting>>? ListSettings { get; set; }
 

@@ -115,6 +115,8 @@ internal sealed class MetadataState
         AlterQuotaCommand alter => alter.ApplyTo(before),
         AlterTenantCommand alter => alter.ApplyTo(before),
         SchemaCommand change => change.ApplyTo(before),
+        CreateLinkCommand create => LinkRules.Create(before, create.Link),
+        LinkCommand change => change.ApplyTo(before),
 
         _ => Applied.Refuse(before, ErrorCode.Internal, $"No rule applies {command.GetType().Name}."),
     };

@@ -2,7 +2,7 @@ using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Metadata;
 
-/// <summary>A command inside a <see cref="CreateQueueCommand"/>: a binary with its encoding, empty for none.</summary>
+/// <summary>A command inside another: a binary with its encoding, empty for none.</summary>
 internal static class EmbeddedCommand
 {
     public static void Write(ref WireWriter writer, MetadataCommand? command) =>
@@ -10,6 +10,9 @@ internal static class EmbeddedCommand
 
     public static CreateTopicCommand? ReadTopic(ref WireReader reader) =>
         (CreateTopicCommand?)Read(ref reader, CreateTopicCommand.Kind, isOptional: true);
+
+    public static CreateTopicCommand ReadRequiredTopic(ref WireReader reader) =>
+        (CreateTopicCommand)Read(ref reader, CreateTopicCommand.Kind, isOptional: false)!;
 
     public static CreateSubscriptionCommand ReadSubscription(ref WireReader reader) =>
         (CreateSubscriptionCommand)Read(ref reader, CreateSubscriptionCommand.Kind, isOptional: false)!;

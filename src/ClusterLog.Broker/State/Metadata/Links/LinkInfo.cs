@@ -1,29 +1,53 @@
 using System.Collections.Immutable;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>A link in the metadata. Immutable.</summary>
 /// <param name="Id">Random and positive. Commands carry it, so they miss a later link with the same name.</param>
-internal sealed record LinkInfo(long Id, LinkDefinition Definition)
+[WireRecord]
+internal sealed partial record LinkInfo(long Id, LinkDefinition Definition)
 {
     public string Name => Definition.Name;
 
     /// <summary>Rises with each change of the definition or the secrets, after which brokers connect again.</summary>
+    [WireField]
     public int Revision { get; init; }
 
+    [WireField]
     public bool IsPaused { get; init; }
 
     /// <summary>Set by a promotion or failover of the whole link. It then adds no topics.</summary>
+    [WireField]
     public bool IsEnding { get; init; }
 
     /// <summary>The id of the source cluster, from the first contact; empty before.</summary>
+    [WireField]
     public string SourceClusterId { get; init; } = "";
 
     /// <summary>
     /// By topic name. Invariant: a topic's <see cref="TopicConfig.MirrorLink"/> names this link exactly if it is here
     /// and not promoted. A promoted topic stays, even if it is deleted, so that the link does not copy it again.
     /// </summary>
+    [WireField]
+    [WireCodec(typeof(LinkCodec), Read = nameof(LinkCodec.ReadMirrors))]
     public ImmutableSortedDictionary<string, MirrorInfo> Mirrors { get; init; } =
         ImmutableSortedDictionary.Create<string, MirrorInfo>(StringComparer.Ordinal);
+
+    /// <summary>Null after a restore from a backup that omitted them. No API may return them.</summary>
+    [WireField]
+    public LinkSecrets? Secrets { get; init; } = new();
+
+    /// <summary>Identifies the last alteration, so that its retry changes nothing.</summary>
+    [WireField]
+    public long LastChangeId { get; init; }
+
+    /// <summary>The mirrors that still refuse producers. Each has a topic.</summary>
+    public IEnumerable<MirrorInfo> Unpromoted =>
+        Mirrors.Values.Where(static mirror => mirror.State != MirrorState.Promoted);
+
+    /// <summary>A copy in which these mirrors are added or replaced.</summary>
+    public LinkInfo With(IEnumerable<MirrorInfo> mirrors) =>
+        this with { Mirrors = Mirrors.SetItems(mirrors.Select(static one => KeyValuePair.Create(one.Topic, one))) };
 }

@@ -1,26 +1,37 @@
 using System.Collections.Immutable;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>One topic of a link. Immutable.</summary>
 /// <param name="SourceTopicId">Empty if the source has no topic ids.</param>
-internal sealed record MirrorInfo(string Topic, Guid SourceTopicId)
+[WireRecord]
+internal sealed partial record MirrorInfo(string Topic, Guid SourceTopicId)
 {
+    [WireField]
     public MirrorState State { get; init; }
 
+    [WireField]
     public MirrorStopReason StopReason { get; init; }
 
+    [WireField]
     public string StopMessage { get; init; } = "";
 
     /// <summary>
     /// When an operator last agreed to continue past deleted records or missed tombstones, in Unix milliseconds; 0 if
     /// never. It covers each partition until that has caught up to a later time.
     /// </summary>
+    [WireField]
     public long GapAcceptedAtMs { get; init; }
 
+    [WireField]
     public bool IsFailover { get; init; }
 
     /// <summary>The partitions' positions at their fences; empty until it is promoted.</summary>
+    [WireField]
     public ImmutableArray<MirrorPartition> Fenced { get; init; } = [];
+
+    /// <summary>Whether the link may still change the topic, because its fencing has not begun.</summary>
+    public bool IsOpen => State is not (MirrorState.Fencing or MirrorState.Promoted);
 }

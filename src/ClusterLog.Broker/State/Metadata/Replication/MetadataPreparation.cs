@@ -26,6 +26,13 @@ internal static class MetadataPreparation
             CreateQueueCommand { Topic: { } topic } queue when snapshot.Topics.ContainsKey(topic.Name) => (queue with { Topic = null }, null),
             CreateQueueCommand { Topic: { } topic } queue when PrepareCreate(topic, snapshot, options) is var (placed, refusal) =>
                 (placed is CreateTopicCommand ready ? queue with { Topic = ready } : null, refusal),
+            CreateMirrorCommand mirror when PrepareCreate(mirror.Topic, snapshot, options) is var (placed, refusal) =>
+                WithinTenantLimits(
+                    (placed is CreateTopicCommand ready ? mirror with { Topic = ready } : null, refusal), snapshot),
+            GrowMirrorCommand grow when PrepareMore(grow.ToAddPartitions(), snapshot, options) is var (add, refusal) =>
+                WithinTenantLimits(
+                    (add is AddPartitionsCommand ready ? grow with { Placement = ready.Placement } : null, refusal),
+                    snapshot),
             DeleteTopicCommand delete when CheckOwner(delete.Name, snapshot) is { } refusal => Checked(command, refusal, snapshot),
 
             // The controller sets the audit topic's retention. TopicService rejects such a request from a client.

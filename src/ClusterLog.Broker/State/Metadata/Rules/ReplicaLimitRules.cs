@@ -61,7 +61,7 @@ internal static class ReplicaLimitRules
     {
         CreateTopicCommand create => create.CreationId != InternalTopics.CreationId,
         CreateQueueCommand queue => queue.Topic is not null,
-        AddPartitionsCommand or PinPartitionCommand => true,
+        AddPartitionsCommand or PinPartitionCommand or CreateMirrorCommand or GrowMirrorCommand => true,
         AssignReplicasCommand assign => assign.Expected.Value == 0,
         SetReplicaCountCommand set => !GrowsAutomatically(set.Name, snapshot),
         _ => false,

@@ -42,6 +42,8 @@ internal static class TenantLimitRules
         {
             CreateTopicCommand create => [tenants.Of(create.Name)],
             AddPartitionsCommand add => [tenants.Of(add.Name)],
+            CreateMirrorCommand create => Charged(before, create.Topic),
+            GrowMirrorCommand grow => [tenants.Of(grow.Topic)],
             CreateSubscriptionCommand create => [tenants.Of(create.Name)],
             CreatePatternSubscriptionCommand create => [tenants.Of(create.Name)],
             CreateQueueCommand create => Charged(before, create.Topic)

@@ -46,8 +46,18 @@ internal static class TopicRules
             : CheckPlacement(before, command) ?? Done(WithTopic(before, command, subscriptions));
     }
 
+    public static Applied AddPartitions(MetadataSnapshot before, AddPartitionsCommand command) =>
+        before.Topics.GetValueOrDefault(command.Name) is { Config.IsMirror: true } mirror
+        && command.PartitionCount != mirror.Partitions.Length
+            ? Refuse(
+                before,
+                ErrorCode.InvalidPartitionCount,
+                $"Topic '{command.Name}' is a mirror: link '{mirror.Config.MirrorLink}' copies its partition count. "
+                + "Add the partitions at the source, or promote the topic first.")
+            : Grow(before, command);
+
     /// <summary>The partitions that a topic has keep their numbers and their records; the new ones come after them.</summary>
-    public static Applied AddPartitions(MetadataSnapshot before, AddPartitionsCommand command)
+    public static Applied Grow(MetadataSnapshot before, AddPartitionsCommand command)
     {
         if (!before.Topics.TryGetValue(command.Name, out var topic))
         {
@@ -114,7 +124,7 @@ internal static class TopicRules
             return RefuseUnknownTopic(before, name);
         }
 
-        return Done(before with
+        return Done(MirrorRules.Forget(before, topic) with
         {
             Topics = before.Topics.Remove(name),
             ByGroup = before.ByGroup.RemoveRange(topic.Partitions.Select(static partition => partition.Group)),

@@ -29,15 +29,15 @@ internal sealed record TopicConfigChange() : SettingsChange<TopicConfig>(TopicCo
         return base.ApplyTo(settings with { KafkaValues = settings.KafkaValues.Without(outdated) });
     }
 
-    /// <summary>Why a topic cannot take this change, or null. Part of the replicated state machine.</summary>
+    /// <summary>Why a topic cannot take a change, or null. Part of the replicated state machine.</summary>
     /// <param name="config">The topic's settings.</param>
+    /// <param name="after">Its settings after the change.</param>
     /// <param name="mayChangeDurability">
     /// Whether the command also changes the durability in the partitions' logs. Otherwise a follower that missed the
     /// change would acknowledge records that it has only in memory.
     /// </param>
-    public string? RefuseOver(TopicConfig config, bool mayChangeDurability)
+    public static string? RefuseTransition(TopicConfig config, TopicConfig after, bool mayChangeDurability)
     {
-        var after = ApplyTo(config);
         var isDurabilityKept = after.Durability == config.Durability;
         if (!isDurabilityKept && !mayChangeDurability)
         {

@@ -16,6 +16,14 @@ internal static class TopicConfigRules
         }
 
         var config = command.Change.ApplyTo(topic.Config);
+        return MirrorSettings.RefuseChange(topic.Config, config) is { } problem
+            ? RefuseChange(before, topic, problem)
+            : Replace(before, topic, config, command.IsWide);
+    }
+
+    /// <summary>Gives a topic other settings, if it can change to them.</summary>
+    public static Applied Replace(MetadataSnapshot before, TopicInfo topic, TopicConfig config, bool mayChangeDurability)
+    {
         if (topic.Config.DeletesAcked && !config.DeletesAcked && before.FeatureLevel >= FeatureLevel.WideQueues)
         {
             config = config with { WasAcked = true };
@@ -29,13 +37,13 @@ internal static class TopicConfigRules
         }
 
         var problem = (endsCompaction ? RefuseEndOfCompaction(before) : null)
-            ?? command.Change.RefuseOver(topic.Config, command.IsWide)
+            ?? TopicConfigChange.RefuseTransition(topic.Config, config, mayChangeDurability)
             ?? RefuseBelowLevel(before, config)
             ?? SubscriptionRules.RefuseForQueues(before, topic.Name, config)
             ?? RefuseCompactionOfFreed(config);
         if (problem is not null)
         {
-            return Refuse(before, ErrorCode.InvalidArgument, $"Topic '{command.Name}' cannot be altered: {problem}.");
+            return RefuseChange(before, topic, problem);
         }
 
         return Done(config == topic.Config ? before : WithConfig(before, topic, config));
@@ -53,6 +61,9 @@ internal static class TopicConfigRules
         config.Depth.Overflow == Overflow.DropOldest && before.FeatureLevel < FeatureLevel.WideQueues
             ? $"overflow=drop-oldest needs feature level {FeatureLevel.WideQueues}"
             : null;
+
+    private static Applied RefuseChange(MetadataSnapshot before, TopicInfo topic, string problem) =>
+        Refuse(before, ErrorCode.InvalidArgument, $"Topic '{topic.Name}' cannot be altered: {problem}.");
 
     // Older brokers refuse the change, and would reuse a stale log that holds deleted keys.
     private static string? RefuseEndOfCompaction(MetadataSnapshot before) =>

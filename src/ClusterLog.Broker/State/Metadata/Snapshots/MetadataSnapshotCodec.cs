@@ -24,7 +24,8 @@ namespace ClusterLog.Broker.State.Metadata;
 ///  [subscription ...]?,                           <see cref="SubscriptionCodec"/>; by name; absent where there is none
 ///  security?,                                     <see cref="SecurityCodec"/>; absent until it first changes
 ///  catalog?,                                      <see cref="CatalogCodec"/>; absent while it is unused
-///  schemas?]                                      <see cref="SchemaStoreCodec"/>; absent while it is unused
+///  schemas?,                                      <see cref="SchemaStoreCodec"/>; absent while it is unused
+///  [link ...]?]                                   <see cref="LinkCodec"/>; absent where there is none
 ///  config: <see cref="TopicConfigCodec"/>; absent where it is the default; partition: <see cref="PartitionInfoCodec"/>
 /// </code>
 /// </summary>
@@ -42,6 +43,7 @@ internal static partial class MetadataSnapshotCodec
     private const int FieldCountWithSecurity = 11;
     private const int FieldCountWithCatalog = 12;
     private const int FieldCountWithSchemas = 13;
+    private const int FieldCountWithLinks = 14;
     private const int TopicFieldCount = 5;
 
     public static ReadOnlyMemory<byte> Encode(MetadataSnapshot snapshot)
@@ -111,6 +113,11 @@ internal static partial class MetadataSnapshotCodec
         {
             SchemaStoreCodec.Write(ref writer, snapshot.Schemas);
         }
+
+        if (fields >= FieldCountWithLinks)
+        {
+            LinkCodec.Write(ref writer, snapshot.Links);
+        }
     }
 
     /// <exception cref="InvalidDataException">The bytes are no metadata, or are damaged.</exception>
@@ -145,7 +152,8 @@ internal static partial class MetadataSnapshotCodec
         snapshot = count >= FieldCountWithSecurity ? snapshot with { Security = SecurityCodec.Read(ref reader) } : snapshot;
         snapshot = count >= FieldCountWithCatalog ? CatalogCodec.ReadState(ref reader, snapshot) : snapshot;
         var schemas = count >= FieldCountWithSchemas ? SchemaStoreCodec.Read(ref reader) : SchemaStore.Empty;
-        StateFields.SkipRest(ref reader, count, FieldCountWithSchemas);
+        snapshot = count >= FieldCountWithLinks ? snapshot with { Links = LinkCodec.ReadLinks(ref reader) } : snapshot;
+        StateFields.SkipRest(ref reader, count, FieldCountWithLinks);
         if (reader.Ok && !reader.End)
         {
             reader.Fail("the end of the metadata", $"{reader.Remaining} more bytes");
@@ -162,7 +170,8 @@ internal static partial class MetadataSnapshotCodec
         + $"The level cannot be lowered; run a version that supports level {level}");
 
     private static int FieldCountOf(MetadataSnapshot snapshot) =>
-        snapshot.Schemas != SchemaStore.Empty ? FieldCountWithSchemas
+        !snapshot.Links.IsEmpty ? FieldCountWithLinks
+        : snapshot.Schemas != SchemaStore.Empty ? FieldCountWithSchemas
         : CatalogCodec.HasState(snapshot) ? FieldCountWithCatalog
         : snapshot.Security != SecuritySnapshot.Empty ? FieldCountWithSecurity
         : !snapshot.Subscriptions.IsEmpty ? FieldCountWithSubscriptions

@@ -1,7 +1,7 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Links;
 
-namespace ClusterLog.Broker.Services.Links;
+namespace ClusterLog.Broker.Services;
 
 /// <summary>
 /// Runs this broker's share of the links, from its creation until it is disposed. It is in an assembly of its own,

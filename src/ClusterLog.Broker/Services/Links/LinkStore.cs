@@ -1,0 +1,96 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Text;
+
+namespace ClusterLog.Broker.Services.Links;
+
+/// <summary>
+/// The link engine's changes of the metadata, from any broker. Each returns once this broker's snapshot has it, may be
+/// repeated, and throws <see cref="BrokerException"/> if it is refused. Thread safe.
+/// </summary>
+internal sealed class LinkStore(ClientServices services)
+{
+    private const int StopMessageLengthMax = 500;
+
+    /// <summary>Null if the link came from an unencrypted backup and has not been given its secrets again.</summary>
+#pragma warning disable CA1822 // Callers need not know where secrets are stored.
+    public LinkSecrets? SecretsOf(LinkInfo link) => link.Secrets;
+#pragma warning restore CA1822
+
+    /// <summary>Refused if the link has mirrors from another cluster.</summary>
+    public Task RecordSourceAsync(LinkInfo link, string clusterId, CancellationToken cancellationToken = default) =>
+        CommitAsync(new RecordLinkSourceCommand(link.Id, PrintableText.Shorten(clusterId)), cancellationToken);
+
+    /// <summary>Does not wait for leaders. Fails with TopicAlreadyExists if the name is in use.</summary>
+    public async Task CreateMirrorAsync(
+        LinkInfo link,
+        string name,
+        Guid sourceTopicId,
+        int partitions,
+        TopicConfig config,
+        CancellationToken cancellationToken = default)
+    {
+        config = config with { IsRestoring = false, MirrorLink = link.Name };
+        TopicDescriptors.Table.ThrowIfInvalid(config.Refuse());
+        TopicConfigText.RequireSupported(config, services.Options);
+        var creationId = services.MetadataService.NextChangeId();
+        var topic = new CreateTopicCommand(name, partitions, link.Definition.Replicas, creationId, []);
+        var command = new CreateMirrorCommand(link.Id, new(name, sourceTopicId), topic with { Config = config });
+        await CommitAsync(command, cancellationToken);
+    }
+
+    /// <summary>
+    /// Adds missing partitions, then copies the settings. If only the settings are refused, the partitions stay. It
+    /// proposes nothing if nothing differs, so it can be called in every round.
+    /// </summary>
+    /// <param name="config">The source's settings; null to leave the mirror's alone.</param>
+    public async Task UpdateMirrorAsync(
+        LinkInfo link, string name, int partitions, TopicConfig? config, CancellationToken cancellationToken = default)
+    {
+        var topic = services.Metadata.Snapshot.Topics.GetValueOrDefault(name);
+        if (topic is null || partitions > topic.Partitions.Length)
+        {
+            await CommitAsync(new GrowMirrorCommand(link.Id, name, partitions, []), cancellationToken);
+        }
+
+        if (config is not null && topic is not null && MirrorSettings.Merge(config, topic.Config) != topic.Config)
+        {
+            // Without the preview, a refusal would add an entry to the metadata log in every round.
+            var command = new ConfigureMirrorCommand(link.Id, name, config);
+            TopicConfigText.RequireSupported(config with { RemoteStorage = false }, services.Options);
+            services.MetadataService.Preview(command);
+            await CommitAsync(command, cancellationToken);
+        }
+    }
+
+    /// <summary>Ignored unless the topic is Copying or Promoting.</summary>
+    /// <param name="topicId">The mirror's id, so that a late call spares a new copy with the same name.</param>
+    public Task StopAsync(
+        LinkInfo link,
+        string topic,
+        MirrorStopReason reason,
+        string message,
+        Guid topicId = default,
+        CancellationToken cancellationToken = default)
+    {
+        var command = new StopMirrorCommand(link.Id, topic, reason, PrintableText.Shorten(message, StopMessageLengthMax));
+        return CommitAsync(command with { Guard = TopicGuard.Of(topic, topicId) }, cancellationToken);
+    }
+
+    /// <summary>Skips topics that are not Promoting. Fence only those that the snapshot then shows as Fencing.</summary>
+    public Task BeginFencingAsync(
+        LinkInfo link, IEnumerable<string> topics, CancellationToken cancellationToken = default) =>
+        CommitAsync(new BeginFencingCommand(link.Id, [.. topics]), cancellationToken);
+
+    /// <param name="fenced">The position of every partition at its fence.</param>
+    public Task FinishPromotionAsync(
+        LinkInfo link, string topic, IEnumerable<MirrorPartition> fenced, CancellationToken cancellationToken = default)
+    {
+        var positions = fenced.Select(static one => one with { Error = "" });
+        return CommitAsync(new FinishPromotionCommand(link.Id, topic, [.. positions]), cancellationToken);
+    }
+
+    private Task<MetadataResult> CommitAsync(LinkCommand command, CancellationToken cancellationToken) =>
+        services.MetadataService.CommitAsync(command, services.AdminTimeout(0), cancellationToken);
+}

@@ -1,0 +1,111 @@
+using System.Collections.Immutable;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Serialization;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>A change of an existing link, which it names by its id. Each is safe to repeat.</summary>
+internal abstract record LinkCommand : MetadataCommand
+{
+    public const string Feature = "a link";
+
+    public abstract long LinkId { get; init; }
+
+    public Applied ApplyTo(MetadataSnapshot before) => LinkRules.Find(before, LinkId) switch
+    {
+        { } link => ApplyTo(before, link),
+        _ when this is ControlLinkCommand { Action: LinkAction.Delete } => Applied.Done(before),
+        _ => Applied.Refuse(before, ErrorCode.UnknownLink, "The link was deleted."),
+    };
+
+    protected abstract Applied ApplyTo(MetadataSnapshot before, LinkInfo link);
+}
+
+/// <summary>Adds a link with its secrets. Only a restore gives it mirrors, and only promoted ones.</summary>
+[Command(176, Level = FeatureLevel.Links, Feature = LinkCommand.Feature)]
+internal sealed partial record CreateLinkCommand(LinkInfo Link) : MetadataCommand;
+
+/// <param name="Secrets">The new secrets. See <see cref="LinkCredentials.Merge"/> for the empty ones.</param>
+[Command(177, Level = FeatureLevel.Links, Feature = Feature)]
+internal sealed partial record AlterLinkCommand(
+    long LinkId, long ChangeId, LinkDefinition Definition, LinkSecrets Secrets) : LinkCommand
+{
+    protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) => LinkRules.Alter(before, link, this);
+}
+
+/// <summary>An operator's action.</summary>
+/// <param name="Topics">Empty for the whole link.</param>
+/// <param name="GapAcceptedAtMs">The time of a resume that accepts gaps; otherwise 0.</param>
+[Command(178, Level = FeatureLevel.Links, Feature = Feature)]
+internal sealed partial record ControlLinkCommand(
+    long LinkId, [WireField(Defined = true)] LinkAction Action, ImmutableArray<string> Topics, long GapAcceptedAtMs)
+    : LinkCommand
+{
+    protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) =>
+        LinkControlRules.Apply(before, link, this);
+}
+
+[Command(179, Level = FeatureLevel.Links, Feature = Feature)]
+internal sealed partial record RecordLinkSourceCommand(long LinkId, string ClusterId) : LinkCommand
+{
+    protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) =>
+        LinkRules.RecordSource(before, link, ClusterId);
+}
+
+/// <summary>Creates a topic and its <see cref="MirrorInfo"/>, or neither.</summary>
+[Command(180, Level = FeatureLevel.Links, Feature = Feature)]
+internal sealed partial record CreateMirrorCommand(
+    long LinkId,
+    MirrorInfo Mirror,
+    [WireCodec(typeof(EmbeddedCommand), Read = nameof(EmbeddedCommand.ReadRequiredTopic))] CreateTopicCommand Topic)
+    : LinkCommand
+{
+    protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) =>
+        MirrorRules.Create(before, link, this);
+}
+
+/// <summary>Adds partitions to a mirror, like <see cref="AddPartitionsCommand"/>.</summary>
+[Command(181, Level = FeatureLevel.Links, Feature = Feature)]
+internal sealed partial record GrowMirrorCommand(
+    long LinkId, string Topic, int PartitionCount, ImmutableArray<ImmutableArray<int>> Placement) : LinkCommand
+{
+    public AddPartitionsCommand ToAddPartitions() => new(Topic, PartitionCount, Placement);
+
+    protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) =>
+        MirrorRules.RefuseUnlessOpen(before, link, Topic) ?? TopicRules.Grow(before, ToAddPartitions());
+}
+
+/// <summary>Gives a mirror the source's settings. It keeps its local ones.</summary>
+[Command(182, Level = FeatureLevel.Links, Feature = Feature)]
+internal sealed partial record ConfigureMirrorCommand(
+    long LinkId, string Topic, [WireCodec(typeof(TopicConfigCodec))] TopicConfig Config) : LinkCommand
+{
+    protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) =>
+        MirrorRules.RefuseUnlessOpen(before, link, Topic) ?? MirrorRules.Configure(before, Topic, Config);
+}
+
+[Command(183, Level = FeatureLevel.Links, Feature = Feature)]
+internal sealed partial record StopMirrorCommand(long LinkId, string Topic, MirrorStopReason Reason, string Message)
+    : LinkCommand
+{
+    protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) => MirrorRules.Stop(before, link, this);
+}
+
+[Command(184, Level = FeatureLevel.Links, Feature = Feature)]
+internal sealed partial record BeginFencingCommand(long LinkId, ImmutableArray<string> Topics) : LinkCommand
+{
+    protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) =>
+        MirrorRules.BeginFencing(before, link, Topics);
+}
+
+/// <summary>Makes a mirror whose partitions are all fenced an ordinary topic.</summary>
+[Command(185, Level = FeatureLevel.Links, Feature = Feature)]
+internal sealed partial record FinishPromotionCommand(
+    long LinkId, string Topic, ImmutableArray<MirrorPartition> Fenced) : LinkCommand
+{
+    protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) =>
+        MirrorRules.FinishPromotion(before, link, this);
+}
