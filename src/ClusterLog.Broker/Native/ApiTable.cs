@@ -45,6 +45,7 @@ internal sealed class ApiTable
             .. ConnectionRoutes.Of(new(services)),
             .. EncryptionRoutes.Of(new(services)),
             .. InspectionRoutes.Of(new(services), new(services)),
+            .. LinkSourceRoutes.Of(new(services), new(services)),
             .. BackupRoutes.Of(new(services), new(services), new(services)),
         ];
         Routes = routes.ToFrozenDictionary(static route => route.Api);

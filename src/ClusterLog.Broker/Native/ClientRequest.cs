@@ -40,6 +40,8 @@ internal sealed class ClientRequest : ServiceRequest
 
     public override bool ReadsForBackup => Header.Api == ApiKey.ExportRecords;
 
+    public override bool ReadsForLink => Header.Api == ApiKey.FetchSource;
+
     /// <summary>What the request holds of its connection's window, in bytes.</summary>
     public long WindowBytes => _windowBytes;
 
@@ -103,6 +105,12 @@ internal sealed class ClientRequest : ServiceRequest
 
     public override void Complete(IReadOnlyList<FetchedPartition> partitions)
     {
+        if (ReadsForLink)
+        {
+            Succeed(LinkSourceRoutes.ToResponse(partitions));
+            return;
+        }
+
         _fetched ??= new(this, default);
         _fetched.Response = new(partitions);
         SucceedWith(_fetched);

@@ -55,6 +55,9 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     /// <summary>Whether a fetch includes open transactions, and the deleted records that a backup holds.</summary>
     public virtual bool ReadsForBackup => false;
 
+    /// <summary>Whether a fetch checks marks, and includes the records that are kept only for workers.</summary>
+    public virtual bool ReadsForLink => false;
+
     /// <summary>Whether Kafka batches must be converted. Backups hold only the native format.</summary>
     public bool NeedsNativeBatches => !caller.ReadsKafkaBatches || ReadsForBackup;
 

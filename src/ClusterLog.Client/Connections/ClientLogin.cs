@@ -102,6 +102,15 @@ internal sealed class ClientLogin(ClusterLogClientOptions options, ILogger logge
         var scram = new ScramClient(user, password, Scram.NewNonce());
         try
         {
+            if (options.Credentials.UsesPlain)
+            {
+                var message = connection.IsEncrypted
+                    ? $"\0{user}\0{text}"
+                    : throw new AuthenticationException("PLAIN is only used over TLS, and TLS is not configured");
+                await StartAsync(connection, SaslMechanisms.Plain, message, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+
             if (await StartAsync(connection, SaslMechanisms.NameOf(mechanism), scram.First, cancellationToken).ConfigureAwait(false) is { } first)
             {
                 var proof = scram.Prove(SaslText.Decode(first.Data.ToArray()));

@@ -33,6 +33,9 @@ public sealed record Credentials
     /// <summary>Issues a login ticket for each new connection. Only gateways inside a broker have one.</summary>
     internal Func<string>? IssueTicket { get; init; }
 
+    /// <summary>Sends the password with PLAIN instead of proving it. Requires TLS. Only links set it.</summary>
+    internal bool UsesPlain { get; init; }
+
     internal bool HasToken => TokenProvider is not null || !string.IsNullOrEmpty(TokenFile);
 
     /// <summary>Returns a description of the credentials that omits the password.</summary>

@@ -106,7 +106,7 @@ internal sealed class SourceDialer(SourceContext context)
     private async Task<IPAddress[]> FindAsync(Target target, CancellationToken cancellationToken)
     {
         var options = context.Services.Options;
-        var addresses = DestinationList.Parse(options.Links.AllowedSources) is { } allowed
+        var addresses = DestinationList.ParseSources(options.Links.AllowedSources) is { } allowed
             ? await CheckedConnections.FindAsync(allowed, target.Host, target.Port, Resolve, cancellationToken)
             : [];
         if (addresses.Length > 0)

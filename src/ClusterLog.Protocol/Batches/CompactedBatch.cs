@@ -83,7 +83,8 @@ internal static class CompactedBatch
     {
         using var memory = new RecordMemory();
         var deliveries = new DeliveryBlockBuilder();
-        canCompact = TryTakeApart(batch, memory, keeps, deliveries, out var header, out var kept, out var records);
+        canCompact = TryTakeApart(
+            batch, memory, keeps, deliveries, null, out var header, out var kept, out var records);
         return canCompact && kept < header.RecordCount
             ? Assemble(batch.Span, header, kept, deliveries, records!.WrittenSpan, header.Attributes.Compression)
             : null;
@@ -145,11 +146,30 @@ internal static class CompactedBatch
             : null;
     }
 
+    /// <summary>
+    /// The part of a batch from an offset within it, as a batch with that base offset. Null if this build cannot take
+    /// the batch apart.
+    /// </summary>
+    public static byte[]? TryCutFront(ReadOnlyMemory<byte> batch, long first)
+    {
+        using var memory = new RecordMemory();
+        var deliveries = new DeliveryBlockBuilder();
+        bool Keeps(BatchRecord record) => record.Offset >= first;
+        if (!TryTakeApart(batch, memory, Keeps, deliveries, first, out var header, out var kept, out var records))
+        {
+            return null;
+        }
+
+        var rest = header with { BaseOffset = first, LastOffsetDelta = (int)(header.LastOffset - first) };
+        return Assemble(batch.Span, rest, kept, deliveries, records!.WrittenSpan, header.Attributes.Compression);
+    }
+
     private static bool TryTakeApart(
         ReadOnlyMemory<byte> batch,
         RecordMemory memory,
         Func<BatchRecord, bool> keeps,
         DeliveryBlockBuilder deliveries,
+        long? newBaseOffset,
         out RecordBatchHeader header,
         out int kept,
         out ArrayBufferWriter<byte>? records)
@@ -173,7 +193,13 @@ internal static class CompactedBatch
 
             if (keeps(record))
             {
-                Copy(reader.AsNative(scratch), (int)(record.Offset - header.BaseOffset), records);
+                var native = reader.AsNative(scratch);
+                if (newBaseOffset is not null && native[0] == FiveFields)
+                {
+                    native = WithoutDelta(native, record.Offset - header.BaseOffset);
+                }
+
+                Copy(native, (int)(record.Offset - (newBaseOffset ?? header.BaseOffset)), records);
                 deliveries.Add(kept++, record.Delivery);
             }
         }
@@ -198,6 +224,13 @@ internal static class CompactedBatch
         var writer = new WireWriter(output);
         writer.Write(delta);
         writer.Flush();
+    }
+
+    // Copy wrote the delta in MessagePack's shortest form.
+    private static byte[] WithoutDelta(ReadOnlySpan<byte> record, long delta)
+    {
+        var deltaBytes = delta switch { < 128 => 1, < 256 => 2, < 65_536 => 3, _ => DeltaBytesMax };
+        return [FourFields, .. record[1..^deltaBytes]];
     }
 
     // A producer may write a small array's header in a long form.

@@ -70,6 +70,9 @@ internal sealed partial class PeerConnection : IDisposable
     /// <summary>The bytes that wait to be sent.</summary>
     public long OutboundBytes => _outbound.Bytes + _large.Bytes;
 
+    /// <summary>The time since bytes last came from the peer.</summary>
+    public TimeSpan Silence => _detector.Silence;
+
     /// <summary>Why it ended; null while it lives.</summary>
     public string? EndReason => Volatile.Read(ref _endReason);
 

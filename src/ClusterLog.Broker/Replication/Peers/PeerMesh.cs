@@ -131,6 +131,10 @@ internal sealed partial class PeerMesh : IReplicaTransport, IPeerRequests, IAsyn
     /// <inheritdoc/>
     public bool IsConnected(ReplicaId peer) => _links.ById.TryGetValue(peer.Value, out var link) && link.Current is not null;
 
+    /// <summary>The time since bytes last came from a peer; null if it is not connected.</summary>
+    public TimeSpan? SilenceOf(ReplicaId peer) =>
+        _links.ById.TryGetValue(peer.Value, out var link) ? link.Current?.Silence : null;
+
     /// <summary>Ends all connections and waits for everything that was started; the broker hears OnPeerDown of each.</summary>
     public async ValueTask DisposeAsync()
     {

@@ -88,18 +88,7 @@ internal sealed class ExportService(ClientServices services)
         partition.DeliveriesFrom,
         partition.Transactions?.Ledger.Open.SelectMany(static open => open.Work.Ranges).Order().SelectMany(static range => new[] { range.First, range.End }).ToArray());
 
-    private static Exported ReadOffsets(GroupCoordinator coordinator) => new(Offsets:
-    [
-        .. from one in coordinator.Groups.Values
-           from topic in one.Topics.Values
-           from partition in topic.Partitions
-           where partition.Offset != GroupPartition.NoOffset
-           select new ExportedOffset(
-               one.Name, topic.Name, topic.CreatedAt, partition.Number, partition.Offset, partition.Note)
-           {
-               IsPaused = one.IsPaused,
-           },
-    ]);
+    private static Exported ReadOffsets(GroupCoordinator coordinator) => new(Offsets: coordinator.ExportOffsets());
 
     private static Dictionary<string, int> DeadLetterDepths(List<TopicInfo> topics)
     {

@@ -40,6 +40,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     private Exception? _failure;
     private bool _keepsMarkers;
     private bool _needsNative;
+    private bool _isForLink;
     private int _batchBytesMax;
 
     /// <summary>Whether its records are only on disk or in the object store, and not read yet.</summary>
@@ -62,7 +63,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     public void Ask(FetchPartition wanted, PartitionInfo? partition, int bytesMax, int minBytes, FetchWait wait, ConsumerRack rack, ServiceRequest request)
     {
         (_wanted, _partition, _keepsMarkers) = (wanted, partition, request.ReadsMarkers);
-        _needsNative = request.NeedsNativeBatches;
+        (_needsNative, _isForLink) = (request.NeedsNativeBatches, request.ReadsForLink);
         _batchBytesMax = request.BatchBytesMax(bytesMax);
         if (partition is null)
         {
@@ -76,6 +77,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
         {
             IsUncommitted = request.ReadsUncommitted || request.ReadsForBackup,
             IsForBackup = request.ReadsForBackup,
+            IsForWork = _isForLink,
             Rack = rack,
         };
         if (!services.Shards.Post(partition.Group, this))
@@ -92,7 +94,17 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     }
 
     /// <inheritdoc/>
-    public void Run(Shard shard) => Read(shard, isConfirmed: false);
+    public void Run(Shard shard)
+    {
+        if (_isForLink && shard.Find(_partition!.Group) is { IsReadyToServe: true } replica
+            && LeaderContact.IsInDoubt(replica, services.Peers))
+        {
+            ReadConfirmed(shard, replica);
+            return;
+        }
+
+        Read(shard, isConfirmed: false);
+    }
 
     /// <inheritdoc/>
     public void Abandon()
@@ -141,7 +153,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
         }
 
         var count = bytesLeft > 0 ? _read.Entries.Count : 0;
-        var takenBytes = 0L;
+        var (takenBytes, mark) = (0L, HistoryMark.None);
         for (var i = 0; i < count; i++)
         {
             var entry = _read.Entries[i];
@@ -178,16 +190,10 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
 
             _batches.Add(new ReadOnlySequence<byte>(batch));
             ConvertedBytesMax += converted;
+            mark = _isForLink ? HistoryMark.Of(entry) : mark;
         }
 
-        return new FetchedPartition(_wanted.Topic, _wanted.Partition, _read.Code, _read.HighWatermark, _read.FirstOffset, _batches)
-        {
-            StableOffset = _read.StableOffset,
-            Follower = _read.Follower,
-            OpenFrom = _read.Code == ErrorCode.None && _read.StableOffset < _read.HighWatermark
-                ? _read.StableOffset
-                : null,
-        };
+        return Describe(mark);
     }
 
     /// <summary>Gives back the payloads, and keeps nothing but room.</summary>
@@ -200,11 +206,30 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
         (_wanted, _partition, _question, _read, _failure) = (default, null, default, default, null);
     }
 
+    private FetchedPartition Describe(long mark) =>
+        new(_wanted.Topic, _wanted.Partition, _read.Code, _read.HighWatermark, _read.FirstOffset, _batches)
+        {
+            StableOffset = _read.StableOffset,
+            Follower = _read.Follower,
+            OpenFrom = _read.Code == ErrorCode.None && _read.StableOffset < _read.HighWatermark
+                ? _read.StableOffset
+                : null,
+            Mark = mark,
+            TombstoneHorizon = _read.TombstoneHorizon,
+
+            // Only a recovery can change the history of a tiered topic.
+            History = _read.History == HistoryCheck.Unchecked && services.Metadata.Snapshot.Recoveries.IsEmpty
+                ? HistoryCheck.Matches
+                : _read.History,
+        };
+
     private void Read(Shard shard, bool isConfirmed)
     {
         try
         {
-            _read = _question.ReadOn(shard, _entries, _held);
+            _read = _isForLink
+                ? _question.ReadForLink(shard, _wanted.Mark, _entries, _held)
+                : _question.ReadOn(shard, _entries, _held);
         }
         catch (Exception exception)
         {
@@ -213,14 +238,19 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
         }
 
         // This error resets a consumer's position, so it must not come from a deposed leader whose log is behind.
-        if (!isConfirmed && _read.Code == ErrorCode.OffsetOutOfRange && _wanted.Offset > _read.HighWatermark && shard.Find(_partition!.Group) is { } replica)
+        var isBeyond = _read.Code == ErrorCode.OffsetOutOfRange
+            && (_wanted.Offset > _read.HighWatermark || _read.History == HistoryCheck.Differs);
+        if (!isConfirmed && isBeyond && shard.Find(_partition!.Group) is { } replica)
         {
-            replica.RequestRead(new ConfirmedRead(this, shard) { DeadlineMilliseconds = replica.NowMilliseconds + ConfirmMilliseconds });
+            ReadConfirmed(shard, replica);
             return;
         }
 
         answered();
     }
+
+    private void ReadConfirmed(Shard shard, Replica replica) => replica.RequestRead(
+        new ConfirmedRead(this, shard) { DeadlineMilliseconds = replica.NowMilliseconds + ConfirmMilliseconds });
 
     private sealed class ConfirmedRead(FetchPlace place, Shard shard) : PendingRead
     {

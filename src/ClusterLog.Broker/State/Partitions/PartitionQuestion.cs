@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Payloads;
 
@@ -82,6 +83,29 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
             StableOffset = stable,
             Remote = remote,
             Aborted = IsUncommitted && !IsForBackup ? default : partition.Aborted,
+        };
+    }
+
+    /// <summary>As <see cref="ReadOn"/>, for a link whose last read ended with this <see cref="HistoryMark"/>.</summary>
+    public PartitionRead ReadForLink(Shard shard, long mark, List<LogEntry> entries, PayloadHold held)
+    {
+        if (shard.Find(address.Group) is not { IsReadyToServe: true, Machine: Partition partition } replica)
+        {
+            return ReadOn(shard, entries, held);
+        }
+
+        var history = HistoryMark.Check(partition, offset, mark);
+        var read = history == HistoryCheck.Differs
+            ? PartitionRead.Failed(ErrorCode.OffsetOutOfRange, "", partition.HighWatermark, partition.FirstWorkOffset)
+            : ReadOn(shard, entries, held);
+        var config = partition.Address.Config;
+        return read with
+        {
+            StableOffset = partition.StableOffset,
+            History = history,
+            TombstoneHorizon = config.MayHaveCompacted
+                ? partition.Tombstones.Horizon.At(replica.Services.Clock.LatestMs, config.TombstoneGraceMs)
+                : -1,
         };
     }
 

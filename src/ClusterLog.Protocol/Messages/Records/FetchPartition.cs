@@ -12,4 +12,8 @@ internal readonly partial record struct FetchPartition(
     /// <summary>The id that the topic must have; all zeros matches any topic.</summary>
     [WireOptional]
     public Guid TopicId { get; init; }
+
+    /// <summary>For a link: see <see cref="SourceFetchPosition"/>.</summary>
+    [WireIgnore]
+    public long Mark { get; init; }
 }

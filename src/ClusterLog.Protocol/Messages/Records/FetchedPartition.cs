@@ -21,6 +21,18 @@ internal readonly partial record struct FetchedPartition(
     [WireIgnore]
     public long StableOffset { get; init; }
 
+    /// <summary>For a link: see <see cref="SourceFetchResult"/>.</summary>
+    [WireIgnore]
+    public HistoryCheck History { get; init; }
+
+    /// <inheritdoc cref="History"/>
+    [WireIgnore]
+    public long Mark { get; init; }
+
+    /// <inheritdoc cref="History"/>
+    [WireIgnore]
+    public long TombstoneHorizon { get; init; }
+
     /// <summary>The broker in the request's rack to fetch from instead; 0: none.</summary>
     [WireOptional]
     public int Follower { get; init; }
