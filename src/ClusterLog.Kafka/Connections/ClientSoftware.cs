@@ -7,12 +7,15 @@ namespace ClusterLog.Kafka.Connections;
 /// <param name="ShipsAllCodecs">Whether its makers' packages include gzip, snappy, lz4 and zstd.</param>
 internal readonly record struct ClientSoftware(bool IsLibrdkafka, bool ShipsAllCodecs)
 {
+    /// <summary>The name that a link gives when it reads another cluster.</summary>
+    public const string LinkName = "clusterlog-link";
+
     public static ClientSoftware Of(string name)
     {
         var isConfluent = name.StartsWith("confluent-kafka", StringComparison.Ordinal);
         return new(
             IsLibrdkafka: isConfluent || name.Contains("rdkafka", StringComparison.Ordinal),
-            ShipsAllCodecs: isConfluent || name is "apache-kafka-java" or "kgo" or "sarama");
+            ShipsAllCodecs: isConfluent || name is "apache-kafka-java" or "kgo" or "sarama" or LinkName);
     }
 
     /// <summary>Whether every build of the library has a codec.</summary>

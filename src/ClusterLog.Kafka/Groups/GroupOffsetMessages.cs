@@ -33,7 +33,8 @@ internal sealed record GroupOffsets(string Group, TopicOffsets[] Topics, KafkaEr
 
 internal sealed record TopicOffsets(string Name, StoredOffset[] Partitions);
 
-internal sealed record StoredOffset(int Partition, long Offset, [Since(5)] int LeaderEpoch, string Metadata, KafkaError Error);
+internal sealed record StoredOffset(
+    int Partition, long Offset, [Since(5)] int LeaderEpoch, string? Metadata, KafkaError Error);
 
 [Api(47, 0, 0)]
 internal sealed record OffsetDeleteRequest(string Group, NamedPartitions[] Topics);

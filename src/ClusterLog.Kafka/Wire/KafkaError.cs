@@ -1,6 +1,6 @@
 namespace ClusterLog.Kafka.Wire;
 
-/// <summary>The error codes of the Kafka protocol that this listener returns.</summary>
+/// <summary>The error codes of the Kafka protocol that this listener returns, or that a link acts on.</summary>
 internal enum KafkaError : short
 {
     UnknownServerError = -1,
@@ -49,6 +49,7 @@ internal enum KafkaError : short
     InvalidTransactionTimeout = 50,
     ConcurrentTransactions = 51,
     TransactionalIdAuthorizationFailed = 53,
+    SecurityDisabled = 54,
     OperationNotAttempted = 55,
     KafkaStorageError = 56,
     LogDirNotFound = 57,
@@ -57,6 +58,7 @@ internal enum KafkaError : short
     NonEmptyGroup = 68,
     GroupIdNotFound = 69,
     FetchSessionIdNotFound = 70,
+    InvalidFetchSessionEpoch = 71,
     FencedLeaderEpoch = 74,
     UnknownLeaderEpoch = 75,
     UnsupportedCompressionType = 76,
@@ -76,6 +78,7 @@ internal enum KafkaError : short
     UnacceptableCredential = 93,
     UnknownTopicId = 100,
     TransactionalIdNotFound = 105,
+    FetchSessionTopicIdError = 106,
     FencedMemberEpoch = 110,
     UnreleasedInstanceId = 111,
     UnsupportedAssignor = 112,

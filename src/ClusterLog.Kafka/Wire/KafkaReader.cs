@@ -14,6 +14,9 @@ internal ref struct KafkaReader(ReadOnlyMemory<byte> input, short version = 0, b
     private int _position;
     private int _elements;
 
+    /// <summary>Replaces <see cref="ElementsMax"/>, for responses that describe a whole cluster.</summary>
+    public int? ElementLimit { get; init; }
+
     public readonly short Version => version;
 
     public readonly bool IsFlexible => isFlexible;
@@ -58,9 +61,10 @@ internal ref struct KafkaReader(ReadOnlyMemory<byte> input, short version = 0, b
     /// <summary>Reads an array's length; -1 means null.</summary>
     public int ReadCount()
     {
-        var count = ReadLength();
+        var (count, max) = (ReadLength(), ElementLimit ?? ElementsMax);
         return count < -1 || count > Remaining ? throw new InvalidDataException($"an array claims {count} elements in {Remaining} bytes")
-            : (_elements += (int)Math.Max(count, 0)) > ElementsMax ? throw new InvalidDataException($"arrays exceed {ElementsMax} elements")
+            : (_elements += (int)Math.Max(count, 0)) > max
+                ? throw new InvalidDataException($"arrays exceed {max} elements")
             : (int)count;
     }
 

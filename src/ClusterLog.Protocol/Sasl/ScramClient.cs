@@ -10,6 +10,9 @@ internal sealed class ScramClient(string user, ScramPassword password, string no
 {
     private byte[][] _serverSignatures = [];
 
+    /// <summary>Whether to add a proof for the normalized password. Kafka rejects a login that has one.</summary>
+    public bool ProvesNormalized { get; init; } = true;
+
     public string First => SaslText.DefaultHeader + FirstBare;
 
     private string FirstBare => $"n={SaslText.EscapeName(user)},r={nonce}";
@@ -33,7 +36,7 @@ internal sealed class ScramClient(string user, ScramPassword password, string no
 
         var keys = password.Derive(Scram.BinaryAttribute(fields, 1, 's'), iterations);
         var final = $"c={Scram.ChannelBinding(SaslText.DefaultHeader)},r={combined}";
-        if (keys is [_, var normalized])
+        if (ProvesNormalized && keys is [_, var normalized])
         {
             // The broker may know either form. Trying them in turn would count as a failed login each time.
             final += $",{ScramServer.NormalizedProof}={ProofOf(normalized, final)}";

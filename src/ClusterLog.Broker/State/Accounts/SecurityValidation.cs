@@ -60,7 +60,7 @@ internal static class SecurityValidation
                 + $"{ScramVerifier.SaltBytes} to {SecurityLimits.SaltBytesMax} bytes of salt, and keys as long as the hash.";
 
     // A rule that can never match is rejected: as a deny it would silently protect nothing.
-    private static string? CheckAcl(AclEntry acl) =>
+    public static string? CheckAcl(AclEntry acl) =>
         CheckPrincipal(acl.Principal) ?? CheckName("resource", acl.ResourceName) ?? CheckHost(acl.Host) ?? acl switch
         {
             _ when !Enum.IsDefined(acl.ResourceType) => $"Resource type {acl.ResourceType} is unknown.",

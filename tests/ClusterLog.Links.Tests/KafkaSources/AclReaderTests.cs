@@ -1,0 +1,34 @@
+using ClusterLog.Kafka.Admin;
+using ClusterLog.Links.KafkaSources;
+using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Links.Tests.KafkaSources;
+
+public sealed class AclReaderTests
+{
+    [Fact]
+    public void Translate_OfADenyThatDoesNotCarryOver_DropsTheAllowsThatItMayRestrict()
+    {
+        AclEntry[] kept =
+        [
+            new("User:a", AclResourceType.Topic, "orders", AclOperation.Read),
+            new("User:a", AclResourceType.Topic, "pay-eu", AclOperation.Write),
+            new("User:b", AclResourceType.Cluster, "*", AclOperation.Describe) { IsDeny = true, Host = "::1" },
+        ];
+        AclEntry[] lost =
+        [
+            new("Group:interns", AclResourceType.Topic, "pay", AclOperation.Read) { IsDeny = true, IsPrefix = true },
+            new("User:a", (AclResourceType)6, "token", AclOperation.Describe),
+            new("User:a", AclResourceType.Topic, "pay-eu", AclOperation.Read),
+            new("User:b", AclResourceType.Topic, "*", AclOperation.All),
+        ];
+        var findings = new List<LinkFinding>();
+
+        var entries = AclReader.Translate(kept.Concat(lost).Select(AclBinding.Of), findings);
+
+        Assert.Equal(kept, entries);
+        Assert.Equal(lost.Select(entry => $"{entry}"), findings.Select(finding => finding.Name));
+        Assert.Equal(3, findings.Count(finding => finding.Severity == FindingSeverity.Error));
+    }
+}
