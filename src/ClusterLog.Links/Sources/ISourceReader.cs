@@ -26,6 +26,9 @@ internal readonly record struct SourcePosition(TopicPartition Partition, Guid To
 internal sealed record SourceFetch(IReadOnlyList<FetchedPartition> Partitions, int WireBytes, IDisposable? Memory)
     : IDisposable
 {
+    /// <summary>Whether the source checked the positions' topic ids. If not, a locate precedes each append.</summary>
+    public bool ChecksTopicIds { get; init; }
+
     public void Dispose() => Memory?.Dispose();
 }
 

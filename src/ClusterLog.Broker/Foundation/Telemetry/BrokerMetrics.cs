@@ -74,6 +74,7 @@ internal sealed partial class BrokerMetrics : IDisposable
         _stalls = Counter("stalls", "{stall}", "Operations that took at least StallThreshold, by cause.");
         _stallTime = _meter.CreateCounter<double>(Prefix + "stalled", "s", "Total duration of stalls, by cause.");
         Backups = new BackupGauges(_meter, Prefix);
+        Links = new LinkMetrics(_meter, Prefix);
         Tiering = new TieringCounters(Counter);
         _produceWaits = Counter("produce.waits", "{wait}", "Connection waits caused by a full produce window.");
         _auditDropped = Counter("audit.dropped", "{event}", "Audit events not written to the audit topic, by category.");
@@ -91,6 +92,8 @@ internal sealed partial class BrokerMetrics : IDisposable
     }
 
     public BackupGauges Backups { get; }
+
+    public LinkMetrics Links { get; }
 
     /// <summary>The tag that a broker's meter carries.</summary>
     public static KeyValuePair<string, object?> MeterTag(int brokerId) => new("clusterlog.broker", brokerId);

@@ -1,0 +1,107 @@
+using ClusterLog.Links.Sources;
+
+namespace ClusterLog.Links.Copying;
+
+/// <summary>Turns what a fetch returned for a partition into its next append, a retry or a stop.</summary>
+internal sealed class FetchResults(CopyContext context, PartitionWrites writes)
+{
+    private long _turn;
+
+    /// <summary>Returns false if the result has nothing new. Needs the gate.</summary>
+    public bool Take(
+        PartitionCopy copy,
+        in FetchedPartition fetched,
+        SharedFetch fetch,
+        FetchTimes times,
+        CancellationToken cancellationToken)
+    {
+        var progress = copy.Progress!;
+        var from = progress.Next;
+        if (RetryReason(copy, fetched, from) is { } error)
+        {
+            copy.FailAtSource(error, context.NowMs);
+            context.Warn(copy, copy.SourceRetry);
+            return true;
+        }
+
+        if (StopRules.Check(copy, progress, fetched, times.AnsweredAtMs) is { } stop)
+        {
+            // A re-created topic looks truncated or out of range, and must be reported as what it is.
+            var last = copy.Queued ??= new();
+            (last.Stop, last.NeedsIdentityCheck, copy.IsHeld) = (stop, true, true);
+            writes.Begin(copy, cancellationToken);
+            return true;
+        }
+
+        copy.SourceRetry.Succeed();
+        var startBefore = copy.StartOffset;
+        if (fetched.Outcome == FetchOutcome.OutOfRange)
+        {
+            Skip(copy, progress, fetched.Range);
+        }
+        else
+        {
+            progress.Advance(fetched, times, copy.AcceptsGap);
+        }
+
+        FollowStart(copy, fetched.Range.Start, times);
+        if (progress.Next == from && copy.StartOffset <= (copy.IsWriting ? startBefore : progress.Committed.Start))
+        {
+            if (!copy.IsWriting && progress.Next == progress.SourceEnd)
+            {
+                copy.WriteRetry.Succeed();
+            }
+
+            return false;
+        }
+
+        var append = copy.Queued ??= new();
+        append.Add(fetched.Outcome == FetchOutcome.Read ? fetched.Batches : [], fetch);
+        append.NeedsIdentityCheck |= copy.Mirror.SourceTopicId != Guid.Empty && !fetch.ChecksTopicIds;
+        copy.Turn = ++_turn;
+        writes.Begin(copy, cancellationToken);
+        return true;
+    }
+
+    private static string? RetryReason(PartitionCopy copy, in FetchedPartition fetched, long from) => fetched switch
+    {
+        { Outcome: FetchOutcome.Retry } => fetched.Message ?? $"The source cannot serve {copy.Info} at the moment.",
+
+        // A new leader's high watermark can be behind for a moment.
+        { Outcome: FetchOutcome.Read, Range.End: var end } when end < from =>
+            $"{copy.Info} ends at offset {end} at the source, before the mirror's end at {from}.",
+        { Outcome: FetchOutcome.OutOfRange, Range.Start: var start } when start <= from =>
+            $"The source refuses offset {from} of {copy.Info}, although its log starts at {start}.",
+        _ => null,
+    };
+
+    private void Skip(PartitionCopy copy, CopyProgress progress, SourceRange range)
+    {
+        var isRoutine = StopRules.DeletesFinishedWork(copy.Info);
+        if (!isRoutine && !progress.IsFresh)
+        {
+            context.Logger.GapSkipped(context.Link.Name, copy.Info, progress.Next, range.Start - 1);
+        }
+
+        if (!isRoutine || progress.IsFresh)
+        {
+            copy.Start.Follow(range.Start);
+        }
+
+        // The first copy begins only once the empty log has moved to the source's start.
+        copy.IsHeld = progress.IsFresh;
+        progress.Skip(range);
+    }
+
+    private void FollowStart(PartitionCopy copy, long sourceStart, FetchTimes times)
+    {
+        if (StopRules.DeletesFinishedWork(copy.Info) || !copy.Info.Subscriptions.IsEmpty)
+        {
+            copy.Start.FollowLater(sourceStart, times.AnsweredAtMs, context.LinkCaughtUpAtMs);
+        }
+        else
+        {
+            copy.Start.Follow(sourceStart);
+        }
+    }
+}

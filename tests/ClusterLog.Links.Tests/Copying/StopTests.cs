@@ -1,0 +1,149 @@
+using System.Buffers;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Links.Sources;
+using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Messages;
+using static ClusterLog.Kafka.Tests.KafkaCluster;
+
+namespace ClusterLog.Links.Tests.Copying;
+
+public sealed class StopTests(CopierSite site)
+{
+    private static readonly TopicConfig Compacted = new() { Cleanup = CleanupPolicy.Compact };
+
+    [Fact]
+    public async Task RunAsync_TopicRecreatedBetweenFetches_StopsWithoutItsRecords()
+    {
+        await using var link = await StartAsync();
+
+        link.Source.TopicId = Guid.NewGuid();
+        link.Log.Append(5);
+
+        Assert.Contains($"to {link.Source.TopicId}", await link.StoppedAsync(MirrorStopReason.SourceRecreated));
+        Assert.Equal(2, (await link.ReadStoredAsync()).End);
+        Assert.Contains($"link_stopped_topics{{link=\"{link.Link.Name}\"}}", link.Services.Exporter!.Scrape());
+    }
+
+    [Fact]
+    public async Task RunAsync_AnotherCluster_StopsBeforeAnyFetch()
+    {
+        await using var link = await ScriptedLink.CreateAsync(site);
+        link.Source.ClusterId = "other";
+
+        await link.StartAsync();
+
+        Assert.Contains("cluster other", await link.StoppedAsync(MirrorStopReason.SourceRecreated));
+        Assert.Empty(link.Source.Fetches);
+    }
+
+    [Fact]
+    public async Task RunAsync_Truncated_Stops()
+    {
+        await using var link = await StartAsync();
+
+        link.Log.Edit = fetched => fetched with { Outcome = FetchOutcome.Truncated };
+
+        Assert.Contains($"{link.Topic}/0 below offset 2", await link.StoppedAsync(MirrorStopReason.SourceTruncated));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task RunAsync_InvalidBatch_Stops(bool isFoundBySource)
+    {
+        await using var link = await StartAsync();
+        ReadOnlySequence<byte> zeros = new(new byte[100]);
+
+        link.Log.Edit = fetched => isFoundBySource
+            ? fetched with { Outcome = FetchOutcome.Invalid }
+            : fetched with { Batches = [zeros] };
+        link.Log.Append(1);
+
+        Assert.Contains("offset 2", await link.StoppedAsync(MirrorStopReason.InvalidRecord));
+    }
+
+    [Fact]
+    public async Task RunAsync_RecordsDeleted_StopsUntilAcceptedAndAgainAtTheNextGap()
+    {
+        await using var link = await StartAsync();
+
+        link.Log.Append(5, start: 5);
+        Assert.Contains("offsets 2 to 4", await link.StoppedAsync(MirrorStopReason.RecordsDeleted));
+        Assert.Equal(new long[] { 0, 1 }, await link.ReadOffsetsAsync());
+
+        await link.ControlAsync(LinkAction.Resume, acceptsGap: true);
+        await link.CatchUpAsync();
+        Assert.Equal(new long[] { 5, 6 }, await link.ReadOffsetsAsync());
+
+        link.Log.Append(5, start: 9);
+        Assert.Contains("offsets 7 to 8", await link.StoppedAsync(MirrorStopReason.RecordsDeleted));
+    }
+
+    [Fact]
+    public async Task RunAsync_RecordsDeletedAfterAnEmptyMirrorCaughtUp_StopsAfterARestart()
+    {
+        await using var link = await ScriptedLink.CreateAsync(site);
+        await link.StartAsync();
+        await UntilAsync(() => link.Report() is { HasCaughtUp: true });
+        await UntilAsync(async () => (await link.ReadStoredAsync()).Checkpoint.CaughtUpAtMs > 0);
+        await link.DisposeAsync();
+
+        link.Log.Append(3, start: 1);
+        await link.StartAsync();
+
+        await link.StoppedAsync(MirrorStopReason.RecordsDeleted);
+    }
+
+    [Fact]
+    public async Task RunAsync_FinishedWorkDeleted_SkipsTheGap()
+    {
+        await using var link = await StartAsync(suffix: "-repartition");
+
+        link.Log.Append(5, start: 6);
+        await link.CatchUpAsync();
+
+        Assert.Equal(new long[] { 0, 1, 6 }, await link.ReadOffsetsAsync());
+    }
+
+    [Fact]
+    public async Task RunAsync_TombstoneHorizon_StopsOnlyIfItMovedPastThePosition()
+    {
+        await using var link = await ScriptedLink.CreateAsync(site, config: Compacted, limit: 2_000);
+        link.Log.Edit = fetched => fetched with { TombstoneHorizon = 15 };
+        link.Log.Append(5, gap: 3);
+        link.Log.Append(2, gap: 5);
+        await link.StartAsync();
+        await link.CatchUpAsync();
+        link.Log.Append(1, gap: 2);
+        await link.CatchUpAsync();
+
+        link.Log.Edit = fetched => fetched with { TombstoneHorizon = 20 };
+        link.Log.Append(1, gap: 2);
+
+        Assert.Contains("from offset 18", await link.StoppedAsync(MirrorStopReason.TombstonesMissed));
+        await link.ControlAsync(LinkAction.Resume, acceptsGap: true);
+        await UntilAsync(() => link.Report()!.Position.EndOffset == 21);
+    }
+
+    [Theory]
+    [InlineData(0, MirrorState.Stopped)]
+    [InlineData(86_400_000, MirrorState.Copying)]
+    public async Task RunAsync_CompactedGapWithoutAHorizon_StopsAfterTheGrace(long graceMs, MirrorState expected)
+    {
+        await using var link = await StartAsync(Compacted with { TombstoneGraceMs = graceMs });
+
+        link.Log.Append(1, gap: 2);
+
+        await UntilAsync(() => link.Mirror.State == MirrorState.Stopped || link.Report()!.Position.EndOffset == 5);
+        Assert.Equal(expected, link.Mirror.State);
+    }
+
+    private async Task<ScriptedLink> StartAsync(TopicConfig? config = null, string suffix = "")
+    {
+        var link = await ScriptedLink.CreateAsync(site, config: config, suffix: suffix);
+        link.Log.Append(2);
+        await link.StartAsync();
+        await link.CatchUpAsync();
+        return link;
+    }
+}
