@@ -31,7 +31,7 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
     /// <summary>The last failure, for a transaction's commit.</summary>
     public ClusterLogException? Failure { get; set; }
 
-    /// <summary>Why the channel must close: a message was too large, or a tenant's limit refused it.</summary>
+    /// <summary>Why the channel must close: a message was too large, or a tenant's limit or a mirror refused it.</summary>
     public AmqpException? CloseReason { get; private set; }
 
     /// <summary>Returns the callback for the copies' reports.</summary>
@@ -214,12 +214,13 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
             connection.Return(channel, message, ReplyCode.PreconditionFailed, AmqpException.From(violation).ReplyText);
         }
 
-        if (done.Error is { Code: ErrorCode.RecordTooLarge } tooLarge
-            && (done.IsLarge || done is { Sequence: 0, IsDroppable: false }))
+        var isTooLarge = done.Error?.Code == ErrorCode.RecordTooLarge
+            && (done.IsLarge || done is { Sequence: 0, IsDroppable: false });
+        if (isTooLarge || done.Error?.Code == ErrorCode.ReadOnlyMirror)
         {
             // As in RabbitMQ, only the channel closes. A later confirm must not cover this message.
             Close();
-            CloseReason ??= AmqpException.From(tooLarge);
+            CloseReason ??= AmqpException.From(done.Error!);
             connection.RequestChannelClose();
         }
         else if (done is { Sequence: > 0, Error: null })

@@ -36,7 +36,7 @@ internal sealed class AwsException(string type, string message, int status = 400
         ErrorCode.QuotaExceeded or ErrorCode.TooManyRequests or ErrorCode.QueueFull or ErrorCode.CatalogConflict => new("RequestThrottled", error.Message, 403),
         ErrorCode.TooManyTopics or ErrorCode.TooManySubscriptions or ErrorCode.CatalogFull
             or ErrorCode.TenantLimitExceeded => new("OverLimit", error.Message, 403),
-        ErrorCode.FeatureLevelTooLow => Unsupported(error.Message),
+        ErrorCode.FeatureLevelTooLow or ErrorCode.ReadOnlyMirror => Unsupported(error.Message),
         ErrorCode.RecordTooLarge or ErrorCode.InvalidArgument or ErrorCode.InvalidTopicName => Invalid(error.Message),
         ErrorCode.SchemaViolation => new("InvalidMessageContents", error.Message),
         _ => new("ServiceUnavailable", error.Message, 503),

@@ -37,6 +37,7 @@ internal static class KafkaErrors
         ErrorCode.StorageFull or ErrorCode.StorageFailed => KafkaError.KafkaStorageError,
         ErrorCode.TooManyTopics or ErrorCode.TooManySubscriptions or ErrorCode.TenantLimitExceeded =>
             KafkaError.PolicyViolation,
+        ErrorCode.ReadOnlyMirror => KafkaError.PolicyViolation,
         ErrorCode.InvalidArgument => KafkaError.InvalidRequest,
         ErrorCode.FeatureLevelTooLow => KafkaError.UnsupportedVersion,
         ErrorCode.AccessDenied => KafkaError.TopicAuthorizationFailed,

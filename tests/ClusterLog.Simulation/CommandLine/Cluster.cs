@@ -1,6 +1,7 @@
 using ClusterLog.Simulation.Clocks;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Migration;
+using ClusterLog.Simulation.Mirrors;
 using ClusterLog.Simulation.Shrinking;
 using ClusterLog.Simulation.Tiering;
 using ClusterLog.Simulation.Transactions;
@@ -20,7 +21,8 @@ internal static class Cluster
     {
         var scenario = Scenario.Of(seed);
         var result = Run(scenario, scenario.All, text);
-        foreach (var run in ShortWorlds.TakeWhile(_ => result.Violation is null))
+        var worlds = seed % MirrorWorkload.SeedsPerRun == 0 ? [.. ShortWorlds, MirrorWorkload.Run] : ShortWorlds;
+        foreach (var run in worlds.TakeWhile(_ => result.Violation is null))
         {
             var next = run(seed, text);
             next.Statistics.Add(result.Statistics);
@@ -40,6 +42,7 @@ internal static class Cluster
         ClockWorkload.Name => ClockWorkload.Run,
         MigrationWorkload.Name => MigrationWorkload.Run,
         MigrationWorkload.PauseName => MigrationWorkload.RunWithPauses,
+        MirrorWorkload.Name => MirrorWorkload.Run,
         RedriveWorkload.Name => RedriveWorkload.Run,
         SessionWorkload.Name => SessionWorkload.Run,
         TenantWorkload.Name => TenantWorkload.Run,
@@ -48,7 +51,7 @@ internal static class Cluster
         var other => throw new UsageException(
             $"Option --world takes {ExpiryWorkload.Name} or {TransactionWorkload.Name} or {TieredWorld.Name} "
             + $"or {FullDiskWorkload.Name} or {ClockWorkload.Name} or {RedriveWorkload.Name} "
-            + $"or {MigrationWorkload.Name} or {MigrationWorkload.PauseName} "
+            + $"or {MigrationWorkload.Name} or {MigrationWorkload.PauseName} or {MirrorWorkload.Name} "
             + $"or {SessionWorkload.Name} or {TenantWorkload.Name} or {SchemaWorkload.Name}, found {other}."),
     };
 

@@ -188,6 +188,14 @@ internal enum Invariant
     /// <summary>A share consumer gets no other record in the lease of a record's last attempt.</summary>
     LastAttemptsAreAlone,
 
+    /// <summary>
+    /// Below its fence, a mirror has exactly its source's records. Its checkpoint never claims more than its log has.
+    /// </summary>
+    MirrorsMatchTheirSource,
+
+    /// <summary>Nothing is copied after a mirror's fence, and nothing is produced before all its fences.</summary>
+    FencesHold,
+
     /// <summary>Once faults have stopped, the logs of a group become equal.</summary>
     Convergence,
 

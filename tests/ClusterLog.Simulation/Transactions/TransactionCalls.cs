@@ -6,12 +6,13 @@ using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Transactions;
 
-/// <summary>Sends requests to any broker that believes it leads a topic's only partition. Retries them, and sends some again much later.</summary>
-internal sealed class TransactionCalls(World world, SimulatedRandom random)
+/// <summary>Sends requests to any broker that believes it leads a topic's partition. Retries them, and sends some again much later.</summary>
+internal sealed class TransactionCalls(World world, SimulatedRandom random, int index = 0)
 {
     private const int AttemptsMax = 8;
 
-    public static PartitionInfo? Find(BrokerLife? life, string topic) => life?.Metadata.Snapshot.Topics.GetValueOrDefault(topic)?.Partitions[0];
+    public static PartitionInfo? Find(BrokerLife? life, string topic, int index = 0) =>
+        life?.Metadata.Snapshot.Topics.GetValueOrDefault(topic)?.Partitions[index];
 
     public Task PauseAsync(int millisecondsMax) => world.Delay(random.Between(1, millisecondsMax) * WorldSettings.Millisecond);
 
@@ -49,7 +50,7 @@ internal sealed class TransactionCalls(World world, SimulatedRandom random)
     /// <summary>One attempt.</summary>
     public Task<(ErrorCode, T?)> SendAsync<T>(string topic, Func<TransactionRequests, Task<T>> request)
     {
-        var leaders = world.Brokers.Where(broker => Find(broker.Life, topic) is { } partition && broker.Find(partition.Group) is { Leads: true }).ToList();
+        var leaders = world.Brokers.Where(broker => Find(broker.Life, topic, index) is { } partition && broker.Find(partition.Group) is { Leads: true }).ToList();
         var answer = new TaskCompletionSource<(ErrorCode, T?)>(TaskCreationOptions.RunContinuationsAsynchronously);
         var target = leaders.Count > 0 ? leaders[random.Next(leaders.Count)] : world.Brokers[random.Next(world.Brokers.Count)];
         world.After(4 * WorldSettings.Second, world.Clients.Call(target.Id, Serve, () => answer.SetResult((ErrorCode.NotLeader, default))).Lose);
@@ -59,7 +60,7 @@ internal sealed class TransactionCalls(World world, SimulatedRandom random)
         {
             try
             {
-                (ErrorCode, T?) result = Find(broker.Life, topic) is { } partition && broker.Find(partition.Group) is { Leads: true }
+                (ErrorCode, T?) result = Find(broker.Life, topic, index) is { } partition && broker.Find(partition.Group) is { Leads: true }
                     ? (ErrorCode.None, await request(new(broker.Life!, partition)))
                     : (ErrorCode.NotLeader, default);
                 call.Answer(() => answer.SetResult(result));

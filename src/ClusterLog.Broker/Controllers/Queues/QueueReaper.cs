@@ -88,7 +88,7 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
     {
         foreach (var queue in after.Subscriptions.Values.Where(static one => one.Settings.Policy.IdleMs is not null))
         {
-            if (before?.Subscriptions.GetValueOrDefault(queue.Name) is { Settings.IsPaused: true })
+            if (before?.Subscriptions.GetValueOrDefault(queue.Name) is { } was && QueueRules.IsPaused(before, was))
             {
                 peers.Activity.Touch(queue);
             }

@@ -93,7 +93,10 @@ internal sealed class MirrorWriter(ClientServices services)
         new(ErrorCode.InvalidBatch, $"The batch at offset {offset} of {partition} cannot be stored: {problem}.");
 
     private Task<MirrorPosition> AskAsync(PartitionInfo partition, Action<Partition, Proposal>? propose) =>
-        services.AskLeaderAsync(partition, static (Partition mirror) => mirror.Mirror.Position, propose);
+        partition.Config.IsRestoring
+            ? Task.FromException<MirrorPosition>(
+                new BrokerException(ErrorCode.LeaderNotAvailable, $"{partition} is being restored from a backup."))
+            : services.AskLeaderAsync(partition, static (Partition mirror) => mirror.Mirror.Position, propose);
 
     /// <summary>Applies the backpressure of producers, and charges the tenant.</summary>
     private BrokerException? Refuse(PartitionInfo partition, MirrorAppend append, long bytes)

@@ -71,9 +71,7 @@ internal sealed record PartitionInfo(
     /// have them from the first record on once that has changed.
     /// </summary>
     public ImmutableArray<SubscriptionInfo> ServedSubscriptions =>
-        IsDurabilityPending || Config.IsRestoring || Config.IsMirror || Config.RefuseQueues() is not null
-            ? []
-            : Subscriptions;
+        IsDurabilityPending || Config.IsRestoring || Config.RefuseQueues() is not null ? [] : Subscriptions;
 
     /// <summary>
     /// The metadata entry as of which <see cref="Subscriptions"/> are all there are: one that is not among them, and has no higher
@@ -106,10 +104,11 @@ internal sealed record PartitionInfo(
 
     /// <summary>
     /// Whether a subscription is paused as of this description, which may be newer than the argument. The readers of an
-    /// AMQP stream are paused with the stream.
+    /// AMQP stream are paused with the stream, and all subscriptions of a mirror until its promotion.
     /// </summary>
     public bool IsPaused(SubscriptionInfo subscription) =>
-        (FindSubscription(subscription.Id) ?? subscription).Settings.IsPaused
+        Config.IsMirror
+        || (FindSubscription(subscription.Id) ?? subscription).Settings.IsPaused
         || (subscription.Settings.Policy.AutoDeletes is true
             && QueueNames.IsReader(subscription.Name, Topic)
             && FindServed(Topic) is { Settings.IsPaused: true });

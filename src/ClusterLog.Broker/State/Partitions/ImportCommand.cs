@@ -10,7 +10,7 @@ namespace ClusterLog.Broker.State.Partitions;
 
 /// <summary>
 /// The part of a partition's state that a backup keeps, and the command that installs it after the records.
-/// <code>[27, startOffset, expiredTo, sizeBytes, queues, [gap, count ...], sortedFrom, times?]</code>
+/// <code>[27, startOffset, expiredTo, sizeBytes, queues, [gap, count ...], sortedFrom, times?, mirror?]</code>
 /// The ranges are the freed offsets. The times have the format of the state in <see cref="RetentionCodec"/>.
 /// </summary>
 [Command(27, Capacity = 256)]
@@ -25,8 +25,12 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
     /// <summary>When the records were appended. Null below <see cref="FeatureLevel.Resilience"/>.</summary>
     public AppendTimes? Times { get; init; }
 
+    /// <summary>Null unless the partition is or was a mirror.</summary>
+    public MirrorProgress? Mirror { get; init; }
+
     /// <summary>The log must reach this offset first.</summary>
-    public long EndOffsetMin => Math.Max(Math.Max(StartOffset, ExpiredTo), Math.Max(Queues.Freed.End, TimesEnd));
+    public long EndOffsetMin =>
+        new[] { StartOffset, ExpiredTo, Queues.Freed.End, TimesEnd, Mirror?.Origin ?? 0, Mirror?.Offset ?? 0 }.Max();
 
     private long TimesEnd => Math.Max(Times?.TrackedFrom ?? 0, Times?.Marks is [.., var last] ? last.End : 0);
 
@@ -35,12 +39,13 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
         new(partition.StartOffset, partition.ExpiredTo, partition.SizeBytes, partition.ExistingQueues?.Table ?? new())
         {
             Times = partition.Replica.Services.FeatureLevel() >= FeatureLevel.Resilience ? TimesOf(partition) : null,
+            Mirror = partition.MirrorProgress,
         };
 
     // Hand-written, because the queues take two fields.
     public static ImportCommand ReadFields(ref WireReader reader, int count)
     {
-        TransactionCodec.RequireFields(ref reader, count, count > FieldCount ? FieldCount + 1 : FieldCount);
+        TransactionCodec.RequireFields(ref reader, count, Math.Clamp(count, FieldCount, FieldCount + 2));
         var (start, expiredTo) = (ReadNumber(ref reader, "startOffset"), ReadNumber(ref reader, "expiredTo"));
         var sizeBytes = ReadNumber(ref reader, "sizeBytes");
         var queues = QueueTableCodec.Read(ref reader, start);
@@ -50,13 +55,14 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
         {
             SortedFrom = ReadNumber(ref reader, "sortedFrom"),
             Times = count > FieldCount ? RetentionCodec.ReadState(ref reader, long.MaxValue).Times : null,
+            Mirror = count > FieldCount + 1 ? MirrorProgress.Read(ref reader, long.MaxValue) : null,
         };
 
         static long ReadNumber(ref WireReader reader, string field) =>
             WireCheck.InRange(ref reader, reader.ReadInt64(), 0, long.MaxValue, field);
     }
 
-    public int CountFields() => FieldCount + (Times is null ? 0 : 1);
+    public int CountFields() => FieldCount + (Mirror is not null ? 2 : Times is not null ? 1 : 0);
 
     public void WriteFields(ref WireWriter writer)
     {
@@ -66,10 +72,12 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
         QueueTableCodec.Write(ref writer, Queues);
         QueueRangesCodec.Write(ref writer, Queues.Freed.Ranges, StartOffset);
         writer.Write(SortedFrom);
-        if (Times is not null)
+        if (CountFields() > FieldCount)
         {
             RetentionCodec.WriteState(ref writer, expiredTo: 0, Times, expiriesEnd: 0);
         }
+
+        Mirror?.Write(ref writer);
     }
 
     /// <summary>Gives the queues to a restored topic's subscriptions. Leased records become ready, without counting a failure.</summary>

@@ -5,14 +5,15 @@ namespace ClusterLog.Broker.State.Partitions;
 
 /// <summary>
 /// The replicated state of a partition that is or was a mirror.
-/// <code>[isFenced, offset, mark, sourceEnd, caughtUpAtMs, safeAtMs, tombstoneHorizon]</code>
+/// <code>[isFenced, origin, offset, mark, sourceEnd, caughtUpAtMs, safeAtMs, tombstoneHorizon]</code>
 /// </summary>
+/// <param name="Origin">The source's start offset when the copy began.</param>
 /// <param name="Offset">The end of the log when the checkpoint was stored, or at the fence.</param>
-internal sealed record MirrorProgress(bool IsFenced, long Offset, MirrorCheckpoint Checkpoint)
+internal sealed record MirrorProgress(bool IsFenced, long Origin, long Offset, MirrorCheckpoint Checkpoint)
 {
-    private const int FieldCount = 7;
+    private const int FieldCount = 8;
 
-    public static MirrorProgress Initial { get; } = new(IsFenced: false, Offset: 0, MirrorCheckpoint.None);
+    public static MirrorProgress Initial { get; } = new(IsFenced: false, Origin: 0, Offset: 0, MirrorCheckpoint.None);
 
     public static MirrorProgress Read(ref WireReader reader, long highWatermark)
     {
@@ -20,6 +21,7 @@ internal sealed record MirrorProgress(bool IsFenced, long Offset, MirrorCheckpoi
         StateFields.Require(ref reader, count, FieldCount, "the state of a mirror");
         var progress = new MirrorProgress(
             reader.ReadBoolean(),
+            WireCheck.InRange(ref reader, reader.ReadInt64(), 0, highWatermark, "the mirror's origin"),
             WireCheck.InRange(ref reader, reader.ReadInt64(), 0, highWatermark, "the mirror's offset"),
             new(reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64()));
         StateFields.SkipRest(ref reader, count, FieldCount);
@@ -30,6 +32,7 @@ internal sealed record MirrorProgress(bool IsFenced, long Offset, MirrorCheckpoi
     {
         writer.WriteArrayHeader(FieldCount);
         writer.Write(IsFenced);
+        writer.Write(Origin);
         writer.Write(Offset);
         writer.Write(Checkpoint.Mark);
         writer.Write(Checkpoint.SourceEnd);

@@ -224,6 +224,7 @@ internal sealed partial class Partition
         Trimmer.Apply(new ExpireCommand(LogIndex.Zero, import.ExpiredTo, []));
         import.Times?.TrimTo(StartOffset);
         Ages.Times = import.Times ?? Ages.Times;
+        RestoreMirror(import.Mirror);
         import.Queues.TrimTo(StartOffset);
         import.Queues.ExpiriesEnd = _queues?.Table.ExpiriesEnd ?? 0;
         RestoreQueues(import.Queues is { Count: 0, ExpiriesEnd: 0, Freed.IsEmpty: true } ? null : import.Queues);

@@ -68,6 +68,12 @@ internal sealed partial class Partition
     /// <summary>Created on first use.</summary>
     public PartitionMirror Mirror => _mirror ??= new PartitionMirror(this);
 
+    /// <inheritdoc cref="PartitionMirror.Progress"/>
+    public MirrorProgress? MirrorProgress => _mirror?.Progress;
+
+    /// <inheritdoc/>
+    public long SizedOffsets => HighWatermark - (MirrorProgress?.Origin ?? 0);
+
     /// <summary>Null until the first transaction.</summary>
     public PartitionTransactions? Transactions { get; private set; }
 
@@ -81,8 +87,8 @@ internal sealed partial class Partition
 
     public TransactionResult LastTransactionResult => Transactions!.LastResult;
 
-    /// <inheritdoc cref="PartitionMirror.Admits"/>
-    public bool Admits(Proposal write) => (_mirror is null && !Address.Config.IsMirror) || Mirror.Admits(write);
+    /// <inheritdoc/>
+    public bool Admits(Waiting write) => (_mirror is null && !Address.Config.IsMirror) || Mirror.Admits(write);
 
     public void Propose(Proposal proposal, ParticipantCommand command) => (Transactions ??= new()).Propose(this, proposal, command);
 

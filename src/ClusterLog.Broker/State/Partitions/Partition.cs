@@ -182,7 +182,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
             Holds = Trimmer.Holds.IsEmpty ? null : Trimmer.Holds,
             AppendTimes = Ages.Times,
             Empty = Records.Empty,
-            Mirror = _mirror?.Progress,
+            Mirror = MirrorProgress,
             Transactions = Transactions is { Ledger.IsEmpty: false } used ? used : null,
         });
 

@@ -59,7 +59,7 @@ internal static class PartitionImport
         }
     }
 
-    /// <summary>Why a batch must not be appended, or null. One that cannot be applied would stop every replica.</summary>
+    /// <summary>Why a batch must not be appended, or null. One that cannot be applied stops every replica.</summary>
     public static string? FindProblem(ReadOnlySpan<byte> batch, in RecordBatchHeader header) =>
         RecordBatchValidator.ValidateStored(batch) is { IsValid: false } invalid ? invalid.Message
         : header.Attributes.IsControl ? "it is a transaction marker"
@@ -68,7 +68,8 @@ internal static class PartitionImport
         : unreadable;
 
     /// <summary>Proposes a batch that starts at the log's end. If the log refuses it, fails the proposal.</summary>
-    public static bool TryAppend(Partition partition, Proposal proposal, Memory<byte> batch, in RecordBatchHeader header)
+    public static bool TryAppend(
+        Partition partition, Proposal proposal, Memory<byte> batch, in RecordBatchHeader header)
     {
         var replica = partition.Replica;
         RemoveProducer(batch.Span, header);

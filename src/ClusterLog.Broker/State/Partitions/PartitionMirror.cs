@@ -25,7 +25,7 @@ internal sealed class PartitionMirror(Partition partition)
     {
         get
         {
-            var (isFenced, offset, checkpoint) = Progress ?? MirrorProgress.Initial;
+            var (isFenced, _, offset, checkpoint) = Progress ?? MirrorProgress.Initial;
             var end = isFenced ? offset : partition.HighWatermark;
 
             // Batches may commit without their command. An older mark would make the source seem truncated.
@@ -38,7 +38,7 @@ internal sealed class PartitionMirror(Partition partition)
 
     private bool HasFenceInLog => Progress is { IsFenced: true } || _fencedIn == Replica.Term;
 
-    /// <summary>On a serving leader: appends what the log lacks of a range, then trims and stores the checkpoint.</summary>
+    /// <summary>On a serving leader: appends what the log lacks, then trims and stores the checkpoint.</summary>
     /// <param name="proposal">Completes when all of that is committed.</param>
     public void Append(Proposal proposal, CopiedRange range)
     {
@@ -93,8 +93,8 @@ internal sealed class PartitionMirror(Partition partition)
         }
     }
 
-    /// <summary>On a serving leader: whether anyone but the link may write or trim. If not, fails the proposal.</summary>
-    public bool Admits(Proposal write)
+    /// <summary>On a serving leader: whether clients may write or delete. If not, fails the write.</summary>
+    public bool Admits(Waiting write)
     {
         var address = partition.Address;
         if (address.Config.IsMirror && HasFenceInLog)
@@ -122,9 +122,12 @@ internal sealed class PartitionMirror(Partition partition)
 
     public void Apply(MirroredCommand command)
     {
-        Progress = command.Checkpoint == MirrorCheckpoint.None
-            ? Progress ?? MirrorProgress.Initial
-            : new(IsFenced: false, partition.HighWatermark, command.Checkpoint);
+        Progress ??= MirrorProgress.Initial with { Origin = Math.Min(command.StartOffset, partition.HighWatermark) };
+        if (command.Checkpoint != MirrorCheckpoint.None)
+        {
+            Progress = Progress with { Offset = partition.HighWatermark, Checkpoint = command.Checkpoint };
+        }
+
         var times = partition.Ages.Times ??= new AppendTimes(trackedFrom: 0);
         if (command.AgesFromMs > 0)
         {
@@ -137,7 +140,7 @@ internal sealed class PartitionMirror(Partition partition)
         if (Progress is not { IsFenced: true })
         {
             var checkpoint = fence.Checkpoint == MirrorCheckpoint.None ? Position.Checkpoint : fence.Checkpoint;
-            Progress = new(IsFenced: true, partition.HighWatermark, checkpoint);
+            Progress = new(IsFenced: true, Progress?.Origin ?? 0, partition.HighWatermark, checkpoint);
             (partition.Ages.Times ??= new AppendTimes(trackedFrom: 0)).DeferExpired(fence.ExpiredBeforeMs, fence.NowMs);
         }
     }

@@ -13,6 +13,8 @@ internal sealed class DiscardWork(PartitionInfo address, SubscriptionInfo subscr
     /// <summary>Never fails, so nobody has to wait for it.</summary>
     public Task<(long Discarded, BrokerException? Error)> Answer => _answer.Task;
 
+    public override bool IsAdministrative => true;
+
     public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes)
     {
         AddOpening(queues, subscription, changes);

@@ -42,9 +42,15 @@ internal interface IQueueHost
     /// <summary>The total size of all applied batches.</summary>
     long SizeBytes { get; }
 
+    /// <summary>The offsets that <see cref="SizeBytes"/> counts: all, except those that a mirror never copied.</summary>
+    long SizedOffsets { get; }
+
     /// <summary>The current time in Unix milliseconds.</summary>
     long UnixNow { get; }
 
     /// <summary>The manifest, if an offset is below the local log of a tiered partition; otherwise null.</summary>
     RemoteManifest? RemoteAt(long offset);
+
+    /// <summary>On a serving leader: whether clients may write or delete. A mirror fails the write instead.</summary>
+    bool Admits(Waiting write);
 }

@@ -48,7 +48,7 @@ internal sealed partial class PartitionQueues
     public bool HasUndelivered => _lastUndelivered is { IsAnswered: false };
 
     /// <summary>The bytes of a record of the partition, on average and at least 1.</summary>
-    public long RecordBytes => Math.Max(1, _partition.SizeBytes / Math.Max(1, _partition.HighWatermark));
+    public long RecordBytes => Math.Max(1, _partition.SizeBytes / Math.Max(1, _partition.SizedOffsets));
 
     /// <summary>Which records queues may deliver, as of the entry that was applied last.</summary>
     public QueueBounds Bounds => new(_partition.StartOffset, _partition.HighWatermark, _partition.DeliveriesFrom);
@@ -161,7 +161,7 @@ internal sealed partial class PartitionQueues
         }
         else if (IsServing)
         {
-            if (work.Begin(this))
+            if ((!work.IsAdministrative || _partition.Admits(work)) && work.Begin(this))
             {
                 _requests.Enqueue(work);
                 _lastUndelivered = work.EndsUndelivered ? work : _lastUndelivered;

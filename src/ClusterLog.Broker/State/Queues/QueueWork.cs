@@ -23,6 +23,9 @@ internal abstract class QueueWork(PartitionInfo address) : Waiting, IShardWork
     /// <summary>Whether it stores a time in the future, such as the end of a lease or of a backoff.</summary>
     public virtual bool SetsDeadline => false;
 
+    /// <summary>Whether it removes or requeues records without a lease, which a mirror refuses.</summary>
+    public virtual bool IsAdministrative => false;
+
     /// <summary>Whether this ends leases whose records a receive did not deliver.</summary>
     public bool EndsUndelivered { get; init; }
 

@@ -18,6 +18,8 @@ internal sealed class RemoveWork(
     /// <summary>How many records were removed. Fails with a <see cref="BrokerException"/>.</summary>
     public Task<long> Answer => _answer.Task;
 
+    public override bool IsAdministrative => true;
+
     public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes)
     {
         var before = changes.Count;

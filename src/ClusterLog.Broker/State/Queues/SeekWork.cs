@@ -24,6 +24,9 @@ internal sealed class SeekWork(PartitionInfo address, SubscriptionInfo subscript
     public override bool NeedsOwnEntry => true;
 
     /// <inheritdoc/>
+    public override bool IsAdministrative => true;
+
+    /// <inheritdoc/>
     public override bool Begin(PartitionQueues queues)
     {
         _queues = queues;

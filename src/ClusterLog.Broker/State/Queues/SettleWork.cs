@@ -52,6 +52,9 @@ internal sealed class SettleWork(
         item is { Verb: SettleVerb.Extend } or { Verb: SettleVerb.Release or SettleVerb.Fail, DelayMs: not 0 });
 
     /// <inheritdoc/>
+    public override bool IsAdministrative => items.Any(static item => item.Verb == SettleVerb.Redeliver);
+
+    /// <inheritdoc/>
     public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes)
     {
         _queues = queues;

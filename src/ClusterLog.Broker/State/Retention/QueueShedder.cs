@@ -29,11 +29,20 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
 
     private PartitionQueues Queues => partition.Queues;
 
-    private bool CanPropose => partition.IsServing && _proposal is not { IsAnswered: false } && !Queues.IsGoingBack;
+    // A mirror's queues drop only what their source has dropped.
+    private bool IsOff => partition.Address.Config.IsMirror;
+
+    private bool CanPropose =>
+        !IsOff && partition.IsServing && _proposal is not { IsAnswered: false } && !Queues.IsGoingBack;
 
     /// <summary>Schedules <see cref="Shed"/> for when a limit is exceeded.</summary>
     public void Schedule()
     {
+        if (IsOff)
+        {
+            return;
+        }
+
         var hasTtl = partition.Address.ServedSubscriptions.Any(static subscription => subscription.Settings.Policy.TtlMs is not null);
         _expiry = hasTtl || Queues.Table.ExpiriesEnd > partition.StartOffset ? _expiry ?? new QueueExpiry(partition) : null;
         _expiry?.OnChanged(hasTtl);
@@ -46,7 +55,7 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
     /// <inheritdoc/>
     public void ShedBeforeLeases()
     {
-        if (_shedAt != partition.HighWatermark && _sparedRanges == 0 && !Queues.IsGoingBack
+        if (_shedAt != partition.HighWatermark && _sparedRanges == 0 && !Queues.IsGoingBack && !IsOff
             && partition.Address.ServedSubscriptions.Any(static subscription => subscription.Settings.Depth.Sheds))
         {
             ProposeWithExcess([]);

@@ -22,8 +22,13 @@ internal static class QueueRules
 
     /// <summary>Whether a queue's idle timeout is running.</summary>
     public static bool CanExpire(MetadataSnapshot snapshot, SubscriptionInfo queue) =>
-        queue.Settings is { Policy.IdleMs: not null, IsPaused: false }
+        queue.Settings.Policy.IdleMs is not null
+        && !IsPaused(snapshot, queue)
         && snapshot.Catalog.CountConsumers(queue.Name) == 0;
+
+    /// <summary>Whether an operator has paused the queue, or its topic is a mirror.</summary>
+    public static bool IsPaused(MetadataSnapshot snapshot, SubscriptionInfo queue) =>
+        queue.Settings.IsPaused || snapshot.Topics.GetValueOrDefault(queue.Topic) is { Config.IsMirror: true };
 
     /// <summary>The payload of the result is the subscription's id.</summary>
     public static Applied Create(MetadataSnapshot before, CreateQueueCommand command)
