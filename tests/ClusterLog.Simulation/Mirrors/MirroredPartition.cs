@@ -28,7 +28,7 @@ internal sealed class MirroredPartition(World world, SimulatedRandom random, int
 
     public bool HasProduced => _producedByOffset.Count > 0;
 
-    private long NowMs => world.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+    private long NowMs => world.Clock.UtcNow.ToUnixTimeMilliseconds();
 
     /// <summary>Reads the position and sends two appends. The second may arrive without the first.</summary>
     public async Task CopyAsync()

@@ -29,7 +29,7 @@ internal sealed class ModelSource(SimulatedRandom random)
         var timestamp = nowMs - (random.Chance(200) ? 86_400_000 : 0);
         for (var offset = _end; offset < _end + count; offset++)
         {
-            var delivery = isKafka ? default : new DeliveryAttributes { MessageId = $"m{offset}" };
+            var delivery = isKafka ? default : new DeliveryAttributes(0, 0, "") { MessageId = $"m{offset}" };
             builder.Append(timestamp, key: null, BitConverter.GetBytes(offset), [], delivery);
         }
 

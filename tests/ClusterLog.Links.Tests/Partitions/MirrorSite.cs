@@ -1,0 +1,37 @@
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Services.Links;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Client;
+using ClusterLog.Kafka.Tests;
+using ClusterLog.Protocol.Links;
+
+namespace ClusterLog.Links.Tests.Partitions;
+
+/// <summary>One broker without a link engine, so that tests write to mirrors themselves, one at a time.</summary>
+[CollectionDefinition(nameof(MirrorSite))]
+public sealed class MirrorSite : KafkaCluster, ICollectionFixture<MirrorSite>
+{
+    private long _lastLinkId;
+
+    public MirrorSite() => Size = 1;
+
+    /// <summary>Creates a link, and a mirror with one partition and the link's name.</summary>
+    internal async Task<TestMirror> CreateMirrorAsync(TopicConfig? config = null)
+    {
+        var name = NewName();
+        var link = new LinkInfo(++_lastLinkId, new(name, LinkProtocol.Kafka, ["127.0.0.1:1"], [name]));
+        await Hosts[0].WaitForFeatureLevelAsync(FeatureLevel.Links, Cancelled);
+        await CommitAsync(new CreateLinkCommand(link));
+        await new LinkStore(Services[1]).CreateMirrorAsync(link, name, Guid.Empty, 1, config ?? new(), Cancelled);
+        var mirror = new TestMirror(this, link);
+        await mirror.WaitForLeaderAsync();
+        return mirror;
+    }
+
+    internal Task CommitAsync(MetadataCommand command) =>
+        Services[1].MetadataService.CommitAsync(command, Patience, Cancelled);
+
+    internal override void Configure(BrokerOptions broker, ClusterLogClientOptions client) =>
+        broker.Raft.TickInterval = TimeSpan.FromMilliseconds(10);
+}

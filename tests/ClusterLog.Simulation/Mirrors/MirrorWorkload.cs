@@ -1,0 +1,144 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Simulation.Brokers;
+using ClusterLog.Simulation.Invariants;
+using ClusterLog.Simulation.Transactions;
+using ClusterLog.Simulation.Workload;
+using ClusterLog.Simulation.Worlds;
+
+namespace ClusterLog.Simulation.Mirrors;
+
+/// <summary>
+/// A short world in which a link copies a topic and promotes it under faults, while copiers and producers write all the
+/// time. Checks <see cref="Invariant.MirrorsMatchTheirSource"/> and <see cref="Invariant.FencesHold"/>.
+/// </summary>
+internal sealed class MirrorWorkload : IWorkload
+{
+    public const string Name = "mirror";
+    public const string Topic = "mirror";
+
+    /// <summary>A plain run includes this world for one seed in so many.</summary>
+    public const ulong SeedsPerRun = 4;
+
+    private const long LinkId = 1;
+
+    private readonly World _world;
+    private readonly SimulatedRandom _random;
+    private readonly TransactionCalls _calls;
+    private readonly MirroredPartition[] _partitions;
+    private string? _missing = "the mirror is not created";
+
+    private MirrorWorkload(World world)
+    {
+        (_world, _random) = (world, ClusterWorkload.RandomOf(world, 0));
+        _calls = new(world, _random);
+        _partitions = [new(world, _random, index: 0), new(world, _random, index: 1)];
+    }
+
+    private bool IsWriting => !_world.IsHealed || !_partitions.All(static one => one.HasProduced);
+
+    public static SimulationResult Run(ulong seed, TextWriter? text) =>
+        TransactionWorkload.RunShortWorld(seed, text, Name, static world => new MirrorWorkload(world));
+
+    public async void Start(World world)
+    {
+        var topic = new CreateTopicCommand(Topic, _partitions.Length, 3, 1, []);
+        await CommitAsync(new SetFeatureLevelCommand(FeatureLevel.Links));
+        await CommitAsync(new CreateLinkCommand(new(LinkId, new("link", LinkProtocol.Kafka, ["source:1"], [Topic]))));
+        await CommitAsync(new CreateMirrorCommand(LinkId, new(Topic, Guid.Empty), topic));
+        var writers = Task.WhenAll(_partitions.SelectMany(one => new[] { CopyAsync(one), ProduceAsync(one) }));
+
+        _missing = "the mirror is not promoted";
+        await world.Delay(_random.Between(5, 22) * WorldSettings.Second);
+        await PromoteAsync();
+        _missing = "a producer is refused after the promotion";
+        await writers;
+        _missing = "the mirror cannot be read";
+        await Task.WhenAll(_partitions.Select(static one => one.JudgeAsync()));
+        _missing = null;
+    }
+
+    public void OnStep(SimulatedBroker broker)
+    {
+        foreach (var replica in broker.Replicas)
+        {
+            if (replica is { IsStopped: false, Machine: Partition partition })
+            {
+                _partitions[partition.Address.Partition].Check(partition);
+            }
+        }
+    }
+
+    public string? MissingForLiveness(World world) => _missing;
+
+    private async Task PromoteAsync()
+    {
+        var isFailover = _random.Chance(500);
+        var action = isFailover ? LinkAction.Failover : LinkAction.Promote;
+        await CommitAsync(new ControlLinkCommand(LinkId, action, [], GapAcceptedAtMs: 0));
+        if (!isFailover)
+        {
+            await CommitAsync(new BeginFencingCommand(LinkId, [Topic]));
+        }
+
+        foreach (var partition in _partitions)
+        {
+            do
+            {
+                await _calls.PauseAsync(1_000);
+            }
+            while (!await partition.TryFenceAsync());
+        }
+
+        var fenced = _partitions.Select(static (one, i) => new MirrorPartition(i, one.Fenced!.Value.End, -1, 0, -1));
+        await CommitAsync(new FinishPromotionCommand(LinkId, Topic, [.. fenced]));
+    }
+
+    private async Task CopyAsync(MirroredPartition partition)
+    {
+        while (IsWriting)
+        {
+            await partition.CopyAsync();
+            await _calls.PauseAsync(partition.HasProduced ? 3_000 : 600);
+        }
+    }
+
+    private async Task ProduceAsync(MirroredPartition partition)
+    {
+        while (IsWriting)
+        {
+            var isAdmitted = await partition.ProduceAsync();
+            TransactionHistory.Require(
+                !isAdmitted || _partitions.All(static one => one.Fenced is not null),
+                Invariant.FencesHold,
+                "a producer was admitted before all partitions were fenced");
+            await _calls.PauseAsync(1_000);
+        }
+    }
+
+    private async Task CommitAsync(MetadataCommand command)
+    {
+        for (var isDone = false; !isDone; await _calls.PauseAsync(400))
+        {
+            _world.Clients.Call(_random.Next(1, _world.Brokers.Count + 1), Serve, static () => { });
+
+            async void Serve(SimulatedBroker broker, ClientCall call)
+            {
+                try
+                {
+                    await broker.Life!.MetadataService.ChangeAsync(command, CancellationToken.None);
+                    call.Answer(() => isDone = true);
+                }
+                catch (BrokerException error)
+                {
+                    _world.Trace.Note($"link: {command.GetType().Name} failed: {error.Message}");
+                    call.Lose();
+                }
+            }
+        }
+    }
+}
