@@ -56,6 +56,19 @@ public sealed class SubscriberIsolationTests(SharedCluster shared) : AmqpTest(sh
         Assert.Contains("being restored", unconfirmed.CloseReason!.ReplyText, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Publish_ToAMirrorQueue_ClosesTheChannelWithoutAConfirm()
+    {
+        await Cluster.CreateMirrorQueueAsync(QueueNames.Of("mirror", Host));
+        await One.QueueBindAsync("mirror", "amq.fanout", "");
+        await BindAsync("good");
+
+        await Assert.ThrowsAnyAsync<RabbitMQClientException>(() => One.SendAsync("", "a", exchange: "amq.fanout"));
+
+        Assert.Contains("link promote site-a", One.CloseReason!.ReplyText, StringComparison.Ordinal);
+        Assert.Equal("", await Two.DrainAsync("mirror"));
+    }
+
     [Theory]
     [InlineData("reject")]
     [InlineData("hold")]

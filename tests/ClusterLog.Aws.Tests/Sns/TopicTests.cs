@@ -85,6 +85,22 @@ public sealed class TopicTests(AwsCluster aws)
     }
 
     [Fact]
+    public async Task Publish_ToAMirrorQueue_FailsEvenIfAnotherCopyIsStored()
+    {
+        var (topic, healthy) = (await CreateAsync("mirror"), await aws.CreateAsync("mirror-healthy"));
+        await aws.Brokers.CreateMirrorQueueAsync("mirror-q");
+        await SubscribeAsync(topic, ArnOf("mirror-q"));
+        await SubscribeAsync(topic, ArnOf(healthy));
+        var url = healthy.Replace("mirror-healthy", "mirror-q", StringComparison.Ordinal);
+
+        Assert.Equal("UnsupportedOperation", await CodeAsync(aws.Sns[2].PublishAsync(topic, "refused", Token)));
+        Assert.EndsWith(
+            "UnsupportedOperation",
+            await CodeAsync(aws.Sqs[0].SendMessageAsync(url, "refused", Token)),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Publish_ToFifoTopics_DeduplicatesPerTopic()
     {
         var queue = await aws.CreateAsync("merged");

@@ -148,14 +148,13 @@ internal sealed class GatewayCluster : IAsyncDisposable
     }
 
     /// <summary>Creates a queue as an interrupted restore leaves it.</summary>
-    public async Task CreateRestoringQueueAsync(string name)
+    public Task CreateRestoringQueueAsync(string name) => CreateQueueAsync(name, new() { IsRestoring = true });
+
+    /// <summary>Creates a queue whose topic is a mirror of the link <c>site-a</c>, which need not exist.</summary>
+    public async Task CreateMirrorQueueAsync(string name)
     {
-        var id = Random.Shared.NextInt64(1, long.MaxValue);
-        var config = TopicConfig.Default with { IsRestoring = true };
-        await CommitAsync(new CreateTopicCommand(name, 1, 1, id, []) { Config = config });
-        var settings = SubscriptionSettingsText.Parse(name, []);
-        await CommitAsync(new CreateTopicCommand(settings.DeadLetterTopic, 1, 1, id, []));
-        await CommitAsync(new CreateSubscriptionCommand(name, name, id, [0], settings));
+        await Brokers[0].WaitForFeatureLevelAsync(FeatureLevel.Links, Cancellation);
+        await CreateQueueAsync(name, new() { MirrorLink = "site-a" });
     }
 
     /// <summary>Changes the metadata without the checks of a request.</summary>
@@ -163,6 +162,15 @@ internal sealed class GatewayCluster : IAsyncDisposable
     {
         await Brokers[0].MetadataService.ChangeAsync(command, "It is committed", TimeSpan.FromMinutes(1), Cancellation);
         await SyncAsync();
+    }
+
+    private async Task CreateQueueAsync(string name, TopicConfig config)
+    {
+        var id = Random.Shared.NextInt64(1, long.MaxValue);
+        await CommitAsync(new CreateTopicCommand(name, 1, 1, id, []) { Config = config });
+        var settings = SubscriptionSettingsText.Parse(name, []);
+        await CommitAsync(new CreateTopicCommand(settings.DeadLetterTopic, 1, 1, id, []));
+        await CommitAsync(new CreateSubscriptionCommand(name, name, id, [0], settings));
     }
 
     private int ReservePort()

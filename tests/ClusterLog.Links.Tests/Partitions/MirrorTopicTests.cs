@@ -28,7 +28,7 @@ public sealed class MirrorTopicTests(MirrorSite site)
             async () => await producer.ProduceAsync(record, Cancelled),
             () => Admin.PurgeTopicAsync(mirror.Topic, cancellationToken: Cancelled),
             () => Admin.Queues.PurgeAsync(mirror.Topic, Cancelled),
-            () => Admin.SeekSubscriptionAsync(mirror.Topic, StartPosition.Latest, cancellationToken: Cancelled),
+            () => Admin.SeekSubscriptionAsync(mirror.Topic, StartPosition.Earliest, cancellationToken: Cancelled),
         ];
 
         foreach (var write in writers)

@@ -177,7 +177,7 @@ internal sealed partial class Partition
                 ApplyTrim(new TrimCommand(mirrored.StartOffset));
                 break;
             case MirrorFenceCommand fence:
-                Mirror.Apply(fence);
+                ApplyFence(fence);
                 break;
             case UploadedCommand uploaded:
                 Trimmer.Apply(uploaded);
@@ -216,6 +216,16 @@ internal sealed partial class Partition
         Trimmer.Apply(trim);
         Transactions?.TrimTo(Math.Min(Trimmer.KeptFrom, MessageIdsFrom));
         Records.Empty?.TrimTo(StartOffset);
+    }
+
+    private void ApplyFence(MirrorFenceCommand fence)
+    {
+        Mirror.Apply(fence);
+        if (Records.Empty?.CountIn(StartOffset, HighWatermark) > 0)
+        {
+            // Otherwise workers would lease the offsets of the gaps.
+            DeliveriesFrom = Math.Min(DeliveriesFrom, StartOffset);
+        }
     }
 
     private void ApplyImport(ImportCommand import)
