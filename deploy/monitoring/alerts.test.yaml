@@ -172,6 +172,24 @@ tests:
           - {labels: '{alertname="ClusterLogBackupOld", job="a"}', value: 1}
           - {labels: '{alertname="ClusterLogBackupFailing", job="a"}', value: 1}
 
+  - name: a link that is cut off, one with a stopped topic, and one that recovers
+    interval: 1m
+    input_series:
+      - {series: 'clusterlog_broker_link_lag_seconds{instance="a", link="cut", topic="t"}', values: "0+60x20"}
+      - {series: 'clusterlog_broker_link_source_errors_total{instance="a", link="cut"}', values: "0+30x20"}
+      - {series: 'clusterlog_broker_link_stopped_topics{instance="a", link="cut"}', values: "0x20"}
+      - {series: 'clusterlog_broker_link_stopped_topics{instance="a", link="gap"}', values: "0x10 1x10"}
+      - {series: 'clusterlog_broker_link_stopped_topics{instance="b", link="gap"}', values: "0x10 1x10"}
+      - {series: 'clusterlog_broker_link_lag_seconds{instance="a", link="back", topic="t"}', values: "0x13 900x2 0x5"}
+      - {series: 'clusterlog_broker_link_source_errors_total{instance="a", link="back"}', values: "0x13 9x7"}
+    promql_expr_test:
+      - expr: count by (alertname, link) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="ClusterLogLinkBehind", link="cut"}', value: 1}
+          - {labels: '{alertname="ClusterLogLinkSourceFailing", link="cut"}', value: 1}
+          - {labels: '{alertname="ClusterLogLinkStopped", link="gap"}', value: 1}
+
   - name: a transaction that stays open, and one that times out
     interval: 1m
     input_series:

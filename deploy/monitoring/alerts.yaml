@@ -248,3 +248,26 @@ groups:
         annotations:
           summary: The last {{ $value }} runs of the backup schedule failed.
           runbook: docs/operations/alerts.md#clusterlogbackupfailing
+
+      - alert: ClusterLogLinkBehind
+        expr: max by (job, link, topic) (clusterlog_broker_link_lag_seconds) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Link {{ $labels.link }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}.
+          runbook: docs/operations/alerts.md#clusterloglinkbehind
+
+      - alert: ClusterLogLinkStopped
+        expr: max by (job, link) (clusterlog_broker_link_stopped_topics) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Link {{ $labels.link }} has stopped copying {{ $value }} of its topics.
+          runbook: docs/operations/alerts.md#clusterloglinkstopped
+
+      - alert: ClusterLogLinkSourceFailing
+        expr: sum by (job, link) (increase(clusterlog_broker_link_source_errors_total[3m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Link {{ $labels.link }} cannot read its source.
+          runbook: docs/operations/alerts.md#clusterloglinksourcefailing

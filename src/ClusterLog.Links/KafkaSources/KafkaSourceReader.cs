@@ -21,6 +21,7 @@ internal sealed class KafkaSourceReader(BrokerDirectory brokers, SourceLeaders l
     private readonly Dictionary<TopicPartition, int> _checkedEpochs = [];
     private readonly Dictionary<TopicPartition, (long Offset, bool IsDone)> _lookBacks = [];
     private BrokerChannel? _channel;
+    private bool _usesIds;
 
     public async Task<SourceFetch> FetchAsync(
         IReadOnlyList<SourcePosition> positions, int bytesMax, TimeSpan wait, CancellationToken cancellationToken)
@@ -39,7 +40,10 @@ internal sealed class KafkaSourceReader(BrokerDirectory brokers, SourceLeaders l
             var wireBytes = await ReadAsync(
                 channel, slots, output, Math.Clamp(bytesMax, 1, FetchBytesMax), wait, cancellationToken);
             await ExplainOutOfRangeAsync(channel, slots, cancellationToken);
-            return new(Array.ConvertAll(slots, static slot => slot.Result!.Value), wireBytes, output);
+            return new(Array.ConvertAll(slots, static slot => slot.Result!.Value), wireBytes, output)
+            {
+                ChecksTopicIds = _usesIds,
+            };
         }
         catch (Exception)
         {
@@ -144,9 +148,9 @@ internal sealed class KafkaSourceReader(BrokerDirectory brokers, SourceLeaders l
         TimeSpan wait,
         CancellationToken cancellationToken)
     {
-        var usesIds = await channel.VersionOfAsync<FetchRequest>(cancellationToken) >= FetchRequest.TopicIdsSince
+        _usesIds = await channel.VersionOfAsync<FetchRequest>(cancellationToken) >= FetchRequest.TopicIdsSince
             && Array.TrueForAll(slots, static slot => slot.Position.TopicId != Guid.Empty);
-        var versionMax = usesIds ? short.MaxValue : (short)(FetchRequest.TopicIdsSince - 1);
+        var versionMax = _usesIds ? short.MaxValue : (short)(FetchRequest.TopicIdsSince - 1);
         var wanted = Array.ConvertAll(slots, slot => new FetchSession.Wanted(
             slot.Partition,
             slot.Position.TopicId,
@@ -154,7 +158,7 @@ internal sealed class KafkaSourceReader(BrokerDirectory brokers, SourceLeaders l
             slot.Leader.Epoch));
         for (var isFirst = true; ; isFirst = false)
         {
-            var request = _session.Next(wanted, usesIds, bytesMax, wait);
+            var request = _session.Next(wanted, _usesIds, bytesMax, wait);
             var (response, bytes) = await channel.CallAsync<FetchResponse>(
                 new(request, memory, wait, versionMax), static one => one.ThrottleMs, cancellationToken);
             if (response.Error == KafkaError.None)

@@ -46,10 +46,8 @@ internal sealed class NativeReader(SourceBrokers brokers, int broker) : ISourceR
         }
 
         var first = results.FirstOrDefault(static result => result.Batches.Count > 0).Batches;
-        return new(
-            partitions,
-            int.CreateSaturating(channel.ReceivedBytes - before),
-            first is null ? null : new FrameLease(first[0]));
+        var wireBytes = int.CreateSaturating(channel.ReceivedBytes - before);
+        return new(partitions, wireBytes, first is null ? null : new FrameLease(first[0])) { ChecksTopicIds = true };
     }
 
     public ValueTask DisposeAsync() => _channel?.DisposeAsync() ?? ValueTask.CompletedTask;
