@@ -45,12 +45,13 @@ internal sealed class CopyContext(LinkInfo link, ClientServices services, ILogge
     /// <summary>Tells a partition's fetch loop that it may be ready. Needs the gate.</summary>
     public void Wake(PartitionCopy copy) => Wakers.GetValueOrDefault(copy.Broker)?.Set();
 
-    /// <summary>Runs work on the thread pool. <see cref="DrainAsync"/> awaits it.</summary>
-    public void Start(Func<Task> work, CancellationToken cancellationToken)
+    /// <summary>Runs work on the thread pool, and logs its failure. <see cref="DrainAsync"/> awaits it.</summary>
+    public Task Start(Func<Task> work, CancellationToken cancellationToken)
     {
         lock (Gate)
         {
             _tasks.Add(Task.Run(RunAsync, CancellationToken.None));
+            return _tasks[^1];
         }
 
         async Task RunAsync()

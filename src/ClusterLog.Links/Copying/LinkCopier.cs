@@ -98,12 +98,17 @@ internal sealed class LinkCopier
         {
             var results = new FetchResults(_context, writes);
             router.OnRouted = copy => Fetch(copy, results, cancellationToken);
-            _context.Start(() => router.RunAsync(cancellationToken), cancellationToken);
         }
 
+        var routing = Task.CompletedTask;
         using var timer = new PeriodicTimer(TickInterval, services.Time);
         do
         {
+            if (router is not null && routing.IsCompleted)
+            {
+                routing = _context.Start(() => router.RunAsync(cancellationToken), cancellationToken);
+            }
+
             lock (_context.Gate)
             {
                 var (nowMs, unixMs) = (_context.NowMs, services.Clock.LatestMs);

@@ -68,7 +68,15 @@ internal sealed class SourceRouter(CopyContext context, ILinkSource source, Topi
                 (located, _next) = (_next, new(TaskCreationOptions.RunContinuationsAsynchronously));
             }
 
-            located.SetResult(topics.Count == 0 ? null : await LocateAsync(topics, cancellationToken));
+            try
+            {
+                located.SetResult(topics.Count == 0 ? null : await LocateAsync(topics, cancellationToken));
+            }
+            finally
+            {
+                located.TrySetResult(null);
+            }
+
             if (_retry.Error.Length > 0)
             {
                 var backoff = TimeSpan.FromMilliseconds(Math.Max(0, _retry.DueAtMs - context.NowMs));
