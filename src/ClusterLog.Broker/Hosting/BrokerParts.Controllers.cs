@@ -173,6 +173,7 @@ internal sealed partial class BrokerParts
                 Sync = Health.Sync,
                 Uploads = Tiering?.Quorum,
                 Pauses = new(Clients),
+                OffsetCopies = new(Clients),
                 MasterKeys = Clients.MasterKeys,
                 Shares = new(Clients),
                 Links = Clients.Links,

@@ -55,6 +55,8 @@ internal sealed class PeerQuestions(
 
     public PauseLink? Pauses { get; init; }
 
+    public OffsetCopyLink? OffsetCopies { get; init; }
+
     public ShareLeaders? Shares { get; init; }
 
     public LinkHost? Links { get; init; }
@@ -89,6 +91,7 @@ internal sealed class PeerQuestions(
             SyncReport.Kind when reader.Ok && Sync is not null => ValueTask.FromResult(Sync.OnReport(peer, request)),
             UploadQuorum.Kind when reader.Ok && Uploads is not null => Uploads.AnswerAsync(request, cancellationToken),
             PauseLink.Kind when reader.Ok && Pauses is not null => Pauses.AnswerAsync(request, cancellationToken),
+            OffsetCopyLink.Kind when reader.Ok && OffsetCopies is not null => OffsetCopies.AnswerAsync(request),
             MasterKeySurvey.Kind when reader.Ok && MasterKeys is not null => ValueTask.FromResult(MasterKeys.Answer()),
             ShareLeaders.Kind when reader.Ok && Shares is not null => Shares.AnswerAsync(request),
             LinkHost.Kind when reader.Ok && Links is { IsAvailable: true } =>

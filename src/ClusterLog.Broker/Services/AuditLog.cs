@@ -47,5 +47,15 @@ internal sealed class AuditLog(bool isEnabled, IReadOnlyList<AuditBuffer> buffer
         }
     }
 
+    /// <summary>Records a change that a link has copied from its source.</summary>
+    public void RecordCopy(string link, string action, string resource, string detail)
+    {
+        if (isEnabled)
+        {
+            var (principal, text) = (Clean($"Link:{link}"), Clean(detail, DetailBytesMax));
+            buffers[(int)AuditCategory.Change].Add(new(principal, "", "", action, Clean(resource), "succeeded", text));
+        }
+    }
+
     private static string Clean(string text, int bytesMax = NameBytesMax) => ShortText.Cut(PrintableText.Escape(text), bytesMax);
 }

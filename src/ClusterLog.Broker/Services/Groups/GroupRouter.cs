@@ -69,9 +69,13 @@ internal sealed class GroupRouter(ClientServices services)
     }
 
     /// <summary>Accepts the names that Kafka clients use, so that native tools can manage their groups.</summary>
+    public static bool IsValidName(string group) =>
+        group.Length is > 0 and <= NameLengthMax && !group.Any(char.IsControl);
+
+    /// <inheritdoc cref="IsValidName"/>
     public static void RequireName(string group)
     {
-        if (group.Length is 0 or > NameLengthMax || group.Any(char.IsControl))
+        if (!IsValidName(group))
         {
             throw GroupTable.InvalidName(group).ToException();
         }

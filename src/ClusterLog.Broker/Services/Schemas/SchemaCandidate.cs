@@ -20,9 +20,10 @@ internal sealed class SchemaCandidate
     private readonly List<StoredSchema> _dependencies;
     private readonly bool _normalizes;
 
+    /// <param name="access">Null for the broker itself.</param>
     /// <param name="allowsDeleted">Whether it may reference soft-deleted versions.</param>
     public SchemaCandidate(
-        SubjectAccess access, SchemaStore store, SchemaDefinition sent, bool normalizes, bool allowsDeleted)
+        SubjectAccess? access, SchemaStore store, SchemaDefinition sent, bool normalizes, bool allowsDeleted)
     {
         ValidateSize(sent.Text);
         if (sent.References.Count > SchemaLimits.ReferencesMax)
@@ -97,7 +98,7 @@ internal sealed class SchemaCandidate
             : throw new SchemaException($"It has {bytes} bytes; the limit is {SchemaLimits.SchemaBytesMax}.");
 
     private static StoredVersion Resolve(
-        SubjectAccess access, SchemaStore store, SchemaReference reference, SchemaFormat format, bool allowsDeleted)
+        SubjectAccess? access, SchemaStore store, SchemaReference reference, SchemaFormat format, bool allowsDeleted)
     {
         if (!SubjectAccess.IsValidName(reference.Name) || !SubjectAccess.IsValidName(reference.Subject))
         {
@@ -106,8 +107,8 @@ internal sealed class SchemaCandidate
                 + "control characters.");
         }
 
-        var subject = store.SubjectOf(reference.Version > 0
-            ? access.ResolveToRead(store, reference.Subject, reference.Version)
+        var subject = store.SubjectOf(access is null ? reference.Subject
+            : reference.Version > 0 ? access.ResolveToRead(store, reference.Subject, reference.Version)
             : access.Resolve(store, reference.Subject, AclOperation.Read));
         var version = reference.Version == SubjectVersion.Latest ? subject.Latest : subject.Find(reference.Version);
         var problem = version is null || (version.IsDeleted && !allowsDeleted) ? "does not exist"

@@ -10,12 +10,15 @@ internal static class SecurityCodec
     {
         var acls = security.Acls.Entries;
         var delegated = acls.Index().Where(acl => security.DelegatedAcls.Contains(acl.Item));
+        var links = security.CopiedAcls.ToLookup(static one => one.Acl, static one => one.LinkId);
+        var copied = acls.Index().SelectMany(acl => links[acl.Item].Order().Select(id => new AclOwner(acl.Index, id)));
         var stored = new StoredSecurity([.. security.Users.Values], acls, [.. security.Quotas], security.RecentChanges)
         {
             AccessKeys = [.. security.AccessKeys.Values],
             Tenants = security.Tenants.All,
             DelegatedAcls = [.. delegated.Select(static acl => (long)acl.Index)],
             QuotaHints = [.. security.QuotaHints],
+            CopiedAcls = [.. copied],
         };
         StoredSecurity.Write(ref writer, stored);
     }
@@ -42,6 +45,11 @@ internal static class SecurityCodec
                 stored.AccessKeys.Select(static key => KeyValuePair.Create(key.Id, key))),
             Tenants = stored.Tenants.Count == 0 ? empty.Tenants : new TenantTable(stored.Tenants),
             DelegatedAcls = [.. acls.Entries.Where((_, index) => delegated.Contains(index))],
+            CopiedAcls =
+            [
+                .. stored.CopiedAcls.Where(one => one.Index < acls.Entries.Length)
+                    .Select(one => (one.LinkId, acls.Entries[one.Index])),
+            ],
         };
     }
 }
@@ -66,4 +74,11 @@ internal sealed partial record StoredSecurity(
 
     [WireOptional]
     public IReadOnlyList<QuotaHint> QuotaHints { get; init; } = [];
+
+    [WireOptional]
+    public IReadOnlyList<AclOwner> CopiedAcls { get; init; } = [];
 }
+
+/// <summary>A link that added the ACL at an index of <see cref="StoredSecurity.Acls"/>.</summary>
+[WireRecord]
+internal readonly partial record struct AclOwner([WireField(Min = 0)] int Index, long LinkId);

@@ -23,6 +23,9 @@ internal sealed record SecuritySnapshot
     /// <summary>The ACLs that a tenant administrator added. Invariant: each is in <see cref="Acls"/>.</summary>
     public ImmutableHashSet<AclEntry> DelegatedAcls { get; init; } = [];
 
+    /// <summary>The ACLs that links added, and no operator. Invariant: each is in <see cref="Acls"/>.</summary>
+    public ImmutableHashSet<(long LinkId, AclEntry Acl)> CopiedAcls { get; init; } = [];
+
     public TenantTable Tenants { get; init; } = TenantTable.Empty;
 
     /// <summary>By user; <see cref="SecurityNames.Any"/> holds the default.</summary>

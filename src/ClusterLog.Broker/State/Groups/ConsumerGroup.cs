@@ -27,6 +27,9 @@ internal sealed partial class ConsumerGroup(string name)
     /// <summary>Whether its members are assigned nothing. See <see cref="PauseRules"/>.</summary>
     public bool IsPaused { get; set; }
 
+    /// <summary>Whether a link has paused it, because it is paused at the link's source.</summary>
+    public bool IsPauseCopied { get; set; }
+
     /// <summary>The last entry that changed members, subscriptions or who has what.</summary>
     public long Epoch { get; set; }
 

@@ -220,11 +220,13 @@ internal sealed partial class GroupCoordinator
         foreach (var group in _table.Groups.Values.Where(static one => one is { Members.Count: 0, IsPaused: false }))
         {
             var wait = group.UsedAt + retention - unixNow;
-            if (wait <= 0 && left-- > 0)
+            var expiry = wait <= 0 ? CopiedOffsetRules.Expire(group, Metadata, UnixNow) : null;
+            if (expiry is not null && left-- > 0)
             {
-                Propose(new ForgetCommand(group.Name, group.UsedAt));
+                Propose(expiry);
             }
 
+            wait = wait <= 0 && expiry is null ? retention : wait;
             _forgetAt = Math.Min(_forgetAt, nowMilliseconds + Math.Max(wait, ForgetAgainMilliseconds));
         }
     }

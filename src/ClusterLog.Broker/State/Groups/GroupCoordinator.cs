@@ -158,6 +158,9 @@ internal sealed partial class GroupCoordinator : IPartitionMachine, ITransaction
     /// <inheritdoc cref="GroupTable.PendingOf"/>
     public IEnumerable<CommittedOffset> PendingOf(string group) => _table.PendingOf(group);
 
+    /// <inheritdoc cref="CopiedOffsetRules.Preview"/>
+    public GroupResult? Preview(CopyOffsetsCommand command) => CopiedOffsetRules.Preview(_table, command);
+
     private void Publish()
     {
         var figures = _serves ? new CoordinatorFigures(_table.Groups.Count, _table.MemberCount) : default;

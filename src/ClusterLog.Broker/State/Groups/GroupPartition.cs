@@ -39,6 +39,9 @@ internal sealed class GroupPartition(GroupTopic topic, int number)
     /// <summary>When it was committed, in Unix milliseconds by the clock of the coordinator's leader.</summary>
     public long CommittedAt { get; private set; }
 
+    /// <summary>Whether a link stored the offset, which it may then also lower.</summary>
+    public bool IsCopied { get; set; }
+
     /// <summary>Whether it is where the plan wants it.</summary>
     /// <param name="isPaused">A paused group keeps its plan, but no member may own anything.</param>
     public bool IsInPlace(bool isPaused) => RevokedAt == 0 && Owner == (isPaused ? null : Target);
@@ -75,8 +78,15 @@ internal sealed class GroupPartition(GroupTopic topic, int number)
         (Owner, GrantedAt, RevokedAt) = (null, 0, 0);
     }
 
-    public void Commit(long offset, string note, long at, int leaderEpoch) => (Offset, Note, CommittedAt, LeaderEpoch) =
-        offset == NoOffset ? (NoOffset, string.Empty, 0, NoLeaderEpoch) : (offset, note, at, leaderEpoch);
+    public void Commit(long offset, string note, long at, int leaderEpoch)
+    {
+        IsCopied = false;
+        (Offset, Note, CommittedAt, LeaderEpoch) =
+            offset == NoOffset ? (NoOffset, string.Empty, 0, NoLeaderEpoch) : (offset, note, at, leaderEpoch);
+    }
+
+    /// <summary>Notes that the offset is a link's, which chose it at this time.</summary>
+    public void MarkCopied(long chosenAt) => (IsCopied, CommittedAt) = (true, chosenAt);
 
     /// <summary>Takes over what was captured.</summary>
     public void Restore(Member? owner, Member? target, long grantedAt, long revokedAt)

@@ -48,6 +48,8 @@ internal sealed partial class GroupTable
             DeleteCommand delete => Delete(delete),
             ForgetCommand forget => Forget(forget),
             PauseCommand pause => PauseRules.Apply(this, pause, index),
+            CopyOffsetsCommand copy => CopiedOffsetRules.Apply(this, copy),
+            AdoptOffsetsCommand adopt => CopiedOffsetRules.Adopt(this, adopt),
             GroupParticipantCommand participant => Participate(participant.Command, index),
             KafkaGroupCommand kafka => KafkaCommands.Apply(this, kafka, index),
             _ => throw new InvalidOperationException($"No rule applies {command.GetType().Name}."),
@@ -74,6 +76,8 @@ internal sealed partial class GroupTable
         DeleteCommand delete => delete.Group,
         ForgetCommand forget => forget.Group,
         PauseCommand pause => pause.Group,
+        CopyOffsetsCommand copy => copy.Copy.Name,
+        AdoptOffsetsCommand adopt => adopt.Group,
         KafkaGroupCommand kafka => kafka.Group,
         _ => string.Empty,
     };

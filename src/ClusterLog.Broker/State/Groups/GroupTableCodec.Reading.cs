@@ -48,7 +48,8 @@ internal static partial class GroupTableCodec
         group.Classic = isClassic ? ClassicGroupCodec.Read(ref reader, group) : null;
         group.IsShare = count > GroupFieldCount + 1 && reader.ReadBoolean();
         group.IsPaused = count > GroupFieldCount + 2 && reader.ReadBoolean();
-        StateFields.SkipRest(ref reader, count, GroupFieldCount + 3);
+        group.IsPauseCopied = count > GroupFieldCount + 3 && reader.ReadBoolean();
+        StateFields.SkipRest(ref reader, count, GroupFieldCount + 4);
         return group;
     }
 
@@ -104,7 +105,8 @@ internal static partial class GroupTableCodec
         var (grantedAt, revokedAt) = (reader.ReadInt64(), reader.ReadInt64());
         var (offset, note, committedAt) = (reader.ReadInt64(), reader.ReadString(), reader.ReadInt64());
         var leaderEpoch = count > PartitionFieldCount ? reader.ReadInt32() : GroupPartition.NoLeaderEpoch;
-        StateFields.SkipRest(ref reader, count, PartitionFieldCount + 1);
+        var isCopied = count > PartitionFieldCount + 1 && reader.ReadBoolean();
+        StateFields.SkipRest(ref reader, count, PartitionFieldCount + 2);
         if (reader.Ok && (offset < GroupPartition.NoOffset || (owner is null) != (grantedAt == 0)))
         {
             reader.Fail("an offset of at least -1, and a grant where there is an owner", $"offset {offset}, grant {grantedAt}");
@@ -116,6 +118,7 @@ internal static partial class GroupTableCodec
             if (offset != GroupPartition.NoOffset)
             {
                 group.Commit(partition, offset, note, committedAt, leaderEpoch);
+                partition.IsCopied = isCopied;
             }
         }
     }

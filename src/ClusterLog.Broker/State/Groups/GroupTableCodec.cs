@@ -12,11 +12,12 @@ namespace ClusterLog.Broker.State.Groups;
 /// <code>
 /// [assignedAt, [group ...], retiredGeneration?, transactions?]
 /// group      [name, epoch, changedAt, plannedAt, metadataAt, usedAt, [departed ...], [member ...], [topic ...], classic?]
-///            then isShare? and isPaused?, with nil for a missing classic
+///            then isShare?, isPaused? and isPauseCopied?, with nil for a missing classic
 /// member     [number, epoch, subscribedAt, <see cref="MemberInfo"/>, joinedAt?]
 /// topic      [name, createdAt, plannedCount, [partition ...], firstAdded?]
 /// partition  nil where nothing is known of it, else
 ///            [owner, target, grantedAt, revokedAt, offset, note, committedAt, leaderEpoch?]    members by their places, from 1; 0 = none
+///            then isCopied?
 /// </code>
 /// </summary>
 internal static partial class GroupTableCodec
@@ -97,7 +98,7 @@ internal static partial class GroupTableCodec
 
     private static void Write(ref WireWriter writer, ConsumerGroup group)
     {
-        var optional = group.IsPaused ? 3 : group.IsShare ? 2 : group.Classic is null ? 0 : 1;
+        var optional = group.IsPauseCopied ? 4 : group.IsPaused ? 3 : group.IsShare ? 2 : group.Classic is null ? 0 : 1;
         writer.WriteArrayHeader(GroupFieldCount + optional);
         writer.Write(group.Name);
         writer.Write(group.Epoch);
@@ -156,6 +157,11 @@ internal static partial class GroupTableCodec
         {
             writer.Write(group.IsPaused);
         }
+
+        if (count > 3)
+        {
+            writer.Write(group.IsPauseCopied);
+        }
     }
 
     private static void Write(ref WireWriter writer, GroupTopic topic, Dictionary<Member, int> places)
@@ -173,7 +179,8 @@ internal static partial class GroupTableCodec
                 continue;
             }
 
-            writer.WriteArrayHeader(PartitionFieldCount + (partition.LeaderEpoch < 0 ? 0 : 1));
+            var optional = partition.IsCopied ? 2 : partition.LeaderEpoch < 0 ? 0 : 1;
+            writer.WriteArrayHeader(PartitionFieldCount + optional);
             writer.Write(partition.Owner is { } owner ? places[owner] : 0);
             writer.Write(partition.Target is { } target ? places[target] : 0);
             writer.Write(partition.GrantedAt);
@@ -181,9 +188,14 @@ internal static partial class GroupTableCodec
             writer.Write(partition.Offset);
             writer.Write(partition.Note);
             writer.Write(partition.CommittedAt);
-            if (partition.LeaderEpoch >= 0)
+            if (optional > 0)
             {
                 writer.Write(partition.LeaderEpoch);
+            }
+
+            if (optional > 1)
+            {
+                writer.Write(partition.IsCopied);
             }
         }
 

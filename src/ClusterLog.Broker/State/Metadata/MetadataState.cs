@@ -111,6 +111,7 @@ internal sealed class MetadataState
         FinishRestoreCommand finish => finish.ApplyTo(before),
         DeleteSubscriptionCommand delete => CatalogRules.RemoveOrphans(SubscriptionRules.Delete(before, delete)),
         AlterSecurityCommand alter => SecurityRules.Alter(before, alter),
+        CopyAclsCommand copy => copy.ApplyTo(before),
         AlterCredentialsCommand alter => alter.ApplyTo(before),
         AlterQuotaCommand alter => alter.ApplyTo(before),
         AlterTenantCommand alter => alter.ApplyTo(before),

@@ -25,7 +25,10 @@ public sealed class RestoreCoverageTests
         "Version ByGroup NextGroupId NextProducerId MetadataReplicas IsRebalancing ClusterId Founders MetadataVoters "
         + "Removed Recoveries FeatureLevel FeatureLevelSince CatalogUpdates")]
     [InlineData(
-        typeof(SecuritySnapshot), "Users AccessKeys Acls DelegatedAcls Quotas QuotaHints Tenants", "", "RecentChanges")]
+        typeof(SecuritySnapshot),
+        "Users AccessKeys Acls DelegatedAcls CopiedAcls Quotas QuotaHints Tenants",
+        "",
+        "RecentChanges")]
     [InlineData(
         typeof(TopicInfo),
         "Name ReplicaCount Partitions Config",

@@ -37,5 +37,5 @@ internal static class ShareRules
     private static bool IsShareJoin(GroupCommand command) => command is KafkaJoinCommand { Member.Kafka: ShareMember };
 
     private static bool NeedsOffsets(GroupCommand command) =>
-        command is JoinCommand or CommitCommand or KafkaGroupCommand && !IsShareJoin(command);
+        command is JoinCommand or CommitCommand or CopyOffsetsCommand or KafkaGroupCommand && !IsShareJoin(command);
 }

@@ -11,13 +11,15 @@ internal sealed partial record FinishRestoreCommand(
     long RestoreId, [WireCodec(typeof(SecurityCodec))] SecuritySnapshot Accounts) : MetadataCommand
 {
     public override (int Level, string What) NeededByValues() =>
-        !Accounts.QuotaHints.IsEmpty ? (FeatureLevel.KafkaTools, "restoring Kafka quotas")
+        !Accounts.CopiedAcls.IsEmpty ? (FeatureLevel.Links, "restoring the ACLs of links")
+        : !Accounts.QuotaHints.IsEmpty ? (FeatureLevel.KafkaTools, "restoring Kafka quotas")
         : Accounts.Tenants.IsEmpty && Accounts.DelegatedAcls.IsEmpty ? FeatureGate.None
         : FeatureGate.Tenants;
 
     public Applied ApplyTo(MetadataSnapshot before)
     {
         var existing = before.Security;
+        var present = existing.Acls.Entries.ToHashSet();
         var isEmpty = Accounts is { Users.IsEmpty: true, Acls.Entries.IsEmpty: true, Quotas.IsEmpty: true };
         var merged = isEmpty && Accounts.Tenants.IsEmpty && Accounts.QuotaHints.IsEmpty ? existing : existing with
         {
@@ -29,6 +31,7 @@ internal sealed partial record FinishRestoreCommand(
             QuotaHints = AlterQuotaCommand.Merge(Accounts.QuotaHints, existing.QuotaHints),
             DelegatedAcls = existing.DelegatedAcls.Except(Accounts.Acls.Entries.Except(Accounts.DelegatedAcls))
                 .Union(Accounts.DelegatedAcls.Except(existing.Acls.Entries)),
+            CopiedAcls = existing.CopiedAcls.Union(Accounts.CopiedAcls.Where(one => !present.Contains(one.Acl))),
             Tenants = new(existing.Tenants.All.Concat(Accounts.Tenants.All.Where(tenant =>
                 existing.Tenants.Find(tenant.Name) is null && existing.Tenants.FindOverlap(tenant) is null))),
         };

@@ -34,7 +34,7 @@ internal static class SecurityRules
         }
 
         var next = Change(state, change, (long)before.Version.Value, before.FeatureLevel);
-        next = TrackDelegation(state, next, command).Remember(command.ChangeId);
+        next = TrackCopies(TrackDelegation(state, next, command), command).Remember(command.ChangeId);
         return Check(state, next, change) is { } error
             ? Applied.Refuse(before, ErrorCode.InvalidArgument, error)
             : Applied.Done(before with { Security = next });
@@ -82,6 +82,19 @@ internal static class SecurityRules
                 _ => delegated.IsEmpty || next.Acls == state.Acls ? delegated : delegated.Intersect(next.Acls.Entries),
             },
         };
+    }
+
+    // An administrator who adds a link's ACL takes it over. A tenant's cannot, or it could escape a revocation.
+    private static SecuritySnapshot TrackCopies(SecuritySnapshot next, AlterSecurityCommand command)
+    {
+        if (next.CopiedAcls.IsEmpty)
+        {
+            return next;
+        }
+
+        var takesOver = command is { Change.Action: SecurityAction.AddAcls, TenantAdministrator: null };
+        var remaining = next.Acls.Entries.Except(takesOver ? command.Change.Acls : []).ToHashSet();
+        return next with { CopiedAcls = [.. next.CopiedAcls.Where(one => remaining.Contains(one.Acl))] };
     }
 
     // The limits do not apply to the two admin actions: a full cluster must still be recoverable.
