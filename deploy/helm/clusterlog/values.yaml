@@ -117,7 +117,7 @@ networkPolicy:
   enabled: true
   # A policy sees the port of the pod behind a Service, not the one in a URL. If they differ, list the Service's
   # targetPort here, as a number or name. It replaces the port in the brokers' settings, or adds to several.
-  podPorts: {objectStorage: [], otlp: [], oidc: [], push: []}
+  podPorts: {objectStorage: [], otlp: [], oidc: [], push: [], links: []}
   extraIngress: []
   extraEgress: []
 

@@ -100,7 +100,7 @@ public sealed class LinkAdmin
     /// <summary>Ends a pause, cancels promotions that still wait, and retries stopped topics.</summary>
     /// <param name="name">The link's name.</param>
     /// <param name="topics">The topics to retry or whose promotion to cancel; null or empty for all.</param>
-    /// <param name="acceptGap">Also continues topics whose source deleted records or tombstones before the copy.</param>
+    /// <param name="acceptGap">Also continues topics whose source deleted unread records or tombstones.</param>
     /// <param name="cancellationToken">Stops the wait; the link may still be resumed.</param>
     public Task ResumeAsync(
         string name,

@@ -12,6 +12,7 @@ using ClusterLog.Broker.State.Retention;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Schemas;
 using ClusterLog.Testing;
 
@@ -80,6 +81,15 @@ public sealed class LimitsPageTests
         ["Key or value to decode, or JSON to encode"] = Protocol.ProtocolLimits.FrameBytesMax,
         ["Result of decoding or encoding"] = Protocol.ProtocolLimits.LargeRecordBytesMax,
         ["Permanently deleted ids that are remembered"] = SchemaStoreLimits.RetiredMax,
+        ["Links"] = LinkLimits.LinksMax,
+        ["Topics of one link, including promoted ones"] = LinkLimits.MirrorsMax,
+        ["Definitions of all links"] = LinkLimits.DefinitionCharsMax,
+        ["Bootstrap addresses of a link"] = LinkLimits.BootstrapMax,
+        ["Patterns in one filter of a link"] = LinkLimits.PatternsMax,
+        ["CA certificates of a link"] = LinkLimits.CaCharsMax,
+        ["Client certificate or key of a link"] = LinkLimits.IdentityCharsMax,
+        ["Link checks at once, per broker"] = LinkLimits.ConcurrentChecksMax,
+        ["Findings in one response"] = LinkLimits.FindingsMax,
         ["Catalog updates remembered for retries"] = Private(typeof(CatalogRules), "RecentUpdatesMax"),
         ["Security changes remembered for retries"] = SecurityLimits.RecentChangesMax,
         ["State of one partition, coordinator or the metadata"] = SnapshotJoiner.StateBytesMax,

@@ -201,6 +201,7 @@ internal static partial class GoldenMessages
             "ClusterStatusResponse.Health.Lacking.Summary"),
         new GoldenRequest<ResizeTopicRequest>("ResizeTopicRequest.Ids.Force", 1, new(Topic, 2, 3, 5) { TopicId = TopicId, Force = true }),
         .. Schemas(),
+        .. LinkAdmin(),
     ];
 
     /// <summary>The names, for theories.</summary>

@@ -337,6 +337,21 @@ FRAMES["RegisterSchemaRequest.Guid"] = FRAMES["RegisterSchemaRequest"] + [b"\xff
 FRAMES["ErrorBody.Leader.Violations"] = [12, 21, "m", 0, [-1, 0, "", 0], [[2, 3, "r"]]]
 FRAMES["RestoreClusterRequest.Schemas"] = FRAMES["RestoreClusterRequest"] + [True]
 
+LINK = ["l", 1, ["h:1"], ["t*"], ["tx"], ["*"], [], 5, 3, False, True, True, b"ca", b"c", "u", "PLAIN", "r", "ru"]
+LINK_SECRETS = ["p", b"k", "rp"]
+FINDING = [2, "topic", "t", "m"]
+MIRROR = ["t", 4, [[0, 1, 2, 3, -1, "e"]], 4, "m", True]
+for key, (api, request, response) in enumerate([
+    ("CreateLink", [7, LINK, LINK_SECRETS, 9], []),
+    ("AlterLink", [7, LINK, LINK_SECRETS, 9], []),
+    ("ControlLink", ["l", 1, ["t"], True, 9], [8]),
+    ("ListLinks", [], [["l"]]),
+    ("DescribeLink", ["l", 8], [[LINK, [MIRROR], [FINDING], False, True, 4, ""]]),
+    ("CheckLink", ["l", None, LINK_SECRETS], [[FINDING]]),
+], start=206):
+    FRAMES[f"{api}Request"] = [key, 1, key, *request]
+    FRAMES[f"{api}Response"] = [key, 0, *response]
+
 if __name__ == "__main__":
     for name, fields in FRAMES.items():
         print(f"{name} {frame(fields).hex()}")

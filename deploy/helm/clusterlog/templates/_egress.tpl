@@ -21,6 +21,13 @@ push:
   {{- range get . "Push.AllowedDestinations" | nospace | splitList "," | compact }}
   - {{ regexMatch `^(\[.*\][^:]*|[^:]*):[0-9]+$` . | ternary (splitList ":" . | last) 443 }}
   {{- end }}
+links:
+  {{- range get . "Links.AllowedSources" | nospace | splitList "," | compact }}
+  {{- $hasPort := regexMatch `^(\[.*\][^:]*|[^:]*):[0-9]+$` . }}
+  {{- range $hasPort | ternary (splitList ":" . | last | list) (list 9092 9093 9094 9400) }}
+  - {{ . }}
+  {{- end }}
+  {{- end }}
 {{- end }}
 
 {{/* Egress rules to the services that the brokers are configured to use. Takes the chart's context. */}}

@@ -101,7 +101,7 @@ Backup.KeyFile: /etc/clusterlog/secrets/{{ .Values.backup.key }}
 {{- $settings := include "clusterlog.settings" . | fromYaml }}
 {{- /* Brokers ignore the case of a name, so each one that the chart derives or reads gets one spelling. */}}
 {{- $read := list "Rack" "JoinToken" "Tls.HttpMode" "Backup.Location" "Backup.Endpoint" "Authentication.Oidc.Issuer"
-  "Push.AllowedDestinations" }}
+  "Push.AllowedDestinations" "Links.AllowedSources" }}
 {{- $names := dict }}
 {{- range concat (keys $settings) $read }}
 {{- $_ := set $names (lower .) . }}

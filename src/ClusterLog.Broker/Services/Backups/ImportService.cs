@@ -63,6 +63,7 @@ internal sealed class ImportService(ClientServices services)
         var omissions = new RestoreOmissions(plan, target)
         {
             PushDestinations = request.Services.Options.Push.AllowedDestinations,
+            LinkSources = request.Services.Options.Links.AllowedSources,
         };
         return (
             Math.Max(0, commands.Count - CommandsPerCallMax),

@@ -74,11 +74,12 @@ internal sealed class LinkStore(ClientServices services)
         Guid topicId = default,
         CancellationToken cancellationToken = default)
     {
-        var command = new StopMirrorCommand(link.Id, topic, reason, PrintableText.Shorten(message, StopMessageLengthMax));
+        message = PrintableText.Shorten(message, StopMessageLengthMax);
+        var command = new StopMirrorCommand(link.Id, topic, reason, message);
         return CommitAsync(command with { Guard = TopicGuard.Of(topic, topicId) }, cancellationToken);
     }
 
-    /// <summary>Skips topics that are not Promoting. Fence only those that the snapshot then shows as Fencing.</summary>
+    /// <summary>Skips topics that are not Promoting. Fence only those that are Fencing afterwards.</summary>
     public Task BeginFencingAsync(
         LinkInfo link, IEnumerable<string> topics, CancellationToken cancellationToken = default) =>
         CommitAsync(new BeginFencingCommand(link.Id, [.. topics]), cancellationToken);

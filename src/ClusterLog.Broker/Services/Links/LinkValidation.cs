@@ -33,7 +33,7 @@ internal static class LinkValidation
         }
     }
 
-    /// <summary>Refuses what no DNS answer could make allowed. Each connection is checked again when it opens.</summary>
+    /// <summary>Refuses what no DNS answer could make allowed. Each connection is checked again.</summary>
     /// <exception cref="BrokerException">SourceNotAllowed.</exception>
     public static void RequireAllowed(LinkDefinition link, string allowedSources)
     {
@@ -83,7 +83,8 @@ internal static class LinkValidation
     private static string? CheckLogin(LinkDefinition link, LinkSecrets secrets) => link switch
     {
         { Mechanism: not ("" or SaslMechanisms.Plain or SaslMechanisms.ScramSha256 or SaslMechanisms.ScramSha512) } =>
-            $"the mechanism must be PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512; found '{PrintableText.Shorten(link.Mechanism)}'",
+            "the mechanism must be PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512; "
+            + $"found '{PrintableText.Shorten(link.Mechanism)}'",
         { User: "" } => link.Mechanism.Length + secrets.Password.Length > 0
             ? "a mechanism or password needs a user"
             : null,

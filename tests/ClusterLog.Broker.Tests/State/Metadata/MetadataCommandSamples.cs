@@ -30,6 +30,8 @@ internal static class MetadataCommandSamples
         .With(static s => new CatalogChange(s.Next<CatalogAction>(), s.Next<CatalogEntry>(), s.Next<long>()))
         .With<CreateQueueCommand>("Topic", static s => Plain(s.Next<CreateTopicCommand>()))
         .With<CreateQueueCommand>("Subscription", static s => Plain(s.Next<CreateSubscriptionCommand>()))
+        .With<CreateMirrorCommand>("Topic", static s => Plain(s.Next<CreateTopicCommand>()))
+        .With<LinkInfo>("Mirrors", static s => new LinkInfo(1, null!).With([s.Next<MirrorInfo>()]).Mirrors)
         .With<AlterCatalogCommand>("Guard", static _ => null)
         .With<CreateQueueCommand>("Guard", static _ => null)
         .With<AlterQueueCommand>("Guard", static _ => null)

@@ -20,7 +20,7 @@ public sealed class RestoreCoverageTests
     [Theory]
     [InlineData(
         typeof(MetadataSnapshot),
-        "Topics Subscriptions Security Catalog Schemas",
+        "Topics Subscriptions Security Catalog Schemas Links",
         "Brokers",
         "Version ByGroup NextGroupId NextProducerId MetadataReplicas IsRebalancing ClusterId Founders MetadataVoters "
         + "Removed Recoveries FeatureLevel FeatureLevelSince CatalogUpdates")]

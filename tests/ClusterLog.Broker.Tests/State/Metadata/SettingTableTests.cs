@@ -63,6 +63,11 @@ public sealed class SettingTableTests
         Assert.Equal(config, Topics.Codec.Read(ref reader));
     }
 
+    [Fact]
+    public void Codec_MirrorLink_KeepsItsBytes() => Assert.Equal(
+        "dc001c01ffff00ce05265c00ff9400000000ce000493e0c2ffc2ffffc2MIRRORHEX",
+        Hex((ref writer) => Topics.Codec.Write(ref writer, new TopicConfig { MirrorLink = "l" })));
+
     [Theory]
     [InlineData(1)]
     public void Codec_MutatedBytes_FailOrReadAsAValueThatRoundTrips(int seed)
@@ -80,6 +85,7 @@ public sealed class SettingTableTests
 
     [Theory]
     [InlineData("restoring=true")]
+    [InlineData("mirror.link=none")]
     [InlineData("was.acked=false")]
     public void ParseChange_ReadOnlySetting_IsUnknown(string given) => Assert.StartsWith(
         "Unknown topic setting",

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Push;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
@@ -11,7 +12,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// Removes the secrets from the metadata of an unencrypted backup, and names them for its restore. They are password
 /// verifiers, access keys, catalog entries under <c>secret/</c>, and the URLs of push targets and SNS subscriptions,
 /// which often hold a token. A note in the catalog stands for each. Its owner is a topic that cannot exist, so no user
-/// can write one and no version restores one.
+/// can write one and no version restores one. A link's omitted secrets are null.
 /// </summary>
 internal static class BackupSecrets
 {
@@ -49,7 +50,11 @@ internal static class BackupSecrets
             Users = security.Users.SetItems(users.Select(static user => KeyValuePair.Create(user.Name, Lock(user)))),
             AccessKeys = security.AccessKeys.Clear(),
         };
-        var result = snapshot with { Security = locked, Catalog = catalog };
+        var links = snapshot.Links.SetItems(
+            from link in snapshot.Links.Values
+            where link.Secrets != new LinkSecrets()
+            select KeyValuePair.Create(link.Name, link with { Secrets = null }));
+        var result = snapshot with { Security = locked, Catalog = catalog, Links = links };
         return (result, Describe(result, MetadataSnapshot.Empty).Count());
     }
 
@@ -77,13 +82,19 @@ internal static class BackupSecrets
 
         // Subscribing again sets the push target.
         var snsTargets = queues.Values.Select(PushTarget.KeyOf).ToHashSet();
-        return
+        var notes =
             from entry in source.Catalog.Entries
             where IsNote(entry) && entry.Key.Kind.StartsWith(NotePrefix, StringComparison.Ordinal)
             let key = entry.Key with { Kind = entry.Key.Kind[NotePrefix.Length..] }
             where key.Kind != PasswordKind || !target.Security.Users.ContainsKey(key.Resource)
             where !snsTargets.Contains(key)
             select "The backup is not encrypted, so it lacks " + Describe(key, queues.GetValueOrDefault(key));
+        return notes.Concat(
+            from link in source.Links.Values
+            where link.Secrets is null
+            let missing = string.Join(" and ", LinkCredentials.Missing(link.Definition, new()))
+            select $"Link '{link.Name}' lacks {missing}, which only encrypted backups hold. To resume it, first run "
+                + "'clusterlog link alter' with them. A failover does not need them.");
     }
 
     private static string Describe(CatalogKey key, string? snsQueue) => key.Kind switch

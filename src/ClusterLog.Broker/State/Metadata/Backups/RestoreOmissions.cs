@@ -17,6 +17,9 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
     /// <summary>The value of <c>Push.AllowedDestinations</c> on this broker.</summary>
     public string PushDestinations { get; init; } = "";
 
+    /// <summary>The value of <c>Links.AllowedSources</c> on this broker.</summary>
+    public string LinkSources { get; init; } = "";
+
     private MetadataSnapshot Source => plan.Source;
 
     public IEnumerable<string> All()
@@ -25,6 +28,7 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
         [
             .. plan.IsWhole ? BackupSecrets.Describe(Source, target) : [],
             .. plan.IsWhole ? OfPushTargets() : [],
+            .. new LinkRestore(plan).Describe(LinkSources),
             .. plan.Topics.SelectMany(OfTopic),
             .. OfSubscriptions(),
             .. OfRedrives(),

@@ -68,6 +68,7 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
     /// <summary>A whole restore starts only in an empty cluster. No restore touches a topic that is in use.</summary>
     public void RequireRoom(MetadataSnapshot target)
     {
+        new LinkRestore(this).RequireRoom(target);
         var mustBeEmpty = IsWhole && !Created(target).Any();
         foreach (var topic in target.Topics.Values.Where(topic => !topic.IsInternal && !(topic.CreationId == Id && topic.Config.IsRestoring)))
         {
@@ -95,7 +96,11 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
         var subscriptions = Subscriptions.Where(one => !target.Subscriptions.ContainsKey(one.Name)).ToList();
         var deadLetters = subscriptions.Where(static one => one.Settings.DeadLetterTopic.Length > 0)
             .Select(one => new CreateTopicCommand(one.Settings.DeadLetterTopic, 1, Replicas, Id, []));
-        return topics.Concat(deadLetters).DistinctBy(static topic => topic.Name).Where(topic => !target.Topics.ContainsKey(topic.Name))
+        var missing = topics.Concat(deadLetters).DistinctBy(static topic => topic.Name)
+            .Where(topic => !target.Topics.ContainsKey(topic.Name));
+        var links = new LinkRestore(this);
+        return links.Pending(target)
+            .Concat(missing.Select(links.Recreate))
             .Concat(subscriptions.Select(Recreate))
             .Concat(PendingCatalog(target))
             .Concat(PendingSchemaIds(target));

@@ -6,7 +6,7 @@ using static ClusterLog.Broker.State.Metadata.Applied;
 
 namespace ClusterLog.Broker.State.Metadata;
 
-/// <summary>Applies an operator's pause, resume, promotion, failover or deletion, to all topics or none. Pure.</summary>
+/// <summary>Applies an operator's pause, resume, promotion, failover or deletion, atomically. Pure.</summary>
 internal static class LinkControlRules
 {
     public static Applied Apply(MetadataSnapshot before, LinkInfo link, ControlLinkCommand command)

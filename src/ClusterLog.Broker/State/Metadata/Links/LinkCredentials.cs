@@ -6,7 +6,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// <summary>Decides which secrets a link needs, and which ones survive a change. Part of the state machine.</summary>
 internal static class LinkCredentials
 {
-    /// <summary>The first secret that the definition needs and that is empty, in words; null if there is none.</summary>
+    /// <summary>The first secret that the definition needs and that is empty, in words, or null.</summary>
     public static string? FindMissing(LinkDefinition link, LinkSecrets secrets) =>
         Missing(link, secrets).FirstOrDefault();
 

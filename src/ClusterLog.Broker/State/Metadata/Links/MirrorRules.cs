@@ -55,8 +55,8 @@ internal static class MirrorRules
             return Done(before);
         }
 
-        mirror = mirror with { State = MirrorState.Stopped, StopReason = command.Reason, StopMessage = command.Message };
-        return Done(LinkRules.With(before, link.With([mirror])));
+        mirror = mirror with { StopReason = command.Reason, StopMessage = command.Message };
+        return Done(LinkRules.With(before, link.With([mirror with { State = MirrorState.Stopped }])));
     }
 
     /// <summary>Skips the topics whose promotion was cancelled meanwhile.</summary>

@@ -22,7 +22,8 @@ internal static class TopicConfigRules
     }
 
     /// <summary>Gives a topic other settings, if it can change to them.</summary>
-    public static Applied Replace(MetadataSnapshot before, TopicInfo topic, TopicConfig config, bool mayChangeDurability)
+    public static Applied Replace(
+        MetadataSnapshot before, TopicInfo topic, TopicConfig config, bool mayChangeDurability)
     {
         if (topic.Config.DeletesAcked && !config.DeletesAcked && before.FeatureLevel >= FeatureLevel.WideQueues)
         {
