@@ -65,7 +65,7 @@ public sealed class SettingTableTests
 
     [Fact]
     public void Codec_MirrorLink_KeepsItsBytes() => Assert.Equal(
-        "dc001c01ffff00ce05265c00ff9400000000ce000493e0c2ffc2ffffc2MIRRORHEX",
+        "dc001c01ffff00ce05265c00ff9400000000ce000493e0c2ffc2ffffc2ff00ffcbbff000000000000000ffffc29000000000a16c",
         Hex((ref writer) => Topics.Codec.Write(ref writer, new TopicConfig { MirrorLink = "l" })));
 
     [Theory]
