@@ -126,8 +126,8 @@ public sealed class MetadataSnapshotCodecTests
     public void Decode_OfFieldsAppendedLater_PassesOverThem() => Assert.Equal(
         MetadataText.Of(Golden()),
         MetadataText.Of(MetadataSnapshotCodec.Decode(Sealed(
-            "9e" + GoldenBody[2..] + "90" + "c2" + "94009090" + "90" + "00" + "90" + "9490909090" + "93909090"
-            + "929601009090909090" + "c3"))));
+            "9f" + GoldenBody[2..] + "90" + "c2" + "94009090" + "90" + "00" + "90" + "9490909090" + "93909090"
+            + "929601009090909090" + "90" + "c3"))));
 
     [Fact]
     public void Encode_OfReplacedReplicasOfTheMetadata_ReadsBack()
