@@ -21,8 +21,13 @@ internal sealed class TopicConfigResource(ClientServices services) : IConfigReso
 
     public KafkaError ErrorOf(ErrorCode code) => KafkaErrors.OfConfig(code);
 
-    public Task<ConfigDescription[]> DescribeAsync(KafkaCall call, string name) => Task.FromResult(
-        TopicConfigs.Describe(Find(call, name, AclOperation.DescribeConfigs), services.Options));
+    public Task<ConfigDescription[]> DescribeAsync(KafkaCall call, string name)
+    {
+        var topic = Find(call, name, AclOperation.DescribeConfigs);
+        var settings = TopicConfigs.Describe(topic, services.Options);
+        var origin = LinkRules.SourceClusterOf(services.Metadata.Snapshot, topic);
+        return Task.FromResult(origin.Length == 0 ? settings : [.. settings, TopicConfigs.DescribeOrigin(origin)]);
+    }
 
     public Task AlterAsync(KafkaCall call, string name, ConfigEdit edit)
     {

@@ -13,6 +13,9 @@ namespace ClusterLog.Kafka.Configs;
 /// </remarks>
 internal static class TopicConfigs
 {
+    /// <summary>Names the cluster that a mirror copies, so that a link of that cluster does not copy it back.</summary>
+    public const string MirrorOrigin = "mirror.source.cluster";
+
     private static readonly SettingDescriptor<TopicConfig>[] Own =
         [.. TopicDescriptors.Table.Writable.Where(static setting => setting.Kafka is null)];
 
@@ -25,6 +28,9 @@ internal static class TopicConfigs
            select description,
         .. Own.Select(setting => DescribeOwn(setting, topic.Config)),
     ];
+
+    public static ConfigDescription DescribeOrigin(string clusterId) =>
+        new(MirrorOrigin, clusterId, ConfigSource.Topic, ConfigType.String) { IsReadOnly = true };
 
     /// <summary>The same for a CreateTopics response.</summary>
     public static ConfigEntry[] Entries(TopicInfo topic, BrokerOptions options) => Array.ConvertAll(

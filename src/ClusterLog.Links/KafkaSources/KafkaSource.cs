@@ -23,7 +23,10 @@ internal sealed class KafkaSource : ILinkSource
     }
 
     public Task<SourceCluster> DescribeAsync(CancellationToken cancellationToken) =>
-        new TopicDiscovery(_context, _brokers).DescribeAsync(cancellationToken);
+        new TopicDiscovery(_context, _brokers).DescribeAsync(withSettings: true, cancellationToken);
+
+    public Task<SourceCluster> ListAsync(CancellationToken cancellationToken) =>
+        new TopicDiscovery(_context, _brokers).DescribeAsync(withSettings: false, cancellationToken);
 
     public async Task<SourceRoutes> LocateAsync(IReadOnlyCollection<string> topics, CancellationToken cancellationToken)
     {
@@ -38,7 +41,7 @@ internal sealed class KafkaSource : ILinkSource
             }
         }
 
-        return new(metadata.ClusterId, routes);
+        return new(metadata.ClusterId, routes) { Brokers = [.. metadata.Brokers] };
     }
 
     public async Task<IReadOnlyDictionary<TopicPartition, SourceRange>> ReadRangesAsync(

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Admin;
+using ClusterLog.Kafka.Configs;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
@@ -20,7 +21,7 @@ internal sealed class TopicDiscovery(SourceContext context, BrokerDirectory brok
     private readonly MetadataSnapshot _local = context.Services.Metadata.Snapshot;
     private readonly List<LinkFinding> _findings = [];
 
-    public async Task<SourceCluster> DescribeAsync(CancellationToken cancellationToken)
+    public async Task<SourceCluster> DescribeAsync(bool withSettings, CancellationToken cancellationToken)
     {
         var hasPatterns = context.Definition.Topics.Any(static name => name.Contains('*'));
         var metadata = await brokers.ReadMetadataAsync(hasPatterns ? null : [], cancellationToken);
@@ -40,7 +41,9 @@ internal sealed class TopicDiscovery(SourceContext context, BrokerDirectory brok
         var translator = new TopicSettingsTranslator(context);
         foreach (var chunk in selected[true].Chunk(TopicsPerRequest))
         {
-            topics.AddRange(await ConfigureAsync(chunk, translator, cancellationToken));
+            topics.AddRange(withSettings
+                ? await ConfigureAsync(chunk, translator, cancellationToken)
+                : chunk.Select(static one => new SourceTopic(one.Name!, one.Id, one.Partitions.Length, Config: null)));
         }
 
         foreach (var topic in selected[false].Where(static one => one.Error != KafkaError.UnknownTopicOrPartition))
@@ -100,10 +103,12 @@ internal sealed class TopicDiscovery(SourceContext context, BrokerDirectory brok
                 var reason = described?.Error == KafkaError.TopicAuthorizationFailed
                     ? "the link's user needs DescribeConfigs on the topic"
                     : $"the source answered {KafkaErrorText.Of(described?.Error ?? KafkaError.UnknownServerError)}";
-                Add(FindingSeverity.Warning, "setting", topic.Name!, $"The settings are not copied: {reason}.");
+                var message = $"The settings are not copied: {reason}. A new mirror neither expires nor compacts.";
+                Add(FindingSeverity.Warning, "setting", topic.Name!, message);
             }
 
-            return new SourceTopic(topic.Name!, topic.Id, topic.Partitions.Length, config);
+            var origin = described?.Configs.FirstOrDefault(static one => one.Name == TopicConfigs.MirrorOrigin)?.Value;
+            return new SourceTopic(topic.Name!, topic.Id, topic.Partitions.Length, config) { MirrorOf = origin ?? "" };
         });
     }
 

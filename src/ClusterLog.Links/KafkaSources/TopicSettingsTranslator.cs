@@ -3,6 +3,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Admin;
+using ClusterLog.Kafka.Configs;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
 
@@ -71,7 +72,7 @@ internal sealed class TopicSettingsTranslator(SourceContext context)
 
     private static bool IsWanted(DescribeConfigsResponse.Config setting) => setting switch
     {
-        { Value: null } => false,
+        { Value: null } or { Name: TopicConfigs.MirrorOrigin } => false,
 
         // These name brokers of the source.
         { Name: "leader.replication.throttled.replicas" or "follower.replication.throttled.replicas" } => false,

@@ -45,11 +45,17 @@ internal sealed class NativeSource : ILinkSource
 
     private LinkDefinition Link => _context.Definition;
 
-    public async Task<SourceCluster> DescribeAsync(CancellationToken cancellationToken)
+    public Task<SourceCluster> DescribeAsync(CancellationToken cancellationToken) =>
+        DescribeAsync(withSettings: true, cancellationToken);
+
+    public Task<SourceCluster> ListAsync(CancellationToken cancellationToken) =>
+        DescribeAsync(withSettings: false, cancellationToken);
+
+    private async Task<SourceCluster> DescribeAsync(bool withSettings, CancellationToken cancellationToken)
     {
         // Asking by name tells a topic that is hidden from one that is deleted.
         var names = Mirrors().Keys.Union(Link.Topics.Where(static one => !one.Contains('*', StringComparison.Ordinal)));
-        var request = new DescribeSourceRequest(Bounded(Link.Topics), [.. names], [], WithSettings: true);
+        var request = new DescribeSourceRequest(Bounded(Link.Topics), [.. names], [], withSettings);
         var (source, _) = await _brokers.DescribeAsync(request, cancellationToken);
         var (filter, mirrors) = (LinkFilter.TopicsOf(Link), Mirrors());
         List<SourceTopic> topics = [];
@@ -67,8 +73,8 @@ internal sealed class NativeSource : ILinkSource
             }
             else if (topic.IsReadable || mirrors.ContainsKey(topic.Name))
             {
-                var config = NativeSettings.Reduce(topic, _context, findings);
-                topics.Add(new(topic.Name, topic.Id, topic.Leaders.Count, config));
+                var config = withSettings ? NativeSettings.Reduce(topic, _context, findings) : null;
+                topics.Add(new(topic.Name, topic.Id, topic.Leaders.Count, config) { MirrorOf = topic.MirrorOf });
             }
         }
 
@@ -98,7 +104,7 @@ internal sealed class NativeSource : ILinkSource
             }
         }
 
-        return new(IdOf(source), routes);
+        return new(IdOf(source), routes) { Brokers = [.. source.Brokers.Select(static one => one.Id)] };
     }
 
     public async Task<IReadOnlyDictionary<TopicPartition, SourceRange>> ReadRangesAsync(

@@ -14,6 +14,9 @@ internal interface ILinkSource : IAsyncDisposable
     /// <summary>The topics that match the link's filter, without the source's internal and temporary ones.</summary>
     Task<SourceCluster> DescribeAsync(CancellationToken cancellationToken);
 
+    /// <summary>The same topics, more cheaply. Their settings, and findings about those, may be missing.</summary>
+    Task<SourceCluster> ListAsync(CancellationToken cancellationToken) => DescribeAsync(cancellationToken);
+
     /// <summary>The leaders and ids of these topics, without their settings. It lacks the unknown ones.</summary>
     Task<SourceRoutes> LocateAsync(IReadOnlyCollection<string> topics, CancellationToken cancellationToken);
 

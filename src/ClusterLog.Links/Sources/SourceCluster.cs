@@ -12,12 +12,20 @@ internal sealed record SourceCluster(
 
 /// <param name="Id">Empty if the source has no topic ids.</param>
 /// <param name="Config">
-/// Its effective settings, reduced to those that this cluster accepts; null if the source does not show them.
+/// Its effective settings, reduced to those that this cluster accepts; null, with a finding, if they are unknown.
 /// </param>
-internal sealed record SourceTopic(string Name, Guid Id, int Partitions, TopicConfig? Config);
+internal sealed record SourceTopic(string Name, Guid Id, int Partitions, TopicConfig? Config)
+{
+    /// <summary>If the topic is itself an unpromoted mirror, the id of the cluster that it copies.</summary>
+    public string MirrorOf { get; init; } = "";
+}
 
 /// <summary>Where the source's partitions are.</summary>
-internal sealed record SourceRoutes(string ClusterId, IReadOnlyDictionary<string, SourceRoute> Topics);
+internal sealed record SourceRoutes(string ClusterId, IReadOnlyDictionary<string, SourceRoute> Topics)
+{
+    /// <summary>The ids of all brokers that the source advertises.</summary>
+    public IReadOnlyList<int> Brokers { get; init; } = [];
+}
 
 /// <param name="Leaders">The id of each partition's leader, or -1 if it has none.</param>
 internal sealed record SourceRoute(Guid TopicId, IReadOnlyList<int> Leaders);

@@ -134,7 +134,10 @@ internal sealed class SourceService(ClientServices services)
         request.Access.Mode != AuthorizationMode.Enforce
             || request.Access.Allows(AclResourceType.Topic, topic.Name, AclOperation.Read),
         topic.Config.RecordBytesMax(services.Options.Limits),
-        withSettings ? new ReadOnlySequence<byte>(TopicConfigCodec.Encode(topic.Config)) : default);
+        withSettings ? new ReadOnlySequence<byte>(TopicConfigCodec.Encode(topic.Config)) : default)
+    {
+        MirrorOf = LinkRules.SourceClusterOf(services.Metadata.Snapshot, topic),
+    };
 
     private int[] LeadersOf(TopicInfo topic) =>
         [.. topic.Partitions.Select(partition => services.Leaders.LeaderOf(partition.Group).Leader.Value)];

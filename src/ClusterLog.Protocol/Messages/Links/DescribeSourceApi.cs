@@ -45,7 +45,12 @@ internal sealed partial record DescribedSourceTopic(
     IReadOnlyList<int> Leaders,
     bool IsReadable,
     int RecordBytesMax,
-    ReadOnlySequence<byte> Settings);
+    ReadOnlySequence<byte> Settings)
+{
+    /// <summary>For a mirror topic, the id of the cluster that it copies.</summary>
+    [WireOptional]
+    public string MirrorOf { get; init; } = "";
+}
 
 /// <summary>What the caller may see, so that it need not provoke denials.</summary>
 /// <param name="IsEnforced">Whether this broker enforces ACLs.</param>

@@ -81,7 +81,8 @@ internal static class LinkControlRules
                 before, $"Topic '{stopped.Topic}' stopped with {stopped.StopReason}. Resume it first, {Failover}.");
         }
 
-        var after = link.With(open.Select(static mirror => mirror with { State = MirrorState.Promoting }));
+        var id = (long)before.Version.Value;
+        var after = link.With(open.Select(mirror => mirror with { State = MirrorState.Promoting, PromotionId = id }));
         return Done(LinkRules.With(before, after with { IsEnding = link.IsEnding || isWhole }));
     }
 

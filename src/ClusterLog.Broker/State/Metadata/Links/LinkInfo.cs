@@ -18,7 +18,7 @@ internal sealed partial record LinkInfo(long Id, LinkDefinition Definition)
     [WireField]
     public bool IsPaused { get; init; }
 
-    /// <summary>Set by a promotion or failover of the whole link. It then adds no topics.</summary>
+    /// <summary>Set by a promotion or failover of the whole link. See <see cref="AddsTopics"/>.</summary>
     [WireField]
     public bool IsEnding { get; init; }
 
@@ -46,6 +46,12 @@ internal sealed partial record LinkInfo(long Id, LinkDefinition Definition)
     /// <summary>The mirrors that still refuse producers. Each has a topic.</summary>
     public IEnumerable<MirrorInfo> Unpromoted =>
         Mirrors.Values.Where(static mirror => mirror.State != MirrorState.Promoted);
+
+    /// <summary>While the whole link is being promoted, a new topic of the source joins the promotion.</summary>
+    public bool AddsTopics => !IsEnding || FirstPromoting is not null;
+
+    public MirrorInfo? FirstPromoting =>
+        Mirrors.Values.FirstOrDefault(static mirror => mirror.State == MirrorState.Promoting);
 
     /// <summary>A copy in which these mirrors are added or replaced.</summary>
     public LinkInfo With(IEnumerable<MirrorInfo> mirrors) =>

@@ -10,6 +10,10 @@ internal static class LinkRules
     public static LinkInfo? Find(MetadataSnapshot snapshot, long id) =>
         snapshot.Links.Values.FirstOrDefault(link => link.Id == id);
 
+    /// <summary>The id of the cluster that a mirror copies; empty for other topics.</summary>
+    public static string SourceClusterOf(MetadataSnapshot snapshot, TopicInfo topic) =>
+        snapshot.Links.GetValueOrDefault(topic.Config.MirrorLink)?.SourceClusterId ?? "";
+
     public static MetadataSnapshot With(MetadataSnapshot before, LinkInfo link) =>
         before with { Links = before.Links.SetItem(link.Name, link) };
 

@@ -32,6 +32,10 @@ internal sealed partial record MirrorInfo(string Topic, Guid SourceTopicId)
     [WireField]
     public ImmutableArray<MirrorPartition> Fenced { get; init; } = [];
 
+    /// <summary>The metadata entry that last asked to promote it. Topics with the same are fenced together.</summary>
+    [WireField]
+    public long PromotionId { get; init; }
+
     /// <summary>Whether the link may still change the topic, because its fencing has not begun.</summary>
     public bool IsOpen => State is not (MirrorState.Fencing or MirrorState.Promoted);
 }

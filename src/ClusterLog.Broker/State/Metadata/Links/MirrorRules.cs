@@ -17,7 +17,7 @@ internal static class MirrorRules
             return TopicRules.Create(before, topic);
         }
 
-        var problem = link.IsEnding && !topic.Config.IsRestoring ? "it is promoted or failed over as a whole"
+        var problem = !link.AddsTopics && !topic.Config.IsRestoring ? "it is promoted or failed over as a whole"
             : link.Mirrors.ContainsKey(topic.Name) ? "the topic was already promoted"
             : link.Mirrors.Count >= LinkLimits.MirrorsMax ? $"a link can have at most {LinkLimits.MirrorsMax} topics"
             : null;
@@ -27,10 +27,14 @@ internal static class MirrorRules
                 before, ErrorCode.InvalidLinkState, $"Link '{link.Name}' cannot add topic '{topic.Name}': {problem}.");
         }
 
+        var mirror = command.Mirror with { Topic = topic.Name };
+        if (link.IsEnding && !topic.Config.IsRestoring)
+        {
+            mirror = mirror with { State = MirrorState.Promoting, PromotionId = link.FirstPromoting!.PromotionId };
+        }
+
         var created = TopicRules.Create(before, topic);
-        return created.Result.IsOk
-            ? Done(LinkRules.With(created.Snapshot, link.With([command.Mirror with { Topic = topic.Name }])))
-            : created;
+        return created.Result.IsOk ? Done(LinkRules.With(created.Snapshot, link.With([mirror]))) : created;
     }
 
     /// <summary>Null if the link may still change the topic.</summary>

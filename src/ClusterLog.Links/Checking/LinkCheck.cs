@@ -1,0 +1,80 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Links.Control;
+using ClusterLog.Links.Rounds;
+using ClusterLog.Links.Sources;
+using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Text;
+
+namespace ClusterLog.Links.Checking;
+
+/// <summary>Reports what a link would not carry over. It opens its own connections, and changes nothing.</summary>
+internal sealed class LinkCheck(SourceContext context, LinkInfo? existing, ILinkSource source)
+{
+    /// <summary>Two steps follow each other, and both must fit the limit of the whole check.</summary>
+    private static readonly TimeSpan StepTimeout = LinkLimits.CheckTimeout * 0.45;
+
+    public async Task<IReadOnlyList<LinkFinding>> RunAsync(
+        IReadOnlyList<StateKind> kinds, CancellationToken cancellationToken)
+    {
+        SourceCluster? described = null;
+        var failure = await RunStepAsync(
+            "source", "source", async (_, token) => described = await source.DescribeAsync(token), cancellationToken);
+        if (described is not { } cluster)
+        {
+            return failure;
+        }
+
+        var refusal = cluster.IsSelf ? SourceIdentity.IsSelf
+            : existing is null ? null
+            : SourceIdentity.FindOtherCluster(existing, cluster);
+        if (refusal is not null)
+        {
+            return [new(FindingSeverity.Error, "source", "", refusal)];
+        }
+
+        var target = new TargetCheck(context, existing, cluster);
+        var probe = new ReadProbe(source, context.Services.Time, target.Copied);
+        var steps = await Task.WhenAll(
+        [
+            RunStepAsync("source", "topics' records", probe.RunAsync, cancellationToken),
+            RunStepAsync(
+                "source",
+                "source's users and transactions",
+                (found, token) => source.InspectAsync(cluster, found, token),
+                cancellationToken),
+            .. kinds.Select(kind => RunStepAsync(
+                kind.Kind,
+                kind.Subject,
+                (found, token) => kind.Copier.CheckAsync(cluster, existing, found, token),
+                cancellationToken)),
+        ]);
+        return [.. target.Find().Concat(cluster.Findings).Concat(steps.SelectMany(static found => found)).Distinct()];
+    }
+
+    private async Task<IReadOnlyList<LinkFinding>> RunStepAsync(
+        string kind,
+        string subject,
+        Func<ICollection<LinkFinding>, CancellationToken, Task> step,
+        CancellationToken cancellationToken)
+    {
+        var findings = new FindingList(LinkLimits.FindingsMax);
+        using var timeout = new CancellationTokenSource(StepTimeout, context.Services.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            await step(findings, either.Token).WaitAsync(either.Token);
+        }
+        catch (Exception error) when (error is SourceException or BrokerException)
+        {
+            findings.Add(new(FindingSeverity.Error, kind, "", $"The {subject} cannot be read. {error.Message}"));
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            var message = $"The {subject} could not be read within {HumanFormat.ExactDuration(StepTimeout)}.";
+            findings.Add(new(FindingSeverity.Error, kind, "", message));
+        }
+
+        return findings.Complete();
+    }
+}

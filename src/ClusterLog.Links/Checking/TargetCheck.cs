@@ -1,0 +1,138 @@
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Links.Control;
+using ClusterLog.Links.Sources;
+using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Patterns;
+using ClusterLog.Protocol.Text;
+
+namespace ClusterLog.Links.Checking;
+
+/// <summary>Compares the source's topics with the link's filter, and with this cluster's topics and limits.</summary>
+internal sealed class TargetCheck
+{
+    private readonly SourceContext _context;
+    private readonly LinkInfo? _existing;
+    private readonly SourceCluster _cluster;
+    private readonly MetadataSnapshot _snapshot;
+    private readonly List<LinkFinding> _obstacles = [];
+
+    public TargetCheck(SourceContext context, LinkInfo? existing, SourceCluster cluster)
+    {
+        _snapshot = context.Services.Metadata.Snapshot;
+        (_context, _cluster) = (context, cluster);
+        _existing = existing is null ? null : LinkRules.Find(_snapshot, existing.Id);
+        foreach (var topic in cluster.Topics)
+        {
+            var mirror = _existing?.Mirrors.GetValueOrDefault(topic.Name);
+            if (mirror is null && MirrorPlan.FindObstacle(topic, _snapshot) is { } obstacle)
+            {
+                _obstacles.Add(obstacle);
+            }
+            else if (mirror is null || mirror.IsOpen)
+            {
+                Copied.Add(topic);
+            }
+        }
+    }
+
+    /// <summary>The topics that have an open mirror, or whose name is free.</summary>
+    public List<SourceTopic> Copied { get; } = [];
+
+    public IEnumerable<LinkFinding> Find() =>
+        [.. FindUnmatched(), .. _obstacles, .. FindStopped(), .. FindExcess(), .. FindTenantExcess()];
+
+    private static LinkFinding Error(string topic, string message) =>
+        new(FindingSeverity.Error, "topic", topic, message);
+
+    private IEnumerable<LinkFinding> FindUnmatched()
+    {
+        var names = _cluster.Topics.Select(static topic => topic.Name).ToHashSet();
+        var explained = _cluster.Findings.Select(static finding => finding.Name).ToHashSet();
+        return
+            from entry in _context.Definition.Topics
+            where LinkFilter.IsPattern(entry)
+                ? !names.Any(new GlobPattern(entry).Matches)
+                : !names.Contains(entry) && !explained.Contains(entry)
+            select new LinkFinding(
+                FindingSeverity.Warning,
+                "topic",
+                entry,
+                "This selects no topic at the source. Check the spelling, the exclusions and the user's rights.");
+    }
+
+    private IEnumerable<LinkFinding> FindStopped() =>
+        from mirror in _existing?.Unpromoted ?? []
+        where mirror.State == MirrorState.Stopped
+        select Error(mirror.Topic, $"Its copy stopped with {mirror.StopReason}. {mirror.StopMessage}");
+
+    private IEnumerable<LinkFinding> FindExcess()
+    {
+        var limits = _context.Services.Options.Topics;
+        foreach (var topic in Copied.Where(topic => topic.Partitions > limits.PartitionsPerTopicMax))
+        {
+            yield return Error(
+                topic.Name,
+                $"It has {topic.Partitions} partitions; Topics.PartitionsPerTopicMax is {limits.PartitionsPerTopicMax}.");
+        }
+
+        var added = Copied.Count(topic => !_snapshot.Topics.ContainsKey(topic.Name));
+        if (added > 0 && _snapshot.Topics.Count + added > limits.TopicsMax)
+        {
+            yield return Error(
+                "",
+                $"This cluster has {_snapshot.Topics.Count} topics, and the link needs {added} more; "
+                + $"Topics.TopicsMax is {limits.TopicsMax}.");
+        }
+
+        var brokers = _snapshot.Brokers.Values.Count(static broker => broker.State == BrokerState.Active);
+        var replicas = _context.Definition.Replicas is > 0 and var given
+            ? given
+            : Math.Min(limits.ReplicasDefault, _snapshot.Brokers.Count);
+        if (replicas > brokers)
+        {
+            yield return Error("", $"Mirrors need {replicas} brokers, and {brokers} are active. Use fewer replicas.");
+        }
+
+        var held = _snapshot.ByGroup.Values.Sum(static partition => (long)partition.Replicas.Length);
+        var needed = Copied.Sum(CountNewPartitions) * replicas;
+        if (needed > 0 && held + needed > (long)limits.ReplicasPerBrokerMax * brokers)
+        {
+            yield return Error(
+                "",
+                $"This cluster has {held} partition replicas, and the link needs {needed} more; "
+                + $"Topics.ReplicasPerBrokerMax is {limits.ReplicasPerBrokerMax} on "
+                + $"{HumanFormat.Count(brokers, "broker")}.");
+        }
+    }
+
+    private IEnumerable<LinkFinding> FindTenantExcess()
+    {
+        foreach (var topics in Copied.GroupBy(topic => _snapshot.Security.Tenants.Of(topic.Name)))
+        {
+            if (topics.Key is not { } tenant)
+            {
+                continue;
+            }
+
+            var used = TenantCensus.Count(_snapshot, tenant);
+            var added = topics.Count(topic => !_snapshot.Topics.ContainsKey(topic.Name));
+            (string Unit, long Used, long Needed, long Limit)[] counts =
+            [
+                ("partitions", used.Partitions, topics.Sum(CountNewPartitions), tenant.Limits.Partitions),
+                ("definitions", used.Definitions, added, tenant.Limits.Definitions),
+            ];
+            foreach (var (unit, has, needed, limit) in counts)
+            {
+                if (limit > 0 && needed > 0 && has + needed > limit)
+                {
+                    yield return Error(
+                        "", $"Tenant '{tenant.Name}' uses {has} of its {limit} {unit}, and the link needs {needed} more.");
+                }
+            }
+        }
+    }
+
+    private long CountNewPartitions(SourceTopic topic) =>
+        Math.Max(0, topic.Partitions - (_snapshot.Topics.GetValueOrDefault(topic.Name)?.Partitions.Length ?? 0));
+}

@@ -1,0 +1,65 @@
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Links.Rounds;
+using ClusterLog.Links.Sources;
+using ClusterLog.Links.Status;
+
+namespace ClusterLog.Links.Control;
+
+/// <summary>
+/// Controls one link from the metadata leader. Its parts run as independent loops, and keep nothing that a new leader
+/// cannot read again from the metadata, the copiers and the source.
+/// </summary>
+internal sealed class LinkController : IDisposable
+{
+    private readonly ControlledLink _link;
+    private readonly StateLane[] _lanes;
+    private readonly Discovery _discovery;
+    private readonly LinkProgress _progress;
+    private readonly StateRounds _rounds;
+    private readonly Promotions _promotions;
+
+    public LinkController(
+        LinkInfo link,
+        LinkEnvironment environment,
+        StatusCollector status,
+        ILinkSource? source,
+        IEnumerable<StateKind> kinds)
+    {
+        _link = new(link, environment, source);
+        _lanes = [.. kinds.Select(kind => new StateLane(_link, kind))];
+        _discovery = new(_link, onCreated: () => Array.ForEach(_lanes, static lane => lane.Hurry()));
+        _progress = new(_link, status, _discovery);
+        _rounds = new(_link, _lanes, _discovery, _progress);
+        _promotions = new(_link, _discovery, _progress, _rounds);
+    }
+
+    /// <summary>Runs until it is cancelled, and then returns without waiting for the source.</summary>
+    public Task RunAsync(CancellationToken cancellationToken) => Task.WhenAll(
+        _link.RepeatAsync(
+            token => _discovery.RunAsync(isFinal: false, token), () => _discovery.Interval, cancellationToken),
+        _link.RepeatAsync(_progress.CollectAsync, () => _progress.Interval, cancellationToken),
+        _link.RepeatAsync(_promotions.StepAsync, () => _link.Timings.Poll, cancellationToken),
+        _rounds.RunAsync(cancellationToken),
+        new Fences(_link, _progress, _rounds).RunAsync(cancellationToken));
+
+    public ControllerReport Report()
+    {
+        var ofTopics = new FindingList(StateLane.FindingsPerSeverityMax);
+        if (_discovery.Latest is { } found)
+        {
+            ofTopics.AddRange(found.Findings.Concat(found.Cluster.Findings));
+        }
+
+        return new(
+            [.. ofTopics.Complete(), .. _lanes.SelectMany(static lane => lane.Findings)],
+            _promotions.Waits,
+            _lanes.Select(static lane => lane.Kind.OffsetsReadAtMs?.Invoke()).Max() ?? 0,
+            _discovery.Error);
+    }
+
+    public void Dispose()
+    {
+        _discovery.Dispose();
+        Array.ForEach(_lanes, static lane => lane.Dispose());
+    }
+}

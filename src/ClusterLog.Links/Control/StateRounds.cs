@@ -1,0 +1,50 @@
+using System.Collections.Frozen;
+using ClusterLog.Links.Rounds;
+using ClusterLog.Protocol.Links;
+
+namespace ClusterLog.Links.Control;
+
+/// <summary>Runs a link's state copiers, at their intervals and for promotions. Thread safe.</summary>
+internal sealed class StateRounds(
+    ControlledLink link, IReadOnlyList<StateLane> lanes, Discovery discovery, LinkProgress progress)
+{
+    public Task RunAsync(CancellationToken cancellationToken) => Task.WhenAll(lanes.Select(lane => link.RepeatAsync(
+        token => lane.RunIfDueAsync(() => Prepare(lane, FrozenSet<string>.Empty), token),
+        () => link.Timings.Poll,
+        cancellationToken)));
+
+    /// <summary>Copies all state of topics at zero lag. Returns null, or why it is not complete.</summary>
+    public async Task<string?> RunFinalAsync(IReadOnlySet<string> topics, CancellationToken cancellationToken)
+    {
+        var errors = await Task.WhenAll(
+            lanes.Select(lane => lane.RunAsync(() => Prepare(lane, topics), cancellationToken)));
+        return Array.Find(errors, static error => error is not null);
+    }
+
+    /// <summary>Copies the offsets that groups committed while the topics were being fenced.</summary>
+    public Task CopyLastOffsetsAsync(IReadOnlySet<string> topics, CancellationToken cancellationToken) => Task.WhenAll(
+        from lane in lanes
+        where lane.Kind.OffsetsReadAtMs is not null
+        select lane.RunAsync(() => Prepare(lane, topics), cancellationToken));
+
+    private CopyRound? Prepare(StateLane lane, IReadOnlySet<string> final)
+    {
+        // After a failed discovery, the addresses may lead to another cluster. Offsets that were read before are
+        // still installed for a failover; later ones wait for the next discovery in any case.
+        var mayRead = discovery.Error.Length == 0 || (lane.Kind.OffsetsReadAtMs is not null && final.Count == 0);
+        var view = link.Read();
+        if (view.Link.IsPaused || !mayRead || discovery.Latest is not { } found)
+        {
+            return null;
+        }
+
+        var topics = view.TopicsIn(MirrorState.Copying, MirrorState.Stopped, MirrorState.Promoting, MirrorState.Fencing)
+            .Where(topic => found.Mirrored.ContainsKey(topic.Name))
+            .Where(topic => SourceIdentity.HasSameHistory(view.Link.Mirrors[topic.Name]))
+            .ToList();
+        var names = topics.Select(static topic => topic.Name).ToHashSet();
+        var caughtUpAtMs = progress.CaughtUpAtMs;
+        var ends = progress.Latest.EndsOf(topics);
+        return new(view.Link, found.Cluster, names, ends, caughtUpAtMs, final.Where(names.Contains).ToHashSet());
+    }
+}

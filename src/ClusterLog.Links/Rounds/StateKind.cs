@@ -1,0 +1,12 @@
+namespace ClusterLog.Links.Rounds;
+
+/// <summary>A state copier, with the words for its findings and messages.</summary>
+/// <param name="Kind">The kind of its findings, such as <c>group</c>.</param>
+/// <param name="Subject">What it copies, such as "group offsets".</param>
+internal sealed record StateKind(string Kind, string Subject, IStateCopier Copier) : IDisposable
+{
+    /// <summary>Only for the copier of group offsets: when the installed ones were read at the source.</summary>
+    public Func<long>? OffsetsReadAtMs { get; init; }
+
+    public void Dispose() => (Copier as IDisposable)?.Dispose();
+}

@@ -1,0 +1,88 @@
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Links;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Links.Status;
+
+/// <summary>The brokers' answers about one link, merged. Immutable.</summary>
+internal sealed class LinkStatus
+{
+    private const string NoLeader = "No leader has reported this partition.";
+    private const string NoController = "Waiting for the metadata leader to report on the promotion.";
+
+    private readonly Dictionary<GroupId, (PartitionRow Row, StatusResponse From)> _partitions = [];
+
+    /// <param name="answers">The response is null for a broker that did not answer.</param>
+    public LinkStatus(IReadOnlyList<(int Broker, StatusResponse? Response)> answers)
+    {
+        Answers = answers;
+        foreach (var response in Responses)
+        {
+            foreach (var row in response.Partitions)
+            {
+                // During a leader change, two brokers report a partition. Both report committed state.
+                if (Find(row.Group) is not { } other || Progress(row).CompareTo(Progress(other)) > 0)
+                {
+                    _partitions[row.Group] = (row, response);
+                }
+            }
+        }
+
+        static (bool, long, long) Progress(PartitionRow row) => (row.IsFenced, row.End, row.CaughtUpAtMs);
+    }
+
+    public IReadOnlyList<(int Broker, StatusResponse? Response)> Answers { get; }
+
+    private IEnumerable<StatusResponse> Responses =>
+        Answers.Select(static answer => answer.Response).OfType<StatusResponse>();
+
+    /// <summary>Null if no leader has reported the partition.</summary>
+    public PartitionRow? Find(GroupId group) => _partitions.TryGetValue(group, out var found) ? found.Row : null;
+
+    public MirrorPartition PositionOf(PartitionInfo partition) =>
+        _partitions.TryGetValue(partition.Group, out var found) && found is var (row, from)
+            ? new(partition.Partition, row.End, row.SourceEnd, row.CaughtUpAtMs, row.LagMs)
+            {
+                Error = from.Errors.ElementAtOrDefault(row.Error) ?? "",
+            }
+            : new(partition.Partition, -1, -1, 0, -1) { Error = NoLeader };
+
+    /// <summary>The committed ends of the topics' partitions, as far as they were reported.</summary>
+    public Dictionary<TopicPartition, long> EndsOf(IEnumerable<TopicInfo> topics) =>
+        (from topic in topics
+         from partition in topic.Partitions
+         let end = Find(partition.Group)?.End ?? -1
+         where end >= 0
+         select (new TopicPartition(topic.Name, partition.Partition), end)).ToDictionary();
+
+    public LinkDescription Describe(LinkInfo link, MetadataSnapshot snapshot)
+    {
+        var controller = Responses.Select(static one => one.Controller).FirstOrDefault(static one => one is not null);
+        var waits = (controller?.Waits ?? [])
+            .SelectMany(static wait => wait.Topics, static (wait, topic) => (topic, wait.Message))
+            .ToLookup(static pair => pair.topic, static pair => pair.Message);
+        var mirrors = link.Mirrors.Values.Select(mirror =>
+            new MirrorDescription(mirror.Topic, mirror.State, PartitionsOf(mirror, snapshot))
+            {
+                StopReason = mirror.StopReason,
+                IsFailover = mirror.IsFailover,
+                Message = mirror.State == MirrorState.Promoting
+                    ? waits[mirror.Topic].FirstOrDefault(NoController)
+                    : mirror.StopMessage,
+            });
+        var errors = Responses.Select(static response => response.Error).Prepend(controller?.Error ?? "");
+        return new(link.Definition, [.. mirrors], controller?.Findings ?? [])
+        {
+            IsPaused = link.IsPaused,
+            IsEnding = link.IsEnding,
+            OffsetsReadAtMs = controller?.OffsetsReadAtMs ?? 0,
+            Error = errors.FirstOrDefault(static error => error.Length > 0, ""),
+        };
+    }
+
+    private MirrorPartition[] PartitionsOf(MirrorInfo mirror, MetadataSnapshot snapshot) =>
+        mirror.State == MirrorState.Promoted
+            ? [.. mirror.Fenced]
+            : [.. (snapshot.Topics.GetValueOrDefault(mirror.Topic)?.Partitions ?? []).Select(PositionOf)];
+}

@@ -1,0 +1,82 @@
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Links.Copying;
+using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Protocol.Text;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Links.Status;
+
+/// <summary>Asks a broker for the state of a link's partitions that it leads.</summary>
+[WireRecord]
+internal sealed partial record StatusRequest(long LinkId, int Revision) : IPeerMessage<StatusRequest>
+{
+    /// <summary>Set to describe the link. Otherwise the controller asks, and hands out the next two values.</summary>
+    [WireField]
+    public bool WantsController { get; init; }
+
+    /// <summary>The mirrors have every record that the source had at this time.</summary>
+    [WireField]
+    public long CaughtUpAtMs { get; init; }
+
+    /// <summary>The broker's share of the bandwidth limit; 0 for an equal one.</summary>
+    [WireField]
+    public long BytesPerSecond { get; init; }
+}
+
+/// <summary>One broker's part of a link's state. A partition takes about 25 bytes.</summary>
+/// <param name="Errors">The distinct errors of the partitions. The first is empty.</param>
+/// <param name="Controller">Null unless it was asked for and this broker controls the link.</param>
+[WireRecord]
+internal sealed partial record StatusResponse(
+    IReadOnlyList<PartitionRow> Partitions,
+    IReadOnlyList<string> Errors,
+    long Demand,
+    string Error,
+    ControllerReport? Controller) : IPeerMessage<StatusResponse>
+{
+    private const int ErrorsMax = 200;
+    private const string OtherError = "The copy is failing; see the errors of the other partitions.";
+
+    public static StatusResponse Empty { get; } = new([], [""], 0, "", null);
+
+    public static StatusResponse Of(CopierReport report, ControllerReport? controller)
+    {
+        OrderedDictionary<string, int> errors = new() { [""] = 0, [OtherError] = 1 };
+        var rows = report.Partitions.Select(partition => new PartitionRow(
+            partition.Group,
+            partition.Position.EndOffset,
+            partition.Position.SourceEndOffset,
+            partition.Position.CaughtUpAtMs,
+            partition.Position.LagMs,
+            partition.IsFenced,
+            IndexOf(partition.Position.Error))).ToArray();
+        var texts = errors.Keys.Select(static text => PrintableText.Shorten(text, PrintableText.ErrorLengthMax));
+        return new(rows, [.. texts], report.Demand, report.Error, controller);
+
+        int IndexOf(string error)
+        {
+            if (errors.Count < ErrorsMax)
+            {
+                errors.TryAdd(error, errors.Count);
+            }
+
+            return errors.GetValueOrDefault(error, errors[OtherError]);
+        }
+    }
+}
+
+/// <summary>A <see cref="MirrorPartition"/>, identified by its Raft group.</summary>
+/// <param name="Error">An index into <see cref="StatusResponse.Errors"/>.</param>
+[WireRecord]
+internal readonly partial record struct PartitionRow(
+    GroupId Group, long End, long SourceEnd, long CaughtUpAtMs, long LagMs, bool IsFenced, int Error);
+
+/// <summary>What only a link's controller knows.</summary>
+[WireRecord]
+internal sealed partial record ControllerReport(
+    IReadOnlyList<LinkFinding> Findings, IReadOnlyList<PromotionWait> Waits, long OffsetsReadAtMs, string Error);
+
+/// <summary>What the promotion of some topics waits for.</summary>
+[WireRecord]
+internal sealed partial record PromotionWait(string Message, IReadOnlyList<string> Topics);

@@ -1,0 +1,67 @@
+using ClusterLog.Client.Testing.Brokers;
+using ClusterLog.Protocol.Links;
+using static ClusterLog.Kafka.Tests.KafkaCluster;
+
+namespace ClusterLog.Links.Tests.Checking;
+
+public sealed class LinkCheckTests(TwoSites sites)
+{
+    [Theory]
+    [InlineData(LinkProtocol.ClusterLog)]
+    [InlineData(LinkProtocol.Kafka)]
+    public async Task Check_PlannedLink_CountsAndReportsConflictsWithoutChangingAnything(LinkProtocol protocol)
+    {
+        await using var link = new TestLink(sites.Source, sites.Target, protocol);
+        var (free, taken) = (await link.AddTopicAsync("free", partitions: 2), await link.AddTopicAsync("taken"));
+        await sites.Target.Native.Admin.CreateTopicAsync(taken, cancellationToken: Cancelled);
+        var typo = $"{link.Prefix}.tpyo*";
+
+        var findings = await link.Admin.CheckAsync(link.Definition with { Topics = [free, taken, typo] }, null, Cancelled);
+
+        Assert.Equal(
+            [(FindingSeverity.Error, taken), (FindingSeverity.Warning, typo), (FindingSeverity.Info, "")],
+            findings.Where(static one => one.Kind == "topic").Select(static one => (one.Severity, one.Name)));
+        Assert.Single(findings, static one => one.Severity == FindingSeverity.Error);
+        Assert.Contains(
+            findings, static one => one.Message == "The link copies 1 topic with 2 partitions and up to 6 records.");
+        Assert.False(sites.Target.Snapshot.Topics.ContainsKey(free));
+    }
+
+    [Theory]
+    [InlineData(LinkProtocol.ClusterLog)]
+    [InlineData(LinkProtocol.Kafka)]
+    public async Task Check_SourceRefusesConnections_IsAFinding(LinkProtocol protocol)
+    {
+        using var closed = new ReservedPort();
+        var definition = sites.Source.LinkTo(protocol, NewName()) with { Bootstrap = [$"127.0.0.1:{closed.Number}"] };
+
+        var finding = Assert.Single(await sites.Target.Native.Admin.Links.CheckAsync(definition, null, Cancelled));
+
+        Assert.Equal((FindingSeverity.Error, "source"), (finding.Severity, finding.Kind));
+        Assert.Contains($":{closed.Number}", finding.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [Trait("Category", "Sweep")]
+    [InlineData(LinkProtocol.ClusterLog)]
+    [InlineData(LinkProtocol.Kafka)]
+    public async Task Check_BrokerNotAllowedAndTooManyPartitions_AreFindings(LinkProtocol protocol)
+    {
+        await using var source = new Site { Size = 2 };
+        await source.InitializeAsync();
+        await using var target = new Site();
+        await target.InitializeAsync();
+        await using var link = new TestLink(source, target, protocol);
+        var topic = await link.AddTopicAsync("orders", partitions: 3);
+        await source.SettleAsync();
+        var first = link.Definition.Bootstrap[0];
+        target.Hosts[0].Options.Links.AllowedSources = first;
+        target.Hosts[0].Options.Topics.PartitionsPerTopicMax = 2;
+
+        var findings = await link.Admin.CheckAsync(link.Definition with { Bootstrap = [first] }, null, Cancelled);
+
+        Assert.Contains(findings, one => one.Name == topic && one.Message.Contains("3 partitions", StringComparison.Ordinal));
+        var refused = Assert.Single(findings, static one => one.Name == "broker 2");
+        Assert.Contains("Links.AllowedSources", refused.Message, StringComparison.Ordinal);
+    }
+}

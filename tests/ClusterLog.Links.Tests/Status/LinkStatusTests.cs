@@ -1,0 +1,53 @@
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Links.Copying;
+using ClusterLog.Links.Rounds;
+using ClusterLog.Links.Status;
+using ClusterLog.Protocol.Links;
+
+namespace ClusterLog.Links.Tests.Status;
+
+public sealed class LinkStatusTests
+{
+    [Fact]
+    public void Response_With50000FailingPartitions_FitsAPeersControlBudget()
+    {
+        var partitions = Enumerable.Range(1, 50_000).Select(static group =>
+            Report(group, end: 4_000_000_000, error: $"Partition {group} cannot be read."));
+
+        var bytes = PeerMessage.Encode(StatusResponse.Of(new([.. partitions], 0, ""), controller: null));
+
+        Assert.InRange(bytes.Length, 0, 3 << 19);
+        var status = new LinkStatus([(1, PeerMessage.Decode<StatusResponse>(bytes))]);
+        Assert.Equal("Partition 7 cannot be read.", status.PositionOf(Partition(7)).Error);
+        Assert.NotEmpty(status.PositionOf(Partition(50_000)).Error);
+    }
+
+    [Fact]
+    public void Status_TwoLeadersAndASilentBroker_TakesTheLaterReportAndLeavesTheRestUnknown()
+    {
+        var status = new LinkStatus([(1, Response(end: 5)), (2, Response(end: 9)), (3, Response(end: 7)), (4, null)]);
+
+        Assert.Equal(9, status.PositionOf(Partition(1)).EndOffset);
+        Assert.Null(status.PositionOf(Partition(2)).LagRecords);
+
+        static StatusResponse Response(long end) => StatusResponse.Of(new([Report(1, end)], 0, ""), controller: null);
+    }
+
+    [Fact]
+    public void Findings_BeyondTheLimit_AreCountedAndDoNotDisplaceErrors()
+    {
+        var findings = new FindingList(perSeverityMax: 2);
+        findings.AddRange(Enumerable.Repeat(new LinkFinding(FindingSeverity.Warning, "group", "g", "minor"), 5));
+        findings.Add(new(FindingSeverity.Error, "topic", "t", "major"));
+
+        Assert.Equal(
+            ["minor", "minor", "major", "Not listed: 3 more findings of this severity."],
+            findings.Complete().Select(static finding => finding.Message));
+    }
+
+    private static PartitionReport Report(int group, long end, string error = "") =>
+        new("orders", new((uint)group), new(0, end, end, 1_800_000_000_000, 500) { Error = error }, IsFenced: false);
+
+    private static PartitionInfo Partition(int group) => new("orders", 0, new((uint)group), default, [], []);
+}
