@@ -4,6 +4,7 @@ using System.Threading.Channels;
 using Amazon.SimpleNotificationService;
 using Amazon.SimpleNotificationService.Model;
 using ClusterLog.Aws.Tests.Clusters;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
@@ -91,6 +92,9 @@ public sealed class TopicTests(AwsCluster aws)
         await aws.Brokers.CreateMirrorQueueAsync("mirror-q");
         await SubscribeAsync(topic, ArnOf("mirror-q"));
         await SubscribeAsync(topic, ArnOf(healthy));
+        var definition = aws.Brokers.Brokers[0].Metadata.Snapshot.Catalog.Find(new("sqs.queue", "mirror-healthy"))!;
+        definition = definition with { Key = new("sqs.queue", "mirror-q"), OwnerSubscription = "mirror-q" };
+        await aws.Brokers.CommitAsync(new AlterCatalogCommand(55, [CatalogChange.Put(definition)]));
         var url = healthy.Replace("mirror-healthy", "mirror-q", StringComparison.Ordinal);
 
         Assert.Equal("UnsupportedOperation", await CodeAsync(aws.Sns[2].PublishAsync(topic, "refused", Token)));

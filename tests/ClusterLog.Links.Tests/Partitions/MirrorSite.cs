@@ -29,6 +29,15 @@ public sealed class MirrorSite : KafkaCluster, ICollectionFixture<MirrorSite>
         return mirror;
     }
 
+    /// <summary>Restarts the broker, and waits until it serves the mirror.</summary>
+    internal async Task RestartAsync(TestMirror mirror, bool isDiskFull = false)
+    {
+        Hosts[0].Options.Storage.MinFreeBytes = isDiskFull ? 1L << 60 : new BrokerOptions().Storage.MinFreeBytes;
+        await KillAsync(1);
+        await StartAsync(1);
+        await mirror.WaitForLeaderAsync();
+    }
+
     internal Task CommitAsync(MetadataCommand command) =>
         Services[1].MetadataService.CommitAsync(command, Patience, Cancelled);
 

@@ -6,6 +6,7 @@ using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Storage.Foundation;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
 using static ClusterLog.Links.Tests.Partitions.TestMirror;
 
@@ -79,6 +80,7 @@ public sealed class MirrorWriterTests(MirrorSite site)
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Append_FarFromZero_IsReadByEveryConsumerAfterARestart()
     {
         var mirror = await site.CreateMirrorAsync(new() { Cleanup = CleanupPolicy.Compact });
@@ -86,9 +88,7 @@ public sealed class MirrorWriterTests(MirrorSite site)
         var range = Range(0, 2 * Far, Batch(Far, 2, timestamp: 5_000), kafka);
         await mirror.AppendAsync(range with { StartOffset = Far + 1, Checkpoint = Checkpoint });
         await mirror.AskAsync(static partition => SaveCheckpoint(partition));
-        await site.KillAsync(1);
-        await site.StartAsync(1);
-        await mirror.WaitForLeaderAsync();
+        await site.RestartAsync(mirror);
 
         Assert.Equal(new(Far + 1, 2 * Far, false, Checkpoint), await mirror.Writer.ReadAsync(mirror.Info));
         Assert.Equal([Far + 1, Far + 3], await mirror.ReadOffsetsAsync());
@@ -131,6 +131,30 @@ public sealed class MirrorWriterTests(MirrorSite site)
         Assert.Equal(new(0, 1, true, Checkpoint), await fence);
         Assert.Equal(await fence, await mirror.Writer.FenceAsync(mirror.Info, MirrorCheckpoint.None));
         Assert.Equal([0, 1], await mirror.ReadOffsetsAsync());
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task FullDisk_RefusesRecordsButNotTrimsOrTheFence()
+    {
+        var mirror = await site.CreateMirrorAsync();
+        await mirror.AppendAsync(Range(0, 2, Batch(0, 2)));
+        try
+        {
+            await site.RestartAsync(mirror, isDiskFull: true);
+            await UntilAsync(() => site.Services[1].Storage.Engines[0].Space == DiskSpace.ReserveLow);
+
+            var error = await Assert.ThrowsAsync<BrokerException>(
+                () => mirror.AppendAsync(Range(2, 3, Batch(2)) with { StartOffset = 1 }));
+            var fenced = await mirror.Writer.FenceAsync(mirror.Info, MirrorCheckpoint.None);
+
+            Assert.Equal((ErrorCode.StorageFull, true), (error.Code, error.IsTransient));
+            Assert.Equal(new(1, 2, true, MirrorCheckpoint.None), fenced);
+        }
+        finally
+        {
+            await site.RestartAsync(mirror);
+        }
     }
 
     [Fact]

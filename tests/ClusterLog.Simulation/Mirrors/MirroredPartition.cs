@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
@@ -10,7 +11,7 @@ using static ClusterLog.Simulation.Transactions.TransactionHistory;
 
 namespace ClusterLog.Simulation.Mirrors;
 
-/// <summary>The writers and the checks of one mirror partition. Writers ignore the metadata, as stale ones do.</summary>
+/// <summary>The writers and checks of one mirror partition. Writers ignore the metadata, as stale ones do.</summary>
 internal sealed class MirroredPartition(World world, SimulatedRandom random, int index)
 {
     private const string Topic = MirrorWorkload.Topic;
@@ -71,12 +72,13 @@ internal sealed class MirroredPartition(World world, SimulatedRandom random, int
             var fence = at.AskAsync<Partition, MirrorPosition>(
                 static one => one.Mirror.Position,
                 static (one, proposal) => one.Mirror.Fence(proposal, MirrorCheckpoint.None));
-            _ = at.AskAsync<Partition, bool>(
-                static _ => true,
-                (one, proposal) => one.Mirror.Append(proposal, Clone(_source.Fetch(one.Replica.Log.NextOffset, NowMs))));
+            _ = at.AskAsync<Partition, bool>(static _ => true, AppendAtEnd);
             return fence;
         });
         return error == ErrorCode.None;
+
+        void AppendAtEnd(Partition one, Proposal proposal) =>
+            one.Mirror.Append(proposal, Clone(_source.Fetch(one.Replica.Log.NextOffset, NowMs)));
     }
 
     /// <summary>Checks a replica's applied state.</summary>

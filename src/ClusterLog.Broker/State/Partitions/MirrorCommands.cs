@@ -13,7 +13,7 @@ internal sealed partial record MirroredCommand(
     [WireField(Min = 0)] long AgesFromMs,
     [WireField(Inline = true)] MirrorCheckpoint Checkpoint) : IPartitionCommand;
 
-/// <summary>Ends the copy: no copied entry follows it, and no produced one precedes it. Only the first counts.</summary>
+/// <summary>No copied entry follows it, and no produced one precedes it. Only the first counts.</summary>
 /// <param name="NowMs">The leader's time.</param>
 /// <param name="ExpiredBeforeMs">The cutoff of the topic's retention time; 0 if it has none.</param>
 /// <param name="Checkpoint"><see cref="MirrorCheckpoint.None"/> keeps the stored one.</param>
