@@ -92,8 +92,10 @@ public sealed class TopicTests(AwsCluster aws)
         await aws.Brokers.CreateMirrorQueueAsync("mirror-q");
         await SubscribeAsync(topic, ArnOf("mirror-q"));
         await SubscribeAsync(topic, ArnOf(healthy));
-        var definition = aws.Brokers.Brokers[0].Metadata.Snapshot.Catalog.Find(new("sqs.queue", "mirror-healthy"))!;
-        definition = definition with { Key = new("sqs.queue", "mirror-q"), OwnerSubscription = "mirror-q" };
+        var definition = aws.Brokers.Brokers[0].Metadata.Snapshot.Catalog.List("sqs.queue")
+            .Single(static entry => entry.Key.Resource == "mirror-healthy");
+        var key = definition.Key with { Resource = "mirror-q" };
+        definition = definition with { Key = key, OwnerSubscription = "mirror-q" };
         await aws.Brokers.CommitAsync(new AlterCatalogCommand(55, [CatalogChange.Put(definition)]));
         var url = healthy.Replace("mirror-healthy", "mirror-q", StringComparison.Ordinal);
 

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client;
 using ClusterLog.Protocol;

@@ -6,7 +6,6 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Kafka.Tests;
 using ClusterLog.Protocol.Batches;
-using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Links.Tests.Partitions;

@@ -5,7 +5,6 @@ using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Transactions;
-using ClusterLog.Simulation.Workload;
 using ClusterLog.Simulation.Worlds;
 using static ClusterLog.Simulation.Transactions.TransactionHistory;
 
