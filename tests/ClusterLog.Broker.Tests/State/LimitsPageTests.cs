@@ -3,6 +3,7 @@ using System.Reflection;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
@@ -90,6 +91,7 @@ public sealed class LimitsPageTests
         ["Client certificate or key of a link"] = LinkLimits.IdentityCharsMax,
         ["Link checks at once, per broker"] = LinkLimits.ConcurrentChecksMax,
         ["Findings in one response"] = LinkLimits.FindingsMax,
+        ["End offset of a mirror partition"] = MirrorWriter.OffsetMax,
         ["Catalog updates remembered for retries"] = Private(typeof(CatalogRules), "RecentUpdatesMax"),
         ["Security changes remembered for retries"] = SecurityLimits.RecentChangesMax,
         ["State of one partition, coordinator or the metadata"] = SnapshotJoiner.StateBytesMax,
