@@ -102,6 +102,10 @@ internal sealed class LinkEngine : ILinkEngine
             _running[link.Id] = running;
             await running.RunAsync(cancellationToken);
         }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // The broker is stopping.
+        }
         catch (Exception error)
         {
             // The link starts again after the pause. The broker and the other links are not affected.

@@ -79,7 +79,8 @@ public class Site : KafkaCluster
         try
         {
             var partitions = (await Native.Admin.DescribeGroupAsync(group, Cancelled)).Partitions;
-            return partitions.FirstOrDefault(one => one.Partition == new TopicPartition(topic, 0))?.CommittedOffset?.Value;
+            var first = partitions.FirstOrDefault(one => one.Partition == new TopicPartition(topic, 0));
+            return first?.CommittedOffset?.Value;
         }
         catch (ClusterLogException error) when (error.Code == ErrorCode.UnknownGroup)
         {

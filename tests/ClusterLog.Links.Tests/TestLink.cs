@@ -77,12 +77,18 @@ public sealed class TestLink(Site source, Site target, LinkProtocol protocol, st
     public async Task AssertSameAsync(string topic) =>
         Assert.Equal(await source.DumpAsync(topic), await target.DumpAsync(topic));
 
-    /// <summary>Pauses the link, so that it costs the other tests nothing.</summary>
+    /// <summary>Deletes the link and its mirrors, so that they cost the other tests nothing.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_isCreated && target.Snapshot.Links.ContainsKey(Name))
         {
             await Admin.PauseAsync(Name, Cancelled);
+            foreach (var mirror in target.Snapshot.Links[Name].Unpromoted)
+            {
+                await target.Native.Admin.DeleteTopicAsync(mirror.Topic, Cancelled);
+            }
+
+            await Admin.DeleteAsync(Name, Cancelled);
         }
     }
 }

@@ -7,6 +7,7 @@ using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Links.Acls;
 
@@ -48,7 +49,7 @@ internal sealed class AclCopier(SourceContext context, ILinkSource source) : ISt
         }
     }
 
-    public Task CheckAsync(
+    public async Task CheckAsync(
         SourceCluster cluster,
         LinkInfo? existing,
         ICollection<LinkFinding> findings,
@@ -56,7 +57,10 @@ internal sealed class AclCopier(SourceContext context, ILinkSource source) : ISt
     {
         var planned = cluster.Topics.Select(static topic => topic.Name)
             .Where(name => !Services.Metadata.Snapshot.Topics.ContainsKey(name));
-        return PlanAsync(existing ?? new(0, context.Definition), planned, findings, cancellationToken);
+        if (await PlanAsync(existing ?? new(0, context.Definition), planned, findings, cancellationToken) is { } plan)
+        {
+            findings.Add(FindingList.Summary("acl", HumanFormat.Count(plan.Wanted.Count, "ACL")));
+        }
     }
 
     private static HashSet<AclEntry> OwnedBy(MetadataSnapshot snapshot, LinkInfo link) =>

@@ -1,3 +1,4 @@
+using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
@@ -50,8 +51,8 @@ internal sealed class ReadProbe(ILinkSource source, TimeProvider time, IReadOnly
     {
         var partitions = HumanFormat.Count(topics.Sum(static topic => (long)topic.Partitions), "partition");
         var records = HumanFormat.Count(ranges.Sum(static range => range.Stable - range.Start), "record");
-        var message = $"The link copies {HumanFormat.Count(topics.Count, "topic")} with {partitions} and up to {records}.";
-        return new(FindingSeverity.Info, "topic", "", message);
+        var count = HumanFormat.Count(topics.Count, "topic");
+        return FindingList.Summary("topic", $"{count} with {partitions} and up to {records}");
     }
 
     private async Task ProbeAsync(

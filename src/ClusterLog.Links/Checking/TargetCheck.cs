@@ -71,9 +71,8 @@ internal sealed class TargetCheck
         var limits = _context.Services.Options.Topics;
         foreach (var topic in Copied.Where(topic => topic.Partitions > limits.PartitionsPerTopicMax))
         {
-            yield return Error(
-                topic.Name,
-                $"It has {topic.Partitions} partitions; Topics.PartitionsPerTopicMax is {limits.PartitionsPerTopicMax}.");
+            var limit = $"Topics.PartitionsPerTopicMax is {limits.PartitionsPerTopicMax}";
+            yield return Error(topic.Name, $"It has {topic.Partitions} partitions; {limit}.");
         }
 
         var added = Copied.Count(topic => !_snapshot.Topics.ContainsKey(topic.Name));
@@ -126,8 +125,8 @@ internal sealed class TargetCheck
             {
                 if (limit > 0 && needed > 0 && has + needed > limit)
                 {
-                    yield return Error(
-                        "", $"Tenant '{tenant.Name}' uses {has} of its {limit} {unit}, and the link needs {needed} more.");
+                    var usage = $"Tenant '{tenant.Name}' uses {has} of its {limit} {unit}";
+                    yield return Error("", $"{usage}, and the link needs {needed} more.");
                 }
             }
         }

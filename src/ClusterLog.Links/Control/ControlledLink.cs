@@ -44,7 +44,7 @@ internal sealed class ControlledLink(LinkInfo first, LinkEnvironment environment
     ];
 
     /// <summary>The link in the newest metadata.</summary>
-    /// <exception cref="OperationCanceledException">It was deleted or changed, and this controller is ending.</exception>
+    /// <exception cref="OperationCanceledException">It was deleted or changed, so the controller ends.</exception>
     public LinkView Read()
     {
         var snapshot = environment.Snapshot;

@@ -49,7 +49,7 @@ internal sealed class Discovery(ControlledLink link, Action onCreated) : IDispos
 
             return found;
         }
-        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception error) when (error is not OperationCanceledException)
         {
             SetError(link.Explain(error));
             return null;

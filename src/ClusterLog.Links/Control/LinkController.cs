@@ -38,7 +38,7 @@ internal sealed class LinkController : IDisposable
         _link.RepeatAsync(
             token => _discovery.RunAsync(isFinal: false, token), () => _discovery.Interval, cancellationToken),
         _link.RepeatAsync(_progress.CollectAsync, () => _progress.Interval, cancellationToken),
-        _link.RepeatAsync(_promotions.StepAsync, () => _link.Timings.Poll, cancellationToken),
+        _link.RepeatAsync(_promotions.StepAsync, () => _progress.Interval / 2, cancellationToken),
         _rounds.RunAsync(cancellationToken),
         new Fences(_link, _progress, _rounds).RunAsync(cancellationToken));
 

@@ -3,7 +3,7 @@ namespace ClusterLog.Links.Control;
 /// <summary>The intervals and timeouts of a link's controller. Tests shorten them.</summary>
 internal sealed record LinkTimings
 {
-    /// <summary>How often promotions advance, and leadership is checked.</summary>
+    /// <summary>How often fences, due rounds and leadership are checked.</summary>
     public TimeSpan Poll { get; init; } = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The time between two collections of the copiers' reports. Large links take longer.</summary>

@@ -7,7 +7,7 @@ namespace ClusterLog.Links.Control;
 /// <summary>Decides whether a source topic can get a mirror, for discovery and for the check. Pure.</summary>
 internal static class MirrorPlan
 {
-    /// <summary>False for a topic whose records this cluster already has, through another link or as their origin.</summary>
+    /// <summary>False if this cluster has the records already, through another link or as their origin.</summary>
     public static bool IsWanted(SourceTopic topic, MetadataSnapshot snapshot) =>
         !IsMirrorOfThisCluster(topic, snapshot) && !IsCopiedByAnotherLink(topic, snapshot);
 

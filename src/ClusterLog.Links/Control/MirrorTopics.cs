@@ -9,7 +9,7 @@ namespace ClusterLog.Links.Control;
 /// <summary>Creates a link's mirrors, and copies their partition counts and settings. One call at a time.</summary>
 internal sealed class MirrorTopics(ControlledLink link)
 {
-    /// <summary>A refused command is still an entry of the metadata log, so it is not repeated in every round.</summary>
+    /// <summary>A refused command can still add to the metadata log, so it is not repeated every round.</summary>
     private static readonly TimeSpan RefusalLifetime = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentDictionary<string, (SourceTopic Topic, long At, LinkFinding Finding)> _refusals = [];
@@ -69,7 +69,7 @@ internal sealed class MirrorTopics(ControlledLink link)
         var info = link.Read().Link;
         if (info.IsPaused)
         {
-            throw new SourceException("The link was paused.");
+            throw new OperationCanceledException("The link was paused.");
         }
 
         try

@@ -12,7 +12,7 @@ internal sealed class Promotions(ControlledLink link, Discovery discovery, LinkP
 {
     private readonly QuietWatch _quiet = new(link);
 
-    /// <summary>When a request's last steps failed, and why. They read the whole source, so retries are spaced.</summary>
+    /// <summary>When a request's last steps failed, and why. They are costly, so retries are spaced.</summary>
     private readonly Dictionary<long, (long At, string Wait)> _failures = [];
     private volatile IReadOnlyList<PromotionWait> _waits = [];
 
@@ -45,7 +45,7 @@ internal sealed class Promotions(ControlledLink link, Discovery discovery, LinkP
 
             _waits = waits;
         }
-        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception error) when (error is not OperationCanceledException)
         {
             _waits = [WaitOf(topics, $"{link.Explain(error)} If the source is lost, use failover.")];
         }

@@ -28,7 +28,7 @@ internal sealed class QuietWatch(ControlledLink link)
         _askedAt = askedAt;
     }
 
-    /// <summary>What the topics wait for, with what an operator must act on first; null if they can be fenced.</summary>
+    /// <summary>What the topics wait for, preferring what needs an operator; null if they can be fenced.</summary>
     public string? FindWait(IEnumerable<TopicInfo> topics, LinkStatus status)
     {
         string? passing = null;

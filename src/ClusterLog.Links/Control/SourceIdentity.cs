@@ -39,7 +39,7 @@ internal static class SourceIdentity
         {
             return source.Id == mirror.SourceTopicId ? null : new(
                 MirrorStopReason.SourceRecreated,
-                $"The source's topic was re-created: its id is {source.Id} instead of {mirror.SourceTopicId}. {Remedy}");
+                $"The source's topic was re-created: its id is {source.Id}, not {mirror.SourceTopicId}. {Remedy}");
         }
 
         var partitions = snapshot.Topics[mirror.Topic].Partitions.Length;

@@ -106,6 +106,8 @@ internal sealed class KafkaSourceReader(BrokerDirectory brokers, SourceLeaders l
         var open = Array.FindAll(slots, static slot => slot.Result is null);
         if (open.Length == 0)
         {
+            // This connects, so that a check also finds an unreachable broker that leads nothing.
+            await channel.VersionOfAsync<FetchRequest>(cancellationToken);
             return 0;
         }
 

@@ -84,7 +84,8 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
     {
         var topics = cluster.Topics.Select(static one => one.Name).ToHashSet();
         var offsets = await ReadAsync(topics, findings, cancellationToken);
-        var groups = offsets.Select(static offset => offset.Group).Distinct();
+        var groups = offsets.Select(static offset => offset.Group).Distinct().ToList();
+        findings.Add(FindingList.Summary("group", $"the offsets of {HumanFormat.Count(groups.Count, "group")}"));
         foreach (var group in groups.Where(name => ShareSubscriptions.OwnedBy(Services.Metadata.Snapshot, name).Any()))
         {
             findings.Add(NotCopied(group, "It is a share group here."));

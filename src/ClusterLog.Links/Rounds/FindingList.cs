@@ -10,6 +10,10 @@ internal sealed class FindingList(int perSeverityMax) : Collection<LinkFinding>
     private readonly Lock _gate = new();
     private readonly Dictionary<FindingSeverity, (int Count, string LastKind)> _counts = [];
 
+    /// <summary>Tells in a check how much of one kind the link copies.</summary>
+    public static LinkFinding Summary(string kind, string amount) =>
+        new(FindingSeverity.Info, kind, "", $"The link copies {amount}.");
+
     public void AddRange(IEnumerable<LinkFinding> findings)
     {
         foreach (var finding in findings)

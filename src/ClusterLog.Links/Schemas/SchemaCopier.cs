@@ -82,6 +82,7 @@ internal sealed class SchemaCopier : IStateCopier, IDisposable
             while (scan.HasMore);
 
             merge.Follow(Services.MetadataService.NextChangeId);
+            findings.Add(FindingList.Summary("schema", HumanFormat.Count(scan.Subjects.Count, "subject")));
             Report(scan, merge, findings);
         }
         else if (_context.Definition is { Protocol: LinkProtocol.Kafka, CopiesSchemas: true }

@@ -14,9 +14,11 @@ public sealed class LinkCheckTests(TwoSites sites)
         await using var link = new TestLink(sites.Source, sites.Target, protocol);
         var (free, taken) = (await link.AddTopicAsync("free", partitions: 2), await link.AddTopicAsync("taken"));
         await sites.Target.Native.Admin.CreateTopicAsync(taken, cancellationToken: Cancelled);
+        await sites.Source.CommitAsync(link.Prefix, free, 1);
         var typo = $"{link.Prefix}.tpyo*";
 
-        var findings = await link.Admin.CheckAsync(link.Definition with { Topics = [free, taken, typo] }, null, Cancelled);
+        var planned = link.Definition with { Topics = [free, taken, typo] };
+        var findings = await link.Admin.CheckAsync(planned, null, Cancelled);
 
         Assert.Equal(
             [(FindingSeverity.Error, taken), (FindingSeverity.Warning, typo), (FindingSeverity.Info, "")],
@@ -24,6 +26,7 @@ public sealed class LinkCheckTests(TwoSites sites)
         Assert.Single(findings, static one => one.Severity == FindingSeverity.Error);
         Assert.Contains(
             findings, static one => one.Message == "The link copies 1 topic with 2 partitions and up to 6 records.");
+        Assert.Contains(findings, static one => one.Message == "The link copies the offsets of 1 group.");
         Assert.False(sites.Target.Snapshot.Topics.ContainsKey(free));
     }
 
@@ -60,7 +63,8 @@ public sealed class LinkCheckTests(TwoSites sites)
 
         var findings = await link.Admin.CheckAsync(link.Definition with { Bootstrap = [first] }, null, Cancelled);
 
-        Assert.Contains(findings, one => one.Name == topic && one.Message.Contains("3 partitions", StringComparison.Ordinal));
+        Assert.Contains(
+            findings, one => one.Name == topic && one.Message.EndsWith("Max is 2.", StringComparison.Ordinal));
         var refused = Assert.Single(findings, static one => one.Name == "broker 2");
         Assert.Contains("Links.AllowedSources", refused.Message, StringComparison.Ordinal);
     }

@@ -78,7 +78,7 @@ public sealed class DiscoveryTests(TwoSites sites)
 
         var promotion = link.PromoteAsync();
         await link.UntilAsync(one => one.Findings.Any(found => found.Name == taken && found.Kind == "topic"));
-        await link.UntilAsync(free, mirror => mirror.Message.Contains($"'{taken}' is not copied", StringComparison.Ordinal));
+        await link.UntilAsync(free, one => one.Message.StartsWith($"Topic '{taken}' is not", StringComparison.Ordinal));
         Assert.Empty(await Target.DumpAsync(taken));
         await Target.Native.Admin.DeleteTopicAsync(taken, Cancelled);
 
@@ -132,7 +132,7 @@ public sealed class DiscoveryTests(TwoSites sites)
         await link.Admin.AlterAsync(moved, null, Cancelled);
 
         await link.UntilAsync(topic, static mirror => mirror.StopReason == MirrorStopReason.SourceRecreated);
-        var stopped = await link.UntilAsync(static one => one.Error.Contains("is now cluster", StringComparison.Ordinal));
+        var stopped = await link.UntilAsync(static one => one.Error.Contains("now cluster", StringComparison.Ordinal));
         Assert.Single(stopped.Mirrors);
     }
 }

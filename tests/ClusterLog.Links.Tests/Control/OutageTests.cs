@@ -38,6 +38,27 @@ public sealed class OutageTests(TwoSites sites)
     }
 
     [Fact]
+    public async Task Failover_SourceIsGone_ConsumersContinueWhereTheyWere()
+    {
+        await using var source = new Site();
+        await source.InitializeAsync();
+        await using var link = new TestLink(source, sites.Target, LinkProtocol.Kafka);
+        var topic = await link.AddTopicAsync("orders");
+        await source.CommitAsync(link.Prefix, topic, 2);
+        await link.StartAsync(topic);
+        await UntilAsync(async () => await sites.Target.CommittedAsync(link.Prefix, topic) == 2);
+        var records = await source.DumpAsync(topic);
+
+        await source.KillAsync(1);
+        await link.UntilAsync(static one => one.Error.Length > 0);
+        var position = (await link.FailoverAsync()).Mirrors[0].Partitions[0];
+
+        Assert.True(position is { EndOffset: 3, LagRecords: 0, CaughtUpAtMs: > 0 }, $"{position}");
+        Assert.Equal(records, await sites.Target.DumpAsync(topic));
+        Assert.Equal(2, await sites.Target.CommittedAsync(link.Prefix, topic));
+    }
+
+    [Fact]
     public async Task Promote_MetadataLeaderIsKilled_ContinuesUnderTheNextOne()
     {
         await using var target = new Site { Size = 3 };

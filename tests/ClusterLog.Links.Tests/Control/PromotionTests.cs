@@ -1,3 +1,6 @@
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Services.Links;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client;
 using ClusterLog.Protocol.Links;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
@@ -69,6 +72,22 @@ public sealed class PromotionTests(TwoSites sites)
         await back.AssertSameAsync(topic);
         Assert.Equal(4, await Source.CommittedAsync(group, topic));
         Assert.Equal(7, (await Source.ProduceAsync(topic))[0].Offset.Value);
+    }
+
+    [Fact]
+    public async Task Failover_WithoutSecrets_MakesTheMirrorWritable()
+    {
+        await using var link = new TestLink(Source, Target, LinkProtocol.Kafka);
+        var (services, topic) = (Target.Services[1], link.Prefix);
+        var restored = new LinkInfo(Random.Shared.NextInt64(1, long.MaxValue), link.Definition) { Secrets = null };
+        await Target.Hosts[0].WaitForFeatureLevelAsync(FeatureLevel.Links, Cancelled);
+        await services.MetadataService.CommitAsync(new CreateLinkCommand(restored), Patience, Cancelled);
+        await new LinkStore(services).CreateMirrorAsync(restored, topic, Guid.Empty, 1, new(), Cancelled);
+        await link.UntilAsync(static one => one.Error.Contains("credentials", StringComparison.Ordinal));
+
+        await link.FailoverAsync();
+
+        Assert.Equal(0, (await Target.ProduceAsync(topic))[0].Offset.Value);
     }
 
     [Fact]

@@ -19,11 +19,11 @@ public sealed class LinkRulesTests
 
         _cluster.Require(Control(LinkAction.Promote), new GrowMirrorCommand(Id, "a", 3, []));
         _cluster.AssertRefused(Finish("a", 0, 1, 2), ErrorCode.InvalidLinkState, "not being fenced");
-        _cluster.AssertRefused(_cluster.Mirror("b"), ErrorCode.InvalidLinkState, "as a whole");
 
         _cluster.Require(
             new BeginFencingCommand(Id, ["a"]), Stop("a", MirrorStopReason.SourceDeleted), Control(LinkAction.Resume));
         Assert.Equal(("a:Fencing", true), (_cluster.States, _cluster.Link.IsEnding));
+        _cluster.AssertRefused(_cluster.Mirror("b"), ErrorCode.InvalidLinkState, "as a whole");
         _cluster.AssertRefused(new GrowMirrorCommand(Id, "a", 4, []), ErrorCode.InvalidLinkState, "no longer copies");
         _cluster.AssertRefused(Finish("a", 0, 1), ErrorCode.InvalidLinkState, "each of its 3 partitions");
         _cluster.AssertRefused(Finish("a", 0, 1, 1), ErrorCode.InvalidLinkState, "each of its 3 partitions");

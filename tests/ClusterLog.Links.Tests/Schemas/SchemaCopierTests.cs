@@ -85,7 +85,8 @@ public sealed class SchemaCopierTests(TwoSites sites)
         var findings = await rig.RunAsync(second, isFinal: true);
 
         Assert.Equal([other, subject], findings.Select(static one => one.Name));
-        Assert.Equal(checks, findings);
+        Assert.Equal(checks.Skip(1), findings);
+        Assert.Matches(@"^The link copies \d subjects\.$", checks[0].Message);
         Assert.Equal([(1, Id, false), (2, Id + 1, true)], VersionsOf(rig, subject));
         Assert.Equal("\"int\"", rig.Snapshot.Schemas.Find(Id)!.Unpack().Text);
     }
