@@ -80,7 +80,7 @@ public sealed class TestLink(Site source, Site target, LinkProtocol protocol, st
     /// <summary>Deletes the link and its mirrors, so that they cost the other tests nothing.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (_isCreated && target.Snapshot.Links.ContainsKey(Name))
+        if (_isCreated)
         {
             await Admin.PauseAsync(Name, Cancelled);
             foreach (var mirror in target.Snapshot.Links[Name].Unpromoted)

@@ -17,7 +17,7 @@ public sealed class LinkRestoreTests
     public LinkRestoreTests()
     {
         _source.Require(_source.Mirror("a"), _source.Mirror("b"), _source.Mirror("c"));
-        _source.Require(Stop("b", MirrorStopReason.SourceDeleted), Control(LinkAction.Failover), Finish("c", 0));
+        _source.Require(Stop("b", MirrorStopReason.SourceDeleted), Command(LinkAction.Failover), Finish("c", 0));
     }
 
     [Fact]
@@ -29,7 +29,7 @@ public sealed class LinkRestoreTests
         var plan = new RestorePlan(1, MetadataSnapshotCodec.Decode(bytes), exported.Topics.Keys.ToHashSet(), "", 0);
 
         var notes = Start(plan);
-        _target.AssertRefused(Control(LinkAction.Failover), ErrorCode.TopicRestoring, "being restored");
+        _target.AssertRefused(Command(LinkAction.Failover), ErrorCode.TopicRestoring, "being restored");
         _target.Require(plan.Finish);
 
         Assert.Equal((1, "a:Copying b:Stopped c:Promoted"), (omitted, _target.States));
@@ -40,7 +40,7 @@ public sealed class LinkRestoreTests
             note => Assert.Contains("is paused, with 2 read-only mirror topics", note, StringComparison.Ordinal),
             note => Assert.Contains("is not continued", note, StringComparison.Ordinal),
             note => Assert.Contains("b:1, which is not in", note, StringComparison.Ordinal));
-        _target.Require(Control(LinkAction.Failover), Finish("a", 0));
+        _target.Require(Command(LinkAction.Failover), Finish("a", 0));
     }
 
     [Fact]

@@ -13,35 +13,35 @@ public sealed class LinkRulesTests
     [Fact]
     public void Promote_WholeLink_AdmitsProducersOnlyWhenEveryPartitionIsFenced()
     {
-        _cluster.AssertRefused(Control(LinkAction.Promote), ErrorCode.InvalidLinkState, "no topics");
+        _cluster.AssertRefused(Command(LinkAction.Promote), ErrorCode.InvalidLinkState, "no topics");
         _cluster.Require(_cluster.Mirror("a", 2), new BeginFencingCommand(Id, ["a", "unknown"]));
         Assert.Equal(("a:Copying", 3), (_cluster.States, _cluster.Snapshot.Topics["a"].ReplicaCount));
 
-        _cluster.Require(Control(LinkAction.Promote), new GrowMirrorCommand(Id, "a", 3, []));
+        _cluster.Require(Command(LinkAction.Promote), new GrowMirrorCommand(Id, "a", 3, []));
         _cluster.AssertRefused(Finish("a", 0, 1, 2), ErrorCode.InvalidLinkState, "not being fenced");
 
         _cluster.Require(
-            new BeginFencingCommand(Id, ["a"]), Stop("a", MirrorStopReason.SourceDeleted), Control(LinkAction.Resume));
+            new BeginFencingCommand(Id, ["a"]), Stop("a", MirrorStopReason.SourceDeleted), Command(LinkAction.Resume));
         Assert.Equal(("a:Fencing", true), (_cluster.States, _cluster.Link.IsEnding));
         _cluster.AssertRefused(_cluster.Mirror("b"), ErrorCode.InvalidLinkState, "as a whole");
         _cluster.AssertRefused(new GrowMirrorCommand(Id, "a", 4, []), ErrorCode.InvalidLinkState, "no longer copies");
         _cluster.AssertRefused(Finish("a", 0, 1), ErrorCode.InvalidLinkState, "each of its 3 partitions");
         _cluster.AssertRefused(Finish("a", 0, 1, 1), ErrorCode.InvalidLinkState, "each of its 3 partitions");
-        _cluster.AssertRefused(Control(LinkAction.Delete), ErrorCode.InvalidLinkState, "promote or failover");
+        _cluster.AssertRefused(Command(LinkAction.Delete), ErrorCode.InvalidLinkState, "promote or failover");
 
         _cluster.Require(Finish("a", 2, 0, 1));
         Assert.DoesNotContain(_cluster.Snapshot.ByGroup.Values, partition => partition.Config.IsMirror);
         Assert.Equal([0, 1, 2], _cluster.Link.Mirrors["a"].Fenced.Select(one => one.Partition));
-        _cluster.Require(Control(LinkAction.Delete), new AddPartitionsCommand("a", 4, []));
+        _cluster.Require(Command(LinkAction.Delete), new AddPartitionsCommand("a", 4, []));
         Assert.Empty(_cluster.Snapshot.Links);
     }
 
     [Fact]
     public void Resume_DuringAPromotion_CancelsIt()
     {
-        _cluster.Require(_cluster.Mirror("a"), _cluster.Mirror("b"), Control(LinkAction.Promote));
+        _cluster.Require(_cluster.Mirror("a"), _cluster.Mirror("b"), Command(LinkAction.Promote));
 
-        _cluster.Require(Control(LinkAction.Resume, "a"), new BeginFencingCommand(Id, ["a", "b"]));
+        _cluster.Require(Command(LinkAction.Resume, "a"), new BeginFencingCommand(Id, ["a", "b"]));
 
         Assert.Equal(("a:Copying b:Fencing", false), (_cluster.States, _cluster.Link.IsEnding));
     }
@@ -52,11 +52,11 @@ public sealed class LinkRulesTests
     public void Resume_AfterAGap_NeedsItAccepted(MirrorStopReason reason)
     {
         _cluster.Require(_cluster.Mirror("a"), _cluster.Mirror("b"));
-        _cluster.Require(Stop("a", reason), Stop("b", MirrorStopReason.InvalidRecord), Control(LinkAction.Resume));
+        _cluster.Require(Stop("a", reason), Stop("b", MirrorStopReason.InvalidRecord), Command(LinkAction.Resume));
         Assert.Equal("a:Stopped b:Copying", _cluster.States);
-        _cluster.AssertRefused(Control(LinkAction.Resume, "a"), ErrorCode.InvalidLinkState, "--accept-gap");
+        _cluster.AssertRefused(Command(LinkAction.Resume, "a"), ErrorCode.InvalidLinkState, "--accept-gap");
 
-        _cluster.Require(Control(LinkAction.Resume) with { GapAcceptedAtMs = 99 });
+        _cluster.Require(Command(LinkAction.Resume) with { GapAcceptedAtMs = 99 });
 
         Assert.Equal("a:Copying b:Copying", _cluster.States);
         Assert.Equal([99L, 0L], _cluster.Link.Mirrors.Values.Select(one => one.GapAcceptedAtMs));
@@ -66,12 +66,12 @@ public sealed class LinkRulesTests
     public void Failover_WherePromoteIsRefused_Fences()
     {
         _cluster.Require(_cluster.Mirror("a"), _cluster.Mirror("b"), Stop("a", MirrorStopReason.SourceTruncated));
-        _cluster.AssertRefused(Control(LinkAction.Promote), ErrorCode.InvalidLinkState, "or use failover");
-        _cluster.Require(Control(LinkAction.Pause));
-        _cluster.AssertRefused(Control(LinkAction.Promote, "b"), ErrorCode.InvalidLinkState, "is paused");
-        _cluster.AssertRefused(Control(LinkAction.Failover, "a", "c"), ErrorCode.UnknownTopic, "no topic 'c'");
+        _cluster.AssertRefused(Command(LinkAction.Promote), ErrorCode.InvalidLinkState, "or use failover");
+        _cluster.Require(Command(LinkAction.Pause));
+        _cluster.AssertRefused(Command(LinkAction.Promote, "b"), ErrorCode.InvalidLinkState, "is paused");
+        _cluster.AssertRefused(Command(LinkAction.Failover, "a", "c"), ErrorCode.UnknownTopic, "no topic 'c'");
 
-        _cluster.Require(Control(LinkAction.Failover), Finish("a", 0));
+        _cluster.Require(Command(LinkAction.Failover), Finish("a", 0));
 
         Assert.Equal("a:Promoted b:Fencing", _cluster.States);
         Assert.True(_cluster.Link.Mirrors["a"] is { IsFailover: true, StopReason: MirrorStopReason.SourceTruncated });
@@ -81,7 +81,7 @@ public sealed class LinkRulesTests
     public void CreateMirror_AfterADeletion_CopiesAgainUnlessItWasPromoted()
     {
         _cluster.Require(_cluster.Mirror("a"), _cluster.Mirror("b"), new CreateTopicCommand("local", 1, 1, 5, []));
-        _cluster.Require(Control(LinkAction.Failover, "b"), Finish("b", 0));
+        _cluster.Require(Command(LinkAction.Failover, "b"), Finish("b", 0));
 
         _cluster.Require(new DeleteTopicCommand("a"), new DeleteTopicCommand("b"), _cluster.Mirror("a"));
 

@@ -45,7 +45,7 @@ internal sealed class LinkedMetadata
     /// <summary>Such as "a:Copying b:Stopped".</summary>
     public string States => string.Join(' ', Link.Mirrors.Values.Select(one => $"{one.Topic}:{one.State}"));
 
-    public static ControlLinkCommand Control(LinkAction action, params string[] topics) =>
+    public static ControlLinkCommand Command(LinkAction action, params string[] topics) =>
         new(Id, action, [.. topics], 0);
 
     public static FinishPromotionCommand Finish(string topic, params int[] partitions) =>
