@@ -32,7 +32,7 @@ internal sealed class NativeInspection(SourceContext context, ICollection<LinkFi
     {
         if (!rights.IsEnforced && context.Services.Options.Authorization.Mode == AuthorizationMode.Enforce)
         {
-            const string Message = "This cluster enforces ACLs and the source does not. Grant the applications' rights.";
+            const string Message = "This cluster enforces ACLs and the source does not. Grant clients their rights.";
             findings.Add(new(FindingSeverity.Warning, "acl", "", Message));
         }
 
@@ -57,7 +57,7 @@ internal sealed class NativeInspection(SourceContext context, ICollection<LinkFi
         Missing(lackingRoles, "The roles of users");
         Missing(keys.Select(static key => key.Id).Except(here.AccessKeys.Keys), "Access keys");
         Missing(quotas.Select(static quota => quota.Key).Except(here.Quotas.Keys), "Quotas");
-        Missing(tenants.Select(static one => one.Tenant.Name).Where(name => here.Tenants.Find(name) is null), "Tenants");
+        Missing(tenants.Select(static one => one.Tenant.Name).Where(one => here.Tenants.Find(one) is null), "Tenants");
 
         void Missing(IEnumerable<string> names, string what) =>
             Report(FindingSeverity.Warning, "user", names, $"{what} are not copied. Create these here");

@@ -20,18 +20,19 @@ internal sealed class SourceChannel : IAsyncDisposable
     private static readonly TimeSpan ThrottledTimeMax = TimeSpan.FromSeconds(5);
 
     private readonly ConnectionPool _pool;
-    private readonly TimeProvider _time;
     private long _receivedAt;
     private long _receivedBytes;
 
     /// <exception cref="SourceException">The link's settings are invalid.</exception>
     public SourceChannel(SourceContext context, SourceDialer dialer, BrokerAddress address)
     {
-        (Address, _time) = (address, context.Services.Time);
+        (Address, Time) = (address, context.Services.Time);
         _pool = new(OptionsOf(context, dialer, OnReceived), NullLogger.Instance);
     }
 
     public BrokerAddress Address { get; }
+
+    public TimeProvider Time { get; init; }
 
     public long ReceivedBytes => Interlocked.Read(ref _receivedBytes);
 
@@ -79,7 +80,7 @@ internal sealed class SourceChannel : IAsyncDisposable
         where TRequest : IRequest<TRequest, TResponse>
         where TResponse : IWireFields<TResponse>
     {
-        var startedAt = _time.GetTimestamp();
+        var startedAt = Time.GetTimestamp();
         while (true)
         {
             TimeSpan pause;
@@ -95,11 +96,11 @@ internal sealed class SourceChannel : IAsyncDisposable
                 // A quota at the source slows the link down, and is no failure.
                 var isThrottled = error.Code is ErrorCode.QuotaExceeded or ErrorCode.TooManyRequests
                     && error.RetryAfter > TimeSpan.Zero
-                    && _time.GetElapsedTime(startedAt) + error.RetryAfter < ThrottledTimeMax;
+                    && Time.GetElapsedTime(startedAt) + error.RetryAfter < ThrottledTimeMax;
                 pause = isThrottled ? error.RetryAfter : throw Explain(error);
             }
 
-            await Task.Delay(pause, _time, cancellationToken);
+            await Task.Delay(pause, Time, cancellationToken);
         }
     }
 
@@ -118,10 +119,10 @@ internal sealed class SourceChannel : IAsyncDisposable
 
     private async Task WatchAsync(BrokerConnection connection, Task response, TimeSpan silenceMax)
     {
-        var sentAt = _time.GetTimestamp();
+        var sentAt = Time.GetTimestamp();
         while (!response.IsCompleted)
         {
-            var left = silenceMax - _time.GetElapsedTime(Math.Max(sentAt, Interlocked.Read(ref _receivedAt)));
+            var left = silenceMax - Time.GetElapsedTime(Math.Max(sentAt, Interlocked.Read(ref _receivedAt)));
             if (left <= TimeSpan.Zero)
             {
                 var silence = HumanFormat.ExactDuration(silenceMax);
@@ -129,13 +130,13 @@ internal sealed class SourceChannel : IAsyncDisposable
                 return;
             }
 
-            await response.WaitAsync(left, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await response.WaitAsync(left, Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     private void OnReceived(int bytes)
     {
+        Interlocked.Exchange(ref _receivedAt, Time.GetTimestamp());
         Interlocked.Add(ref _receivedBytes, bytes);
-        Interlocked.Exchange(ref _receivedAt, _time.GetTimestamp());
     }
 }

@@ -9,7 +9,7 @@ namespace ClusterLog.Protocol.Push;
 /// </summary>
 internal static class CheckedConnections
 {
-    /// <summary>Returns the host's addresses that the list allows. A name that it cannot allow is not resolved.</summary>
+    /// <summary>Returns the host's allowed addresses. A name that cannot be allowed is not resolved.</summary>
     /// <exception cref="SocketException">The name does not resolve.</exception>
     public static async Task<IPAddress[]> FindAsync(
         DestinationList allowed,
@@ -45,7 +45,7 @@ internal static class CheckedConnections
         }
     }
 
-    /// <summary>A handler without redirects, proxies or cookies, which opens every connection with the callback.</summary>
+    /// <summary>A handler without redirects, proxies or cookies, which connects only through the callback.</summary>
     public static SocketsHttpHandler CreateHandler(
         Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>> connect) => new()
         {

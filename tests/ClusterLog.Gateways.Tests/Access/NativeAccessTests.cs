@@ -131,6 +131,17 @@ public sealed class NativeAccessTests(AccessCluster cluster) : IClassFixture<Acc
         Of(n => new EndTransactionRequest(n, 0, 0, true), Transact, ProducerFenced),
         Of(_ => new ListTransactionsRequest(), "Describe TransactionalId b-shop") with { Lists = "b-shop" },
         Of(n => new AbortTransactionRequest(n, 1), Transact),
+        Of(_ => new DescribeSourceRequest(["*"], [], ["*"], true), "Describe Topic b-shop") with { Lists = "b-shop" },
+        Of(n => new DescribeSourceRequest([], [n], [], true), "Describe Topic b-shop", variant: "named",
+            inner: reply => reply.Body<DescribeSourceResponse>().Topics is [var topic] ? topic.Error : UnknownTopic),
+        Of(n => new FetchSourceRequest(0, 100, [new(n, default, [new(0, 0, 0)])]), "Read Topic b-shop",
+            inner: reply => reply.Body<FetchSourceResponse>().Partitions[0].Range.Error),
+        Of(_ => new ListSourceOffsetsRequest(0, ["*"], ""), "Describe Group b-shop, Describe Topic b-shop") with
+        {
+            Lists = "b-shop",
+        },
+        Of(n => new ListSourceRangesRequest([new(n, 0, default)]), "Describe Topic b-shop",
+            inner: reply => reply.Body<ListSourceRangesResponse>().Partitions[0].Error),
         Of(_ => new ExportClusterRequest(), Alter),
         Of(n => new ExportPartitionRequest(n, 0, default, ExportStep.End, 1), Alter + ", Read Topic b-shop"),
         Of(n => new ExportRecordsRequest(n, 0, default, 0, 100), Alter + ", Read Topic b-shop", inner: FetchError),

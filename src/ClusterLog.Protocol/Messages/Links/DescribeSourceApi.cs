@@ -3,7 +3,7 @@ using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
-/// <summary>Describes topics to a link of another cluster, including every change committed before the request.</summary>
+/// <summary>Describes topics to a link, including every change committed before the request.</summary>
 /// <param name="Patterns">Selects the visible topics that match. <c>*</c> stands for any text. At most 1,000.</param>
 /// <param name="Names">Selects further topics. A name that the caller may not describe gets AccessDenied.</param>
 /// <param name="Groups">Group patterns, only for <c>seesAllGroups</c>. At most 1,000.</param>
