@@ -77,6 +77,21 @@ public sealed class NativeReaderTests(TwoSites sites) : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Fetch_KafkaBatch_KeepsItsFormat_UnlessItIsCut()
+    {
+        var topic = await sites.Source.CreateTopicAsync();
+        using var producer = sites.Source.Producer("linger.ms=60000", "batch.num.messages=2");
+        await Task.WhenAll(
+            producer.ProduceAsync(topic, new() { Value = "a" }, Cancelled),
+            producer.ProduceAsync(topic, new() { Value = "b" }, Cancelled));
+
+        var whole = await _source.FetchAsync(topic, 0);
+
+        Assert.True(KafkaBatch.Is(Assert.Single(whole.Batches).FirstSpan));
+        Assert.Equal(("0=a 1=b", "1=b"), (whole.Text(), (await _source.FetchAsync(topic, 1)).Text()));
+    }
+
+    [Fact]
     public async Task Fetch_SeveralPartitions_WaitsForTheFirstRecord_AndReturnsALargeOneWhole()
     {
         var idle = await sites.Source.CreateTopicAsync(partitions: 2);

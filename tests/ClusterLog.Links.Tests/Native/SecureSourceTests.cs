@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Tls;
+using ClusterLog.Broker.Services.Links;
 using ClusterLog.Client;
 using ClusterLog.Links.Native;
 using ClusterLog.Links.Sources;
@@ -73,6 +74,27 @@ public sealed class SecureSourceTests(TwoSites sites, SecureSourceTests.SecureSi
             await source.DescribeAsync(Cancelled);
             return version == site.Hosts[0].Metadata.Snapshot.Version;
         });
+    }
+
+    [Fact]
+    public async Task Mirror_ThatTheUserMayNoLongerSee_DoesNotLookDeleted()
+    {
+        var (name, admin) = (await site.CreateTopicAsync(), sites.Target.Native.Admin);
+        await Security.CreateUserAsync(name, Password, cancellationToken: Cancelled);
+        var (link, topic) = (LinkOf(name), site.Hosts[0].Metadata.Snapshot.Topics[name]);
+        await admin.Links.CreateAsync(link, new() { Password = Password }, cancellationToken: Cancelled);
+        var stored = sites.Target.Hosts[0].Metadata.Snapshot.Links[link.Name];
+        await new LinkStore(sites.Target.Services[1])
+            .CreateMirrorAsync(stored, name, topic.Id, 1, topic.Config, Cancelled);
+        await using var source = Open(link);
+
+        var cluster = await source.DescribeAsync(Cancelled);
+
+        Assert.Equal([new SourceTopic(name, topic.Id, 1, Config: null)], cluster.Topics);
+        Assert.Contains(cluster.Findings, one => (one.Severity, one.Name) == (FindingSeverity.Error, name));
+        Assert.Equal([-1], (await source.LocateAsync([name], Cancelled)).Topics[name].Leaders);
+        await admin.DeleteTopicAsync(name, Cancelled);
+        await admin.Links.DeleteAsync(link.Name, Cancelled);
     }
 
     [Fact]

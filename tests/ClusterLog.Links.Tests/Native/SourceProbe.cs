@@ -4,7 +4,6 @@ using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client;
 using ClusterLog.Links.Native;
 using ClusterLog.Links.Sources;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Links;
 using static ClusterLog.Kafka.Tests.KafkaCluster;

@@ -218,7 +218,8 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
             TombstoneHorizon = _read.TombstoneHorizon,
 
             // Only a recovery can change the history of a tiered topic.
-            History = _read.History == HistoryCheck.Unchecked && services.Metadata.Snapshot.Recoveries.IsEmpty
+            History = _read.History == HistoryCheck.Unchecked && _partition!.Config.RemoteStorage
+                && services.Metadata.Snapshot.Recoveries.IsEmpty
                 ? HistoryCheck.Matches
                 : _read.History,
         };

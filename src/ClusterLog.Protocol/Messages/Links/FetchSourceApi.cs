@@ -49,6 +49,6 @@ internal enum HistoryCheck
     /// <summary>The log has lost or replaced the marked entry. The error is OffsetOutOfRange.</summary>
     Differs = 1,
 
-    /// <summary>The marked entry is only in the object store. Fetch it alone, and compare the marks.</summary>
+    /// <summary>The marked entry is not on disk. Fetch the batch before the offset, and compare the marks.</summary>
     Unchecked = 2,
 }
