@@ -230,16 +230,6 @@ FRAMES = {
     "DescribeSettingsResponse": [170, 0, [["n", "v", "d", False, "s", "t"]]],
     "DescribeTieringRequest": [171, 1, 171],
     "DescribeTieringResponse": [171, 0, "l", [["t", 2, 1, 3, 4, 5, 6]], [["Read", 7, 8, "m"]]],
-    "DescribeSourceRequest": [214, 1, 214, ["t*"], ["n"], ["g"], True],
-    "DescribeSourceResponse": [
-        214, 0, 7, 6, [[1, "h", 2]], [["t", 0, bytes(16), 9, [1, 0], True, 5, b"\1"]], [3], [True, False, True, False],
-    ],
-    "FetchSourceRequest": [215, 1, 215, 500, 1000, [["t", bytes(16), [[1, 2, 3]]]]],
-    "FetchSourceResponse": [215, 0, [[[0, 2, 3, 4], 2, 5, -1, [ONE]]]],
-    "ListSourceOffsetsRequest": [216, 1, 216, 1, ["t*"], "g"],
-    "ListSourceOffsetsResponse": [216, 0, [["g", "t", 9, 2, 4, "m"]], True],
-    "ListSourceRangesRequest": [217, 1, 217, [["t", 1, bytes(16)]]],
-    "ListSourceRangesResponse": [217, 0, [[0, 2, 3, 4]]],
     "ExportPartitionRequest": [58, 1, 58, "t", 2, bytes(16), 4, 7],
     "ExportPartitionResponse": [58, 0, 50, 10, 20, [30, 35], b"\1", [["g", "t", 9, 2, 40, "m"]]],
     "ExportRecordsRequest": [59, 1, 59, "t", 2, bytes(16), 40, 1000],
@@ -361,6 +351,18 @@ for key, (api, request, response) in enumerate([
 ], start=206):
     FRAMES[f"{api}Request"] = [key, 1, key, *request]
     FRAMES[f"{api}Response"] = [key, 0, *response]
+FRAMES.update({
+    "DescribeSourceRequest": [214, 1, 214, ["t*"], ["n"], ["g"], True],
+    "DescribeSourceResponse": [
+        214, 0, 7, 6, [[1, "h", 2]], [["t", 0, bytes(16), 9, [1, 0], True, 5, b"\1"]], [3], [True, False, True, False],
+    ],
+    "FetchSourceRequest": [215, 1, 215, 500, 1000, [["t", bytes(16), [[1, 2, 3]]]]],
+    "FetchSourceResponse": [215, 0, [[[0, 2, 3, 4], 2, 5, -1, [ONE]]]],
+    "ListSourceOffsetsRequest": [216, 1, 216, 1, ["t*"], "g"],
+    "ListSourceOffsetsResponse": [216, 0, [["g", "t", 9, 2, 4, "m"]], True],
+    "ListSourceRangesRequest": [217, 1, 217, [["t", 1, bytes(16)]]],
+    "ListSourceRangesResponse": [217, 0, [[0, 2, 3, 4]]],
+})
 
 if __name__ == "__main__":
     for name, fields in FRAMES.items():
