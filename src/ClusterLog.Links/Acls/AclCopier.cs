@@ -15,7 +15,6 @@ namespace ClusterLog.Links.Acls;
 internal sealed class AclCopier(SourceContext context, ILinkSource source) : IStateCopier
 {
     private const int AclsPerCommand = 500;
-    private const int FindingsMax = 100;
 
     public TimeSpan Interval => TimeSpan.FromSeconds(5);
 
@@ -89,7 +88,7 @@ internal sealed class AclCopier(SourceContext context, ILinkSource source) : ISt
             plan = new(acls, resources, OwnedBy(snapshot, link), [.. topics[true]]);
         }
 
-        foreach (var finding in plan.Findings.Take(FindingsMax).Concat(FindUnusable(snapshot, plan).Take(FindingsMax)))
+        foreach (var finding in plan.Findings.Concat(FindUnusable(snapshot, plan)))
         {
             findings.Add(finding);
         }

@@ -20,7 +20,6 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
     private const int OffsetsPerCommand = 200;
 
     private const int NoteBytesMax = 4_096;
-    private const int FindingsMax = 100;
     private const long Earliest = -2;
 
     /// <summary>How often unchanged offsets are sent again, which restores those that were deleted here.</summary>
@@ -99,31 +98,30 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
         IReadOnlySet<string> topics, ICollection<LinkFinding> findings, CancellationToken cancellationToken)
     {
         var offsets = await source.ReadOffsetsAsync(topics, findings, cancellationToken);
-        var (valid, found) = (new List<SourceOffset>(offsets.Count), new List<LinkFinding>());
+        var valid = new List<SourceOffset>(offsets.Count);
         foreach (var group in offsets.Where(static one => one.Offset >= 0).GroupBy(static one => one.Group))
         {
             if (!GroupRouter.IsValidName(group.Key))
             {
-                found.Add(NotCopied(group.Key, "Its name is empty, too long, or has control characters."));
+                findings.Add(NotCopied(group.Key, "Its name is empty, too long, or has control characters."));
                 continue;
             }
 
             if (group.Any(IsNoteTooLong))
             {
                 var message = $"Its offsets are copied without their metadata, which exceeds {NoteBytesMax} bytes.";
-                found.Add(new(FindingSeverity.Warning, "group", group.Key, message));
+                findings.Add(new(FindingSeverity.Warning, "group", group.Key, message));
             }
 
             if (group.Any(static one => one.IsPaused))
             {
                 const string Message = "It is paused at the source, and so here. Resume it after the promotion.";
-                found.Add(new(FindingSeverity.Info, "group", group.Key, Message));
+                findings.Add(new(FindingSeverity.Info, "group", group.Key, Message));
             }
 
             valid.AddRange(group.Select(static one => IsNoteTooLong(one) ? one with { Metadata = "" } : one));
         }
 
-        found.Take(FindingsMax).ToList().ForEach(findings.Add);
         return valid;
 
         static bool IsNoteTooLong(SourceOffset offset) => Encoding.UTF8.GetByteCount(offset.Metadata) > NoteBytesMax;
@@ -225,7 +223,7 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
 
         var failed = groups.Zip(outcomes).Where(static one => one.Second.Error != ErrorCode.None)
             .ToLookup(static one => ErrorCodes.IsTransient(one.Second.Error));
-        foreach (var (group, outcome) in failed[false].DistinctBy(static one => one.First.Name).Take(FindingsMax))
+        foreach (var (group, outcome) in failed[false].DistinctBy(static one => one.First.Name))
         {
             findings.Add(NotCopied(group.Name, outcome.Message));
         }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using ClusterLog.Broker.State.Schemas;
+using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Schemas;
 
 namespace ClusterLog.Links.Schemas;
@@ -20,7 +21,9 @@ internal sealed class RegistryScan(ISourceRegistry registry)
     private readonly ConcurrentDictionary<string, bool> _due = [];
     private readonly Queue<string> _turns = [];
     private readonly Lock _gate = new();
+    private readonly ConcurrentDictionary<string, SourceException> _failed = [];
     private long _unstoredChars;
+    private bool _isRereadingAll;
 
     public ConcurrentDictionary<string, ScannedSubject> Subjects { get; } = [];
 
@@ -40,9 +43,15 @@ internal sealed class RegistryScan(ISourceRegistry registry)
     public async Task RefreshAsync(bool rereadsAll, CancellationToken cancellationToken)
     {
         _unstoredChars = 0;
-        if (!HasMore)
+        if (!HasMore || (rereadsAll && !_isRereadingAll))
         {
             await ChooseAsync(rereadsAll, cancellationToken);
+            _isRereadingAll = rereadsAll;
+        }
+
+        foreach (var name in _failed.Keys)
+        {
+            _due[name] = _failed.TryRemove(name, out _);
         }
 
         await ReadDueAsync(cancellationToken);
@@ -57,6 +66,11 @@ internal sealed class RegistryScan(ISourceRegistry registry)
 
             await ReadDueAsync(cancellationToken);
             (id, misses) = HighestId >= id ? (HighestId, 0) : (id, misses + 1);
+        }
+
+        if (_failed.FirstOrDefault() is ({ } failed, var error))
+        {
+            throw new SourceException($"Subject {SchemaOutcome.Quote(failed)} is not read. {error.Message}", error);
         }
     }
 
@@ -82,6 +96,8 @@ internal sealed class RegistryScan(ISourceRegistry registry)
             foreach (var name in Subjects.Keys.Except(names))
             {
                 Subjects.TryRemove(name, out _);
+                _failed.TryRemove(name, out _);
+                _due.TryRemove(name, out _);
             }
 
             foreach (var name in names)
@@ -117,6 +133,11 @@ internal sealed class RegistryScan(ISourceRegistry registry)
             catch (UnauthorizedAccessException)
             {
                 subject.IsDenied = true;
+            }
+            catch (SourceException error) when (_failed.Count < RequestsMax)
+            {
+                // A few broken subjects do not hold up the others. More failures mean an outage.
+                _failed[name] = error;
             }
 
             _due.TryRemove(name, out _);

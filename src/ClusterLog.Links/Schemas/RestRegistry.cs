@@ -75,6 +75,11 @@ internal sealed class RestRegistry : ISourceRegistry, IDisposable
 
     public async Task<SourceSchema?> ReadAsync(string subject, int number, CancellationToken cancellationToken)
     {
+        if (subject.StartsWith(":.", StringComparison.Ordinal))
+        {
+            throw new InvalidDataException("It is in a context, whose ids would collide with the default context's.");
+        }
+
         var path = $"subjects/{Uri.EscapeDataString(subject)}/versions/{number}?deleted=true";
         return await GetAsync(path, cancellationToken) is { } body ? RegistryJson.ReadVersion(body) : null;
     }

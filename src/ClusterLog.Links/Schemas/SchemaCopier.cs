@@ -14,7 +14,6 @@ namespace ClusterLog.Links.Schemas;
 /// <summary>Copies the source's schemas with their ids. <see cref="SchemaMerge"/> decides what changes.</summary>
 internal sealed class SchemaCopier : IStateCopier, IDisposable
 {
-    private const int FindingsMax = 100;
     private const string RegistryTopic = "_schemas";
 
     private readonly SourceContext _context;
@@ -57,7 +56,7 @@ internal sealed class SchemaCopier : IStateCopier, IDisposable
         catch (SourceException error)
         {
             // What arrived before the failure may be all that a failover gets.
-            await (_scan.HasMore ? StoreAsync(round.Link, _scan, cancellationToken) : Task.CompletedTask);
+            await (_scan.Subjects.IsEmpty ? Task.CompletedTask : StoreAsync(round.Link, _scan, cancellationToken));
             const string Remedy = " To go on without its latest schemas, turn the link's schemas off, or fail over.";
             throw new SourceException(error.Message + (round.Final.Count > 0 ? Remedy : ""), error);
         }
@@ -115,7 +114,8 @@ internal sealed class SchemaCopier : IStateCopier, IDisposable
             from subject in subjects
             from version in subject.Value.Versions
             where version.Value.Problem is not null
-            let message = $"Version {version.Key} (schema {version.Value.Id}) is not copied. {version.Value.Problem}"
+            let id = version.Value.Id > 0 ? $" (schema {version.Value.Id})" : ""
+            let message = $"Version {version.Key}{id} is not copied. {version.Value.Problem}"
             select Finding(FindingSeverity.Error, subject.Key, message);
         var ruled = subjects.Where(static subject => subject.Value.Versions.Values.Any(static one => one.HasRules))
             .Select(static subject => Finding(
@@ -126,7 +126,7 @@ internal sealed class SchemaCopier : IStateCopier, IDisposable
             FindingSeverity.Warning,
             subject,
             "The compatibility settings differ. Those of this cluster stay, because it has schemas of its own there."));
-        denied.Concat(refused).Concat(ruled).Concat(kept).Take(FindingsMax).ToList().ForEach(findings.Add);
+        denied.Concat(refused).Concat(ruled).Concat(kept).ToList().ForEach(findings.Add);
 
         static LinkFinding Finding(FindingSeverity severity, string subject, string message) =>
             new(severity, "schema", PrintableText.Shorten(subject), message);

@@ -28,10 +28,17 @@ internal sealed class SchemaMerge(RegistryScan scan, MetadataSnapshot snapshot, 
 
     public List<RestoreSchemasCommand> AddVersions()
     {
+        // What was permanently deleted here is read again in its subject's turn.
+        foreach (var versions in scan.Subjects.Values.Select(static subject => subject.Versions))
+        {
+            var lost = versions.Where(one => one.Value is { Unstored: null, Problem: null } && !Has(one.Value.Id));
+            lost.ToList().ForEach(one => versions.Remove(one.Key));
+        }
+
         var waiting = scan.Subjects.Values.SelectMany(static subject => subject.Versions.Values)
             .Where(static version => version.Unstored is not null)
             .ToHashSet();
-        var unknown = waiting.Select(static version => version.Id).Where(id => _store.Find(id) is null);
+        var unknown = waiting.Select(static version => version.Id).Where(id => !Has(id));
         var nextId = unknown.Any() ? NextIdAfter(unknown.Max()) : 1;
         var added = new List<(ArchivedVersion Version, PackedSchema Schema)>();
         while (waiting.Where(version => IsLinkable(version.Unstored!, waiting)).ToList() is [_, ..] ready)
@@ -157,6 +164,8 @@ internal sealed class SchemaMerge(RegistryScan scan, MetadataSnapshot snapshot, 
         _store = next ?? _store;
         return next is not null;
     }
+
+    private bool Has(int id) => _store.Find(id) is not null;
 
     private bool Has(string subject) => !_store.SubjectOf(subject).Versions.IsEmpty;
 

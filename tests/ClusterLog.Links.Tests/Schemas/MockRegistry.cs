@@ -6,7 +6,9 @@ using System.Text.Json;
 
 namespace ClusterLog.Links.Tests.Schemas;
 
-/// <summary>The reading routes of Confluent's REST API, on a loopback port, for user <c>ann</c>.</summary>
+/// <summary>
+/// The reading routes of Confluent's REST API, on a loopback port, for user <c>ann</c>. Paths with "failing" fail.
+/// </summary>
 internal sealed class MockRegistry : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -53,7 +55,8 @@ internal sealed class MockRegistry : IAsyncDisposable
             var target = lines[0].Split(' ')[1].Split('?');
             var body = Answer([.. target[0].Split('/').Skip(2).Select(Uri.UnescapeDataString)], target.Length > 1);
             var isKnown = lines.Contains($"Authorization: Basic {Convert.ToBase64String("ann:secret"u8)}");
-            var status = !isKnown ? 401 : body is null ? 404 : 200;
+            var status = !isKnown ? 401 : target[0].Contains("failing", StringComparison.Ordinal) ? 500
+                : body is null ? 404 : 200;
             var response = $"HTTP/1.1 {status} X\r\nConnection: close\r\n\r\n{JsonSerializer.Serialize(body)}";
             await client.GetStream().WriteAsync(Encoding.UTF8.GetBytes(response), _stop.Token);
         }

@@ -104,6 +104,25 @@ public sealed class SchemaCopierTests(TwoSites sites)
     }
 
     [Fact]
+    public async Task Copy_WithAFailingSubjectAndAContext_CopiesTheOthers()
+    {
+        const int Id = 70_000_000;
+        var rig = await StateRig.StartAsync(sites);
+        await using var registry = new MockRegistry();
+        registry.Versions[("failing", 1)] = new(Id, "\"int\"");
+        registry.Versions[(":.context:a", 1)] = new(Id + 1, "\"int\"");
+        registry.Versions[(rig.Prefix, 1)] = new(Id + 1, "\"long\"");
+        using var copier = new SchemaCopier(ContextOf(rig, registry), rig);
+
+        var error = await Assert.ThrowsAsync<SourceException>(() => rig.RunAsync(copier));
+
+        Assert.Matches("'failing'.*status 500", error.Message);
+        Assert.Equal("\"long\"", rig.Snapshot.Schemas.Find(Id + 1)?.Unpack().Text);
+        registry.Versions.TryRemove(("failing", 1), out _);
+        Assert.Equal(":.context:a", Assert.Single(await rig.RunAsync(copier, isFinal: true)).Name);
+    }
+
+    [Fact]
     public async Task Check_OfAKafkaSourceWithASchemasTopic_AsksForTheRegistrysUrl()
     {
         var (rig, findings) = (new StateRig(sites.Target), new List<LinkFinding>());
