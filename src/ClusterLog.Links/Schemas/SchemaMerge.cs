@@ -93,6 +93,12 @@ internal sealed class SchemaMerge(RegistryScan scan, MetadataSnapshot snapshot, 
             yield break;
         }
 
+        if (TopicOf(subject) is { IsMirror: true } topic && topic.MirrorLink != link.Name)
+        {
+            // The topic's own link copies it.
+            yield break;
+        }
+
         // The registry's configuration also governs the subjects that exist only here.
         if (isGlobal ? _store.Subjects.Keys.Any(name => !scan.Subjects.ContainsKey(name)) : IsLocal(subject))
         {
@@ -169,9 +175,10 @@ internal sealed class SchemaMerge(RegistryScan scan, MetadataSnapshot snapshot, 
 
     private bool Has(string subject) => !_store.SubjectOf(subject).Versions.IsEmpty;
 
-    private bool IsLocal(string subject) => TopicSubjects.TopicOf(subject) is { } name
-        && snapshot.Topics.GetValueOrDefault(name) is { } topic
-        && topic.Config.MirrorLink != link.Name;
+    private bool IsLocal(string subject) => TopicOf(subject) is { IsMirror: false };
+
+    private TopicConfig? TopicOf(string subject) =>
+        TopicSubjects.TopicOf(subject) is { } name ? snapshot.Topics.GetValueOrDefault(name)?.Config : null;
 
     // The link's share keeps two clusters that copy each other from skipping to the same id.
     private long NextIdAfter(int highest)

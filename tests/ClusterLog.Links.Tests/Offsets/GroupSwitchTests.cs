@@ -55,7 +55,7 @@ public sealed class GroupSwitchTests(TwoSites sites)
         await Links.FailoverAsync(link, cancellationToken: Cancelled);
 
         Assert.Empty(await sites.Target.ReadNativeAsync(Output));
-        Assert.Equal(["2"], Consume(sites.Target, 1, "auto.offset.reset=latest"));
+        Assert.Equal("2", Consume(sites.Target, 1, "auto.offset.reset=latest")[0]);
         blocker.AbortTransaction(KafkaCluster.Patience);
     }
 
@@ -66,7 +66,8 @@ public sealed class GroupSwitchTests(TwoSites sites)
         await ProduceAsync(Input, 10);
         var link = sites.Source.LinkTo(protocol, _prefix);
         await Links.CreateAsync(link, cancellationToken: Cancelled);
-        await KafkaCluster.UntilAsync(() => sites.Target.Hosts[0].Metadata.Snapshot.Links[link.Name].Mirrors.Count == 2);
+        var metadata = sites.Target.Hosts[0].Metadata;
+        await KafkaCluster.UntilAsync(() => metadata.Snapshot.Links[link.Name].Mirrors.Count == 2);
         return link.Name;
     }
 
