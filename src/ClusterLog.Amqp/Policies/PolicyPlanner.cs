@@ -16,12 +16,13 @@ internal sealed class PolicyPlanner(ILocalBroker broker, PolicySet policies)
     /// <summary>The last matching policy that was passed over because its author lacks a right.</summary>
     public StoredPolicy? Denied { get; private set; }
 
-    /// <summary>The keys of the virtual host's queues and exchanges.</summary>
+    /// <summary>The keys of the virtual host's queues and exchanges. A mirrored queue follows its source.</summary>
     public IEnumerable<CatalogKey> Targets(CatalogSnapshot catalog)
     {
         var prefix = PolicyEntries.PrefixOf(policies.Scope);
         var builtIn = ExchangeDefinition.BuiltInNames.Select(name => ExchangeDefinition.KeyOf(prefix + name));
-        return From(QueueDefinition.KeyOf(prefix)).Concat(From(ExchangeDefinition.KeyOf(prefix)).Union(builtIn));
+        var queues = From(QueueDefinition.KeyOf(prefix)).Where(key => !broker.IsMirror(key.Resource));
+        return queues.Concat(From(ExchangeDefinition.KeyOf(prefix)).Union(builtIn));
 
         IEnumerable<CatalogKey> From(CatalogKey first) => catalog.From(first)
             .Select(static entry => entry.Key)

@@ -38,6 +38,7 @@ internal sealed class ApiTable
             .. Moves(new(services)),
             .. Brokers(new(services), new(services)),
             .. Security(new(services)),
+            .. QueueSourceRoutes.Of(new(services)),
             .. SchemaRoutes.Of(new(services)),
             .. LinkRoutes.Of(new(services)),
             .. TenantRoutes.Of(new(services)),

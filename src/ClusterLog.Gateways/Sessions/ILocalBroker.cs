@@ -80,6 +80,9 @@ internal interface ILocalBroker
     /// <summary>Whether the topic exists and checks keys or values against the schema registry.</summary>
     bool ValidatesSchemas(string topic);
 
+    /// <summary>Whether the topic exists, and a link is still copying it.</summary>
+    bool IsMirror(string topic);
+
     /// <summary>A topic's max.record.bytes; null or -1 if it has none.</summary>
     long? MaxRecordBytesOf(string topic);
 

@@ -43,6 +43,9 @@ internal sealed class NativeSource : ILinkSource
         }
     }
 
+    /// <summary>For requests that go to one broker of the source.</summary>
+    public SourceBrokers Brokers => _brokers;
+
     private LinkDefinition Link => _context.Definition;
 
     public Task<SourceCluster> DescribeAsync(CancellationToken cancellationToken) =>

@@ -21,6 +21,10 @@ internal sealed record DeadLetterRoute(string VirtualHost, string Queue, string?
 
     public static CatalogKey KeyOf(string buffer) => new(Kind, AclResourceType.Subscription, buffer);
 
+    /// <summary>The stored name of a buffer's queue; null for any other name.</summary>
+    public static string? QueueOf(string buffer) =>
+        buffer.LastIndexOf(BufferMarker, StringComparison.Ordinal) is > 0 and var end ? buffer[..end] : null;
+
     /// <summary>Null for a missing or malformed entry.</summary>
     public static DeadLetterRoute? Of(CatalogEntry? entry)
     {

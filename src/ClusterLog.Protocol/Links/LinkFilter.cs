@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Patterns;
 
 namespace ClusterLog.Protocol.Links;
@@ -22,6 +23,9 @@ internal sealed class LinkFilter(IEnumerable<string> included, IEnumerable<strin
         private readonly HashSet<string> _names = [.. byIsPattern[false]];
         private readonly GlobPattern[] _patterns = [.. byIsPattern[true].Select(static text => new GlobPattern(text))];
 
-        public bool Has(string name) => _names.Contains(name) || Array.Exists(_patterns, one => one.Matches(name));
+        // The hidden dead-letter buffer of an AMQP queue goes with its queue.
+        public bool Has(string name) => Lists(name) || (DeadLetterRoute.QueueOf(name) is { } queue && Lists(queue));
+
+        private bool Lists(string name) => _names.Contains(name) || Array.Exists(_patterns, one => one.Matches(name));
     }
 }

@@ -93,6 +93,9 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
     public bool ValidatesSchemas(string topic) =>
         Services.Metadata.Snapshot.Topics.TryGetValue(topic, out var found) && found.Config.ValidatesSchemas;
 
+    public bool IsMirror(string topic) =>
+        Services.Metadata.Snapshot.Topics.TryGetValue(topic, out var found) && found.Config.IsMirror;
+
     public long? MaxRecordBytesOf(string topic) =>
         Services.Metadata.Snapshot.Topics.GetValueOrDefault(topic)?.Config.MaxRecordBytes;
 

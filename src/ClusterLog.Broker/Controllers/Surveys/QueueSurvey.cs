@@ -83,7 +83,10 @@ internal sealed class QueueSurvey(ShardSet shards, LagReader reader, Func<Metada
         {
             IsPaused = partition.Queues.IsPaused(subscription),
         };
-        return new Position(new AskedOffset(partition.Address.Group, queue.LowWatermark), depth);
+
+        // No worker can take a mirror's records, so their age must not raise an alert on a standby.
+        var oldest = partition.Address.Config.IsMirror ? partition.HighWatermark : queue.LowWatermark;
+        return new Position(new AskedOffset(partition.Address.Group, oldest), depth);
     }
 
     private readonly record struct Position(AskedOffset Oldest, QueueDepth Depth);

@@ -150,6 +150,10 @@ internal sealed record MetadataSnapshot
             ? info.Partitions[partition]
             : null;
 
+    /// <summary>Whether the name of an entry's writer belongs to a user who was created after the entry.</summary>
+    public bool HasNewerUserThan(CatalogEntry entry) =>
+        Security.Users.GetValueOrDefault(entry.Writer)?.CreatedVersion > entry.Version;
+
     /// <summary>Whether the name belongs to a topic with another id. False for an empty id.</summary>
     public bool HasOtherTopic(string name, Guid id) => Topics.TryGetValue(name, out var topic) && !topic.Matches(id);
 }

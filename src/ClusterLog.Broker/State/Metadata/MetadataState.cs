@@ -108,6 +108,7 @@ internal sealed class MetadataState
         CreateSubscriptionCommand create => SubscriptionRules.Create(before, create),
         CreatePatternSubscriptionCommand create => SubscriptionRules.Create(before, create),
         AlterSubscriptionCommand alter => SubscriptionRules.Alter(before, alter),
+        CopyDefinitionsCommand copy => CopiedDefinitionRules.Apply(before, copy),
         FinishRestoreCommand finish => finish.ApplyTo(before),
         DeleteSubscriptionCommand delete => CatalogRules.RemoveOrphans(SubscriptionRules.Delete(before, delete)),
         AlterSecurityCommand alter => SecurityRules.Alter(before, alter),

@@ -86,22 +86,10 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
         var table = new QueueTable { Freed = Queues.Freed };
         foreach (var subscription in topic.Subscriptions)
         {
-            if (Queues.Find(RestorePlan.OriginalId(topic, subscription)) is not { } original)
+            if (Queues.Find(RestorePlan.OriginalId(topic, subscription)) is { } original)
             {
-                continue;
+                table.Add(original.CopyFor(subscription.Id));
             }
-
-            var queue = new PartitionQueue(subscription.Id, original.Next, original.NextLetter);
-            queue.Aside.Add(original.Aside);
-            foreach (var run in original.Runs.InOrder)
-            {
-                // Tokens are indexes of the original log, which the restored one uses again.
-                queue.Runs.Add(run.State == RunState.Leased
-                    ? run with { State = RunState.Waiting, Token = 0, At = 1, IsIsolated = false }
-                    : run with { Token = 0 });
-            }
-
-            table.Add(queue);
         }
 
         return this with { Queues = table };

@@ -179,6 +179,9 @@ internal sealed partial class Partition
             case MirrorFenceCommand fence:
                 ApplyFence(fence);
                 break;
+            case ProgressCommand progress:
+                progress.ApplyTo(this);
+                break;
             case UploadedCommand uploaded:
                 Trimmer.Apply(uploaded);
                 break;

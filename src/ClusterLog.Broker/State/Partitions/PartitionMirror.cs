@@ -74,6 +74,26 @@ internal sealed class PartitionMirror(Partition partition)
         Propose(proposal, new MirroredCommand(Math.Max(0, start), appender.AgesFromMs, checkpoint).Encode());
     }
 
+    /// <summary>On a serving leader: installs the source's queue state.</summary>
+    /// <param name="proposal">Fails with OffsetOutOfRange if the state is about records that are not here yet.</param>
+    public void Install(Proposal proposal, ReadOnlyMemory<byte> command, long endOffsetMin)
+    {
+        if (HasFenceInLog || !partition.Address.Config.IsMirror)
+        {
+            proposal.Fail(ErrorCode.ProducerFenced, $"{partition.Address} is fenced, so its queues are its own.");
+        }
+        else if (endOffsetMin > partition.HighWatermark)
+        {
+            proposal.Fail(
+                ErrorCode.OffsetOutOfRange,
+                $"{partition.Address} ends at {partition.HighWatermark}; the source's queues are at {endOffsetMin}.");
+        }
+        else
+        {
+            Propose(proposal, command);
+        }
+    }
+
     /// <summary>On a serving leader: ends the copy. May be repeated.</summary>
     public void Fence(Proposal proposal, MirrorCheckpoint checkpoint)
     {

@@ -69,6 +69,14 @@ internal sealed partial class PartitionQueues
         _notes.Clear();
     }
 
+    /// <inheritdoc cref="QueueTable.Install"/>
+    public void Install(QueueTable copy)
+    {
+        Table.Install(copy, _partition.StartOffset);
+        DropBacklogs();
+        LookSoon();
+    }
+
     /// <summary>A command was committed.</summary>
     public void Apply(LogEntry entry, QueueCommand command)
     {
@@ -225,7 +233,8 @@ internal sealed partial class PartitionQueues
 
     private void CallCourier()
     {
-        if (Table.Count == 0 || !Replica.IsReadyToServe)
+        // A mirror's dead records are still the source's to send.
+        if (Table.Count == 0 || !Replica.IsReadyToServe || _partition.Address.Config.IsMirror)
         {
             return;
         }
@@ -282,10 +291,10 @@ internal sealed partial class PartitionQueues
         maxTimestamp: 0,
         new QueueCommand(UnixNow, changes) { Notes = TakeNotes() }.Encode());
 
-    // The leader alone, so that the cluster's sum is that of the records.
+    // The leader alone, so that the cluster's sum is that of the records. A mirror trims what its source has finished.
     private void Count()
     {
-        if (Replica is { IsReadyToServe: true })
+        if (Replica is { IsReadyToServe: true } && !_partition.Address.Config.IsMirror)
         {
             Replica.Services.Metrics.QueuesChanged(Table.Counts);
         }

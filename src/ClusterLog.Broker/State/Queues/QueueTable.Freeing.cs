@@ -66,6 +66,26 @@ internal sealed partial class QueueTable
         }
     }
 
+    /// <summary>Takes over another table's queues and freed records. Queues that it lacks stay.</summary>
+    /// <param name="start">The partition's start offset.</param>
+    public void Install(QueueTable copy, long start)
+    {
+        foreach (var queue in copy.Queues)
+        {
+            // The copy may be older than what has been deleted here.
+            queue.TrimTo(start);
+            foreach (var (first, end) in OffsetRanges.Intersect(Freed.Ranges, [(0, queue.Next)]))
+            {
+                queue.Expire(first, end);
+            }
+
+            _queues.Remove(queue.Subscription);
+            Add(queue);
+        }
+
+        Expire(LogIndex.Zero, copy.Freed.From(start).Ranges);
+    }
+
     /// <summary>Frees records, as far as all queues are done with them still: some may have gone back, or begun, since that was seen.</summary>
     /// <param name="ranges">Ascending.</param>
     /// <param name="bounds">Those of the partition.</param>

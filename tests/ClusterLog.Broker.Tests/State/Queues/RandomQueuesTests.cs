@@ -8,6 +8,7 @@ namespace ClusterLog.Broker.Tests.State.Queues;
 
 /// <summary>
 /// Random commands to two replicas of a table, one of which is written and read back now and then, and to a model of its queue.
+/// A mirror follows the table.
 /// </summary>
 public sealed class RandomQueuesTests
 {
@@ -20,6 +21,7 @@ public sealed class RandomQueuesTests
 
     private readonly QueueTable _table = new();
     private readonly QueueModel _model = new(Subscription);
+    private readonly QueueMirror _mirror = new(Subscription);
     private QueueTable _restored = new();
     private QueueCounts _counts;
     private ulong _index;
@@ -66,6 +68,11 @@ public sealed class RandomQueuesTests
             if (random.Next(50) == 0)
             {
                 Restore();
+            }
+
+            if (_index % 20 == 0)
+            {
+                _mirror.Step(_table, Bounds);
             }
         }
 

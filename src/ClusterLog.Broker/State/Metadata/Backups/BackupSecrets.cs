@@ -112,7 +112,7 @@ internal static class BackupSecrets
         _ => $"the secret catalog entry {key}. Put it again.",
     };
 
-    private static bool HoldsSecret(CatalogEntry entry) => entry.Key.IsSecret
+    public static bool HoldsSecret(CatalogEntry entry) => entry.Key.IsSecret
         || entry.Key.Kind == PushTarget.Kind
         || (entry.Key.Kind == SnsSubscriptionDefinition.Kind && !IsToQueue(entry));
 

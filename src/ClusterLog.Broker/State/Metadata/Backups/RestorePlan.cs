@@ -129,7 +129,7 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
                 && (entry.OwnerSubscription.Length == 0 || queues.Contains(entry.OwnerSubscription)))
 
             // Versions restart, so they can no longer tell a deleted writer from a later user of the same name.
-            .Select(entry => Source.Security.Users.GetValueOrDefault(entry.Writer)?.CreatedVersion > entry.Version ? entry with { Writer = "" } : entry)
+            .Select(entry => Source.HasNewerUserThan(entry) ? entry with { Writer = "" } : entry)
             .ToLookup(entry => (bytes += CatalogSnapshot.SizeOf(entry)) / CatalogBytesPerCommand, static entry => CatalogChange.Put(entry))
             .Select(part => new AlterCatalogCommand(Id ^ ((long)target.Version.Value << 16) ^ part.Key, [.. part]));
 

@@ -1,4 +1,5 @@
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Text;
@@ -18,7 +19,11 @@ internal static class LinkControlRules
         }
 
         var isWhole = command.Topics.IsEmpty;
-        var open = (isWhole ? link.Mirrors.Values : command.Topics.Select(topic => link.Mirrors[topic]))
+        var named = command.Topics.ToHashSet();
+
+        // An AMQP queue's dead letters pass through its hidden buffer, so the two change together.
+        var open = link.Mirrors.Values
+            .Where(one => isWhole || named.Overlaps([one.Topic, DeadLetterRoute.QueueOf(one.Topic) ?? one.Topic]))
             .Where(static mirror => mirror.IsOpen)
             .ToList();
         return command.Action switch

@@ -43,6 +43,15 @@ internal sealed partial record LinkInfo(long Id, LinkDefinition Definition)
     [WireField]
     public long LastChangeId { get; init; }
 
+    /// <summary>
+    /// The subscriptions and catalog entries that the link has created: the <see cref="DefinitionHash"/> of the value
+    /// that it last gave each, by that of its name.
+    /// </summary>
+    [WireField]
+    [WireCodec(typeof(LinkCodec), Read = nameof(LinkCodec.ReadHashes))]
+    public ImmutableSortedDictionary<long, long> Definitions { get; init; } =
+        ImmutableSortedDictionary<long, long>.Empty;
+
     /// <summary>The mirrors that still refuse producers. Each has a topic.</summary>
     public IEnumerable<MirrorInfo> Unpromoted =>
         Mirrors.Values.Where(static mirror => mirror.State != MirrorState.Promoted);

@@ -80,7 +80,7 @@ internal sealed class RouteGrants
     // Decides for entries without a mark, such as those of an old backup. A later user of the writer's name does not
     // count.
     private static bool MayWriterMake(MetadataSnapshot snapshot, CatalogEntry entry, RouteTargets targets) =>
-        !(snapshot.Security.Users.GetValueOrDefault(entry.Writer)?.CreatedVersion > entry.Version)
+        !snapshot.HasNewerUserThan(entry)
         && Array.TrueForAll(targets.Names, name =>
             snapshot.Security.Allows(entry.Writer, entry.WriterHost, AclResourceType.Topic, name, AclOperation.Write));
 }

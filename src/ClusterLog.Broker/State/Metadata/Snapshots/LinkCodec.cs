@@ -19,6 +19,14 @@ internal static class LinkCodec
     public static ImmutableSortedDictionary<string, MirrorInfo> ReadMirrors(ref WireReader reader) =>
         ByName(WireList.ReadImmutable(ref reader, MirrorInfo.Read), static mirror => mirror.Topic);
 
+    /// <summary>As one list of keys and values in turn.</summary>
+    public static void Write(ref WireWriter writer, ImmutableSortedDictionary<long, long> hashes) =>
+        WireList.WriteLongs(ref writer, [.. hashes.SelectMany(static pair => new[] { pair.Key, pair.Value })]);
+
+    public static ImmutableSortedDictionary<long, long> ReadHashes(ref WireReader reader) =>
+        ImmutableSortedDictionary<long, long>.Empty.SetItems(
+            WireList.ReadLongs(ref reader).Chunk(2).Select(static pair => KeyValuePair.Create(pair[0], pair[^1])));
+
     private static ImmutableSortedDictionary<string, T> ByName<T>(ImmutableArray<T> all, Func<T, string> nameOf) =>
         ImmutableSortedDictionary.Create<string, T>(StringComparer.Ordinal)
             .SetItems(all.Select(one => KeyValuePair.Create(nameOf(one), one)));

@@ -1,0 +1,79 @@
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Links.Sources;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Links.Queues;
+
+/// <summary>Finds the queues and routes that would not work here as they do at the source.</summary>
+internal static class DefinitionCheck
+{
+    /// <summary>Of those that a source reports.</summary>
+    private const int FindingsMax = 200;
+
+    /// <summary>What both a check and a round report.</summary>
+    public static IEnumerable<LinkFinding> FindDifferences(SourceContext context, QueueDefinitions source)
+    {
+        var (local, filter) = (context.Services.Metadata.Snapshot, LinkFilter.TopicsOf(context.Definition));
+        var letters =
+            from one in source.Subscriptions
+            where one.Settings.DeadLetterTopic is { Length: > 0 } topic && !filter.Matches(topic)
+            select Warn(
+                "queue",
+                one.Name,
+                $"Its dead-letter topic '{one.Settings.DeadLetterTopic}' is not among the link's topics, so its dead "
+                + "letters are not copied. The promotion creates that topic if it is missing.");
+        var isEnforced = context.Services.Options.Authorization.Mode == AuthorizationMode.Enforce;
+        var authors =
+            from entry in source.Entries
+            where entry.Key.Kind is DeadLetterRoute.Kind or PolicyEntries.Kind or PolicyEntries.OperatorKind
+            where isEnforced && entry.Writer != SecurityNames.Anonymous
+            where !local.Security.Users.ContainsKey(entry.Writer)
+            select Warn(
+                "user",
+                entry.Writer,
+                "Dead-letter exchanges and policies act as the user who declared them. "
+                + (entry.Writer.Length > 0
+                    ? "Create this user here before the promotion."
+                    : "That user was deleted at the source, or the link's user lacks Describe on the cluster there."));
+        var partial = Warn(
+            "queue",
+            "",
+            "The link's user may not describe some of the source's subscriptions, exchanges or SNS topics. Those are "
+            + "not copied, and the link follows no deletions of queues or routes.");
+        return source.Findings.Take(FindingsMax)
+            .Concat(letters)
+            .Concat(authors.Distinct())
+            .Concat(source.IsPartial ? [partial] : []);
+    }
+
+    /// <summary>The local definitions that a link would leave as they are, although the source has others.</summary>
+    public static IEnumerable<LinkFinding> FindConflicts(
+        MetadataSnapshot local, LinkInfo? existing, QueueDefinitions source)
+    {
+        const string Message = "exists here with another definition, which the link leaves as it is.";
+        var subscriptions =
+            from wanted in source.Subscriptions
+            let own = local.Subscriptions.GetValueOrDefault(wanted.Name)
+            where own is not null && (own.Topic, own.Settings) != (wanted.Topic, wanted.Settings)
+            where !Owns(DefinitionHash.OfName(own.Name), DefinitionHash.OfValue(CopiedSubscription.Of(own, [])))
+            select Warn("queue", wanted.Name, $"The subscription {Message}");
+        var entries =
+            from wanted in source.Entries
+            let own = local.Catalog.Find(wanted.Key)
+            where own is not null && DefinitionHash.OfValue(own) != DefinitionHash.OfValue(wanted)
+            where !Owns(DefinitionHash.OfName(own.Key), DefinitionHash.OfValue(own))
+            select Warn(KindOf(own.Key), own.Key.Resource, $"The catalog entry {own.Key} {Message}");
+        return subscriptions.Concat(entries);
+
+        bool Owns(long name, long value) => existing?.Definitions.GetValueOrDefault(name) == value;
+    }
+
+    /// <summary>The kind of a finding about a catalog entry.</summary>
+    public static string KindOf(CatalogKey key) => QueueSelection.IsOfQueue(key.Kind) ? "queue" : "route";
+
+    private static LinkFinding Warn(string kind, string name, string message) =>
+        new(FindingSeverity.Warning, kind, name, message);
+}

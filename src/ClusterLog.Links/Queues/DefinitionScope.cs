@@ -1,0 +1,56 @@
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Links;
+
+namespace ClusterLog.Links.Queues;
+
+/// <summary>
+/// Decides which definitions follow the source. Nothing changes that leads to a promoted topic. A mirror whose source
+/// topic is gone keeps its subscriptions, and only the routes to it follow.
+/// </summary>
+internal sealed class DefinitionScope
+{
+    private readonly MetadataSnapshot _local;
+    private readonly LinkInfo _link;
+    private readonly HashSet<string> _live;
+    private readonly HashSet<string> _frozenSubscriptions;
+    private readonly HashSet<string> _keptSubscriptions;
+    private readonly HashSet<CatalogKey> _frozenEntries;
+
+    /// <param name="topics">The mirrors whose source topic had the same history at the start of the round.</param>
+    public DefinitionScope(MetadataSnapshot local, LinkInfo link, IReadOnlySet<string> topics, QueueDefinitions source)
+    {
+        var ids = source.TopicIds.ToHashSet();
+        var byPromotion = link.Mirrors.Values.ToLookup(static mirror => mirror.State == MirrorState.Promoted);
+        var byLife = byPromotion[false].ToLookup(
+            mirror => topics.Contains(mirror.Topic) && ids.Contains(mirror.SourceTopicId), static one => one.Topic);
+        var promoted = new QueueSelection(local, byPromotion[true].Select(static one => one.Topic), allRoutes: false);
+        var orphaned = new QueueSelection(local, byLife[false], allRoutes: false);
+        (_local, _link, _live) = (local, link, [.. byLife[true]]);
+        _frozenSubscriptions = [.. promoted.Subscriptions.Select(static one => one.Name)];
+        _keptSubscriptions = [.. orphaned.Subscriptions.Select(static one => one.Name)];
+        _frozenEntries = [.. promoted.Entries.Select(static one => one.Key)];
+    }
+
+    public bool MayPut(CopiedSubscription wanted) => !_frozenSubscriptions.Contains(wanted.Name)
+        && (TopicName.IsPattern(wanted.Topic) || (_live.Contains(wanted.Topic) && IsMirror(wanted.Topic)));
+
+    public bool MayDelete(SubscriptionInfo local) =>
+        !_frozenSubscriptions.Contains(local.Name) && !_keptSubscriptions.Contains(local.Name);
+
+    /// <param name="snapshot">With the subscriptions that have been copied.</param>
+    public bool MayPut(CatalogEntry wanted, MetadataSnapshot snapshot) => !_frozenEntries.Contains(wanted.Key)
+        && (QueueSelection.IsOfQueue(wanted.Key.Kind)
+            ? TopicOf(wanted.Key.Resource, snapshot) is { } own && _live.Contains(own) && IsMirror(own)
+            : QueueSelection.QueueBehind(wanted) is not { } queue || IsMirror(TopicOf(queue, snapshot)));
+
+    public bool MayDelete(CatalogEntry local) => !_frozenEntries.Contains(local.Key)
+        && !(QueueSelection.IsOfQueue(local.Key.Kind) && _keptSubscriptions.Contains(local.Key.Resource));
+
+    public bool IsMirror(string? topic) =>
+        topic is not null && _local.Topics.GetValueOrDefault(topic)?.Config.MirrorLink == _link.Name;
+
+    private static string? TopicOf(string queue, MetadataSnapshot snapshot) =>
+        snapshot.Subscriptions.GetValueOrDefault(queue)?.Topic;
+}

@@ -1,0 +1,97 @@
+using System.Collections.Immutable;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Links.Sources;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Links.Queues;
+
+/// <summary>
+/// What this broker has copied of one partition's queues, in one term as its leader and for one set of subscriptions.
+/// Queues are matched by their subscription's name. Owned by one caller at a time.
+/// </summary>
+internal sealed class PartitionProgress(PartitionInfo partition, Guid sourceTopicId, Term term)
+{
+    private readonly Dictionary<string, long> _hashes = [];
+    private long _version;
+
+    public PartitionInfo Partition => partition;
+
+    /// <summary>What was read and is not installed yet. Nothing newer is read meanwhile.</summary>
+    public PendingProgress? Pending { get; set; }
+
+    /// <summary>When to read the source next, by the monotonic clock.</summary>
+    public long ReadAtMs { get; set; }
+
+    /// <summary>Whether it still describes the partition. Another leader may have installed other state.</summary>
+    public bool Fits(ImmutableArray<SubscriptionInfo> subscriptions, Term now) =>
+        now == term && subscriptions == partition.Subscriptions;
+
+    public KnownProgress ToRequest()
+    {
+        var parts = partition.Subscriptions.Select(one =>
+            new KnownPart(one.Name, DefinitionHash.OfFilter(one.Settings), _hashes.GetValueOrDefault(one.Name)));
+        var shared = new KnownPart("", 0, _hashes.GetValueOrDefault(""));
+        return new(partition.Topic, partition.Partition, sourceTopicId, _version, [shared, .. parts]);
+    }
+
+    /// <summary>Validates an answer, and makes it <see cref="Pending"/> if anything has changed.</summary>
+    /// <param name="readAtMs">A time at which the answer had certainly been read.</param>
+    /// <param name="bytesMax">For the whole state of the partition's queues.</param>
+    /// <exception cref="SourceException">The answer is an error, too large or malformed.</exception>
+    public void Accept(ChangedProgress answer, long readAtMs, long bytesMax)
+    {
+        if (answer.Error != ErrorCode.None)
+        {
+            throw new SourceException(answer.Message);
+        }
+
+        if (Math.Max(answer.SizeBytes, answer.Parts.Sum(static part => (long)part.State.Length)) > bytesMax)
+        {
+            throw new SourceException($"Its queue state exceeds {bytesMax} bytes. Raise Limits.PeerFrameBytesMax.");
+        }
+
+        Pending = answer.Parts.Count == 0 ? null : Combine(answer.Parts, readAtMs);
+        _version = answer.Version;
+        foreach (var part in answer.Parts)
+        {
+            _hashes[part.Subscription] = part.Hash;
+        }
+    }
+
+    private PendingProgress Combine(IReadOnlyList<ChangedPart> parts, long readAtMs)
+    {
+        var (shared, queues) = ((ProgressCommand?)null, new Dictionary<LogIndex, PartitionQueue>());
+        foreach (var part in parts)
+        {
+            var command = Decode(part.State);
+            if (part.Subscription.Length == 0)
+            {
+                shared = command;
+            }
+            else if (SubscriptionIndex.Of(partition.Subscriptions).Find(part.Subscription) is { } subscription
+                && command.State.Queues.Count == 1)
+            {
+                queues[subscription.Id] = command.State.Queues.Queues.Single();
+            }
+            else
+            {
+                throw new SourceException("The source sent queue state that was not requested.");
+            }
+        }
+
+        // A replica that cannot decode an entry stops, so the entry itself is decoded first.
+        var bytes = ProgressCommand.Combine(shared, queues).Encode();
+        return new(bytes, Decode(bytes).EndOffsetMin, readAtMs);
+    }
+
+    private static ProgressCommand Decode(ReadOnlyMemory<byte> bytes) =>
+        PartitionCommandCodec.Decode(bytes, out var error) as ProgressCommand
+        ?? throw new SourceException($"The source sent invalid queue state. {error}");
+}
+
+/// <summary>An encoded <see cref="ProgressCommand"/> that waits for the link to catch up.</summary>
+internal sealed record PendingProgress(ReadOnlyMemory<byte> Command, long EndOffsetMin, long ReadAtMs);
