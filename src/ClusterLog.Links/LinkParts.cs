@@ -2,6 +2,7 @@ using ClusterLog.Links.Acls;
 using ClusterLog.Links.KafkaSources;
 using ClusterLog.Links.Native;
 using ClusterLog.Links.Offsets;
+using ClusterLog.Links.Queues;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Schemas;
 using ClusterLog.Links.Sources;
@@ -25,6 +26,11 @@ internal static class LinkParts
             new("acl", "ACLs", new AclCopier(context, source)),
             new("schema", "schemas", new SchemaCopier(context, source)),
         ];
+        if (source is NativeSource native)
+        {
+            kinds.Add(new("queue", "queues and routes", new DefinitionCopier(context, native)));
+        }
+
         return kinds;
     }
 }

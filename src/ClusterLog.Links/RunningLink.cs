@@ -1,6 +1,8 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Control;
 using ClusterLog.Links.Copying;
+using ClusterLog.Links.Native;
+using ClusterLog.Links.Queues;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Sources;
 using ClusterLog.Links.Status;
@@ -20,6 +22,7 @@ internal sealed class RunningLink : IAsyncDisposable
     private readonly SourceContext? _context;
     private readonly ILinkSource? _source;
     private readonly LinkCopier _copier;
+    private readonly ProgressCopier? _progress;
     private volatile LinkController? _controller;
 
     public RunningLink(LinkInfo link, LinkEnvironment environment, StatusCollector status)
@@ -32,6 +35,11 @@ internal sealed class RunningLink : IAsyncDisposable
 
         _source = _context is null ? null : LinkParts.OpenSource(_context);
         _copier = new(link, _source, environment.Services, environment.Loggers);
+        if (_source is NativeSource native)
+        {
+            _progress = new(link, native, environment.Services, () => _copier.LinkCaughtUpAtMs, environment.Logger);
+            _copier.BeforeFence = _progress.CopyFinalAsync;
+        }
     }
 
     /// <summary>Whether the whole link was promoted. It then never contacts its source again.</summary>
@@ -44,6 +52,7 @@ internal sealed class RunningLink : IAsyncDisposable
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var token = ending.Token;
         Task[] work = [_copier.RunAsync(token), ControlAsync(token), WaitWhileAsync(IsCurrent, token)];
+        work = _progress is null ? work : [.. work, _progress.RunAsync(token)];
         var first = await Task.WhenAny(work);
         await ending.CancelAsync();
         await _environment.JoinAsync(Task.WhenAll(work));

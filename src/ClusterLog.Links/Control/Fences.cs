@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Links.Queues;
 using ClusterLog.Links.Sources;
 using ClusterLog.Links.Status;
 using ClusterLog.Protocol;
@@ -116,6 +117,7 @@ internal sealed class Fences(ControlledLink link, LinkProgress progress, StateRo
     {
         try
         {
+            await DeadLetterTopics.CreateMissingAsync(link.Environment.Services, info, topic.Name, link.Logger, token);
             await link.Store.FinishPromotionAsync(info, topic.Name, fenced, token);
         }
         catch (BrokerException)

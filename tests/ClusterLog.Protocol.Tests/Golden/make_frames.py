@@ -363,6 +363,10 @@ FRAMES.update({
     "ListSourceRangesRequest": [217, 1, 217, [["t", 1, bytes(16)]]],
     "ListSourceRangesResponse": [217, 0, [[0, 2, 3, 4]]],
 })
+FRAMES["ReadQueueDefinitionsRequest"] = [218, 1, 218, ["t"], True, 7, 8, 9]
+FRAMES["ReadQueueDefinitionsResponse"] = [218, 0, 7, 8, 9, b"\1"]
+FRAMES["ReadQueueProgressRequest"] = [219, 1, 219, [["t", 2, bytes(16), 7, [["s", 8, 9]]]], True]
+FRAMES["ReadQueueProgressResponse"] = [219, 0, [[0, "m", 7, 8, [["s", 9, b"\1"]]]]]
 
 if __name__ == "__main__":
     for name, fields in FRAMES.items():

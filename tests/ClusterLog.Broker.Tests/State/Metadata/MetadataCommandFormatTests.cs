@@ -53,6 +53,8 @@ public sealed class MetadataCommandFormatTests
             "28 AlterSchemaSettings DeleteSchemas RegisterSchema RestoreSchemas",
             "29 AlterLink BeginFencing ConfigureMirror ControlLink CopyAcls CreateLink CreateMirror FinishPromotion "
             + "GrowMirror RecordLinkSource StopMirror",
+            "29 AlterLink BeginFencing ConfigureMirror ControlLink CopyDefinitions CreateLink CreateMirror "
+            + "FinishPromotion GrowMirror RecordLinkSource StopMirror",
         ];
         Assert.Equal(expected, gated);
     }

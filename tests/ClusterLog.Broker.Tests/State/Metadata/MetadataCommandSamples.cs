@@ -31,6 +31,7 @@ internal static class MetadataCommandSamples
         .With<CreateQueueCommand>("Topic", static s => Plain(s.Next<CreateTopicCommand>()))
         .With<CreateQueueCommand>("Subscription", static s => Plain(s.Next<CreateSubscriptionCommand>()))
         .With<CreateMirrorCommand>("Topic", static s => Plain(s.Next<CreateTopicCommand>()))
+        .With<LinkInfo>("Definitions", static s => new LinkInfo(1, null!).Definitions.Add(s.Next<long>(), 1))
         .With<LinkInfo>("Mirrors", static s => new LinkInfo(1, null!).With([s.Next<MirrorInfo>()]).Mirrors)
         .With<AlterCatalogCommand>("Guard", static _ => null)
         .With<CreateQueueCommand>("Guard", static _ => null)
