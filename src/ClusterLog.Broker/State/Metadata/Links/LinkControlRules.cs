@@ -86,7 +86,13 @@ internal static class LinkControlRules
                 before, $"Topic '{stopped.Topic}' stopped with {stopped.StopReason}. Resume it first, {Failover}.");
         }
 
-        var id = (long)before.Version.Value;
+        // A repeated request keeps its id.
+        var earlier = open.FirstOrDefault()?.PromotionId ?? 0;
+        var isRepeated = link.Mirrors.Values
+            .Where(mirror => mirror.State == MirrorState.Promoting && mirror.PromotionId == earlier)
+            .ToHashSet()
+            .SetEquals(open);
+        var id = isRepeated ? earlier : (long)before.Version.Value;
         var after = link.With(open.Select(mirror => mirror with { State = MirrorState.Promoting, PromotionId = id }));
         return Done(LinkRules.With(before, after with { IsEnding = link.IsEnding || isWhole }));
     }

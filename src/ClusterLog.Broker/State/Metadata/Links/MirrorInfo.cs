@@ -33,7 +33,7 @@ internal sealed partial record MirrorInfo(string Topic, Guid SourceTopicId)
     public ImmutableArray<MirrorPartition> Fenced { get; init; } = [];
 
     /// <summary>The metadata entry that last asked to promote it. Topics with the same are fenced together.</summary>
-    [WireField]
+    [WireOptional]
     public long PromotionId { get; init; }
 
     /// <summary>Whether the link may still change the topic, because its fencing has not begun.</summary>
