@@ -51,6 +51,11 @@ internal sealed class Discovery(ControlledLink link, Action onCreated) : IDispos
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
+            if (error is SourceException)
+            {
+                link.Environment.Services.Metrics.Links.SourceFailed(link.Name);
+            }
+
             SetError(link.Explain(error));
             return null;
         }
