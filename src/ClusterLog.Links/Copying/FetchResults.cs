@@ -1,3 +1,4 @@
+using System.Buffers;
 using ClusterLog.Links.Sources;
 
 namespace ClusterLog.Links.Copying;
@@ -70,10 +71,22 @@ internal sealed class FetchResults(CopyContext context, PartitionWrites writes)
         // A new leader's high watermark can be behind for a moment.
         { Outcome: FetchOutcome.Read, Range.End: var end } when end < from =>
             $"{copy.Info} ends at offset {end} at the source, before the mirror's end at {from}.",
+
+        // A gap below the source's start may be deleted records. The next fetch is out of range, and decides.
+        { Outcome: FetchOutcome.Read, Range.Start: var start } when start > from && FirstOffset(fetched) > from =>
+            $"The source deleted offset {from} of {copy.Info} during a fetch.",
         { Outcome: FetchOutcome.OutOfRange, Range.Start: var start } when start <= from =>
             $"The source refuses offset {from} of {copy.Info}, although its log starts at {start}.",
         _ => null,
     };
+
+    private static long FirstOffset(in FetchedPartition fetched)
+    {
+        // A batch starts with its base offset.
+        var batch = fetched.Batches is [var first, ..] ? first : ReadOnlySequence<byte>.Empty;
+        var reader = new SequenceReader<byte>(batch);
+        return reader.TryReadLittleEndian(out long offset) ? offset : fetched.NextOffset;
+    }
 
     private void Skip(PartitionCopy copy, CopyProgress progress, SourceRange range)
     {

@@ -24,6 +24,9 @@ public sealed class RetentionTests(TwoSites sites)
         await link.Admin.PauseAsync(link.Name, Cancelled);
         await sites.Source.ProduceAsync(topic, records: 5);
         await TrimAsync(topic, 8);
+
+        // A pause that the copier never notices would let its long poll bring the records before the trim.
+        await link.UntilAsync(topic, mirror => mirror.Partitions is [{ EndOffset: 5, SourceEndOffset: 10 }]);
         await link.Admin.ResumeAsync(link.Name, cancellationToken: Cancelled);
         var stopped = await link.UntilAsync(topic, mirror => mirror.State == MirrorState.Stopped);
         Assert.Equal(MirrorStopReason.RecordsDeleted, stopped.StopReason);

@@ -95,6 +95,21 @@ public sealed class StopTests(CopierSite site)
     }
 
     [Fact]
+    public async Task RunAsync_RecordsDeletedDuringAFetch_StopsInsteadOfCopyingAGap()
+    {
+        await using var link = await StartAsync();
+        link.Log.Edit = fetched =>
+        {
+            link.Log.Append(0, start: fetched.Batches.Count > 0 ? 5 : 0);
+            return fetched with { Range = link.Log.Range };
+        };
+
+        link.Log.Append(1, gap: 3);
+
+        Assert.Contains("offsets 2 to 4", await link.StoppedAsync(MirrorStopReason.RecordsDeleted));
+    }
+
+    [Fact]
     public async Task RunAsync_FinishedWorkDeleted_SkipsTheGap()
     {
         await using var link = await StartAsync(suffix: "-repartition");
