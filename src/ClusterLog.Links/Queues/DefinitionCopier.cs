@@ -3,6 +3,7 @@ using ClusterLog.Links.Native;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Links.Queues;
@@ -62,6 +63,9 @@ internal sealed class DefinitionCopier(SourceContext context, NativeSource sourc
         var topics = cluster.Topics.Select(static topic => topic.Name)
             .Where(name => existing?.Mirrors.GetValueOrDefault(name)?.State != MirrorState.Promoted);
         var definitions = await _reader.ReadAsync([.. topics], CopiesAllRoutes, cancellationToken);
+        var subscriptions = HumanFormat.Count(definitions.Subscriptions.Count, "subscription");
+        var entries = HumanFormat.Count(definitions.Entries.Count, "definition");
+        findings.Add(FindingList.Summary("queue", $"{subscriptions}, and {entries} of queues and routes"));
         var conflicts = DefinitionCheck.FindConflicts(context.Services.Metadata.Snapshot, existing, definitions);
         DefinitionCheck.FindDifferences(context, definitions).Concat(conflicts).ToList().ForEach(findings.Add);
     }
