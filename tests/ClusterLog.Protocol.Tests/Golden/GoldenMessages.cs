@@ -200,10 +200,10 @@ internal static partial class GoldenMessages
             StatusWithHealth() with { Summary = new(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, [100], [14, 15]) },
             "ClusterStatusResponse.Health.Lacking.Summary"),
         new GoldenRequest<ResizeTopicRequest>("ResizeTopicRequest.Ids.Force", 1, new(Topic, 2, 3, 5) { TopicId = TopicId, Force = true }),
-        .. LinkQueues(),
         .. Schemas(),
         .. LinkAdmin(),
         .. LinkSource(),
+        .. LinkQueues(),
     ];
 
     /// <summary>The names, for theories.</summary>
