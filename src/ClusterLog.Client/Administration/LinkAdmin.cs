@@ -142,6 +142,16 @@ public sealed class LinkAdmin
         CancellationToken cancellationToken = default) =>
         PromoteAndWaitAsync(name, LinkAction.Failover, topics, progress, cancellationToken);
 
+    /// <summary>Starts a <see cref="PromoteAsync"/> and returns. Describe the link to follow it.</summary>
+    public Task StartPromotionAsync(
+        string name, IReadOnlyCollection<string>? topics = null, CancellationToken cancellationToken = default) =>
+        ControlAsync(name, LinkAction.Promote, topics, acceptsGap: false, cancellationToken);
+
+    /// <summary>Starts a <see cref="FailoverAsync"/> and returns. Describe the link to follow it.</summary>
+    public Task StartFailoverAsync(
+        string name, IReadOnlyCollection<string>? topics = null, CancellationToken cancellationToken = default) =>
+        ControlAsync(name, LinkAction.Failover, topics, acceptsGap: false, cancellationToken);
+
     /// <summary>Deletes a link and its secrets. Its topics must have been promoted or deleted.</summary>
     public Task DeleteAsync(string name, CancellationToken cancellationToken = default) =>
         ControlAsync(name, LinkAction.Delete, null, acceptsGap: false, cancellationToken);

@@ -86,6 +86,9 @@ internal interface ILocalBroker
     /// <summary>A topic's max.record.bytes; null or -1 if it has none.</summary>
     long? MaxRecordBytesOf(string topic);
 
+    /// <summary>The link of a mirror topic; null for other topics.</summary>
+    string? MirrorLinkOf(string topic);
+
     /// <summary>
     /// Resolves a schema id from this broker's memory, with the caller's rights. Null if that does not succeed at once:
     /// then a native request decides, and reports and audits any failure.

@@ -99,6 +99,11 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
     public long? MaxRecordBytesOf(string topic) =>
         Services.Metadata.Snapshot.Topics.GetValueOrDefault(topic)?.Config.MaxRecordBytes;
 
+    public string? MirrorLinkOf(string topic) =>
+        Services.Metadata.Snapshot.Topics.GetValueOrDefault(topic)?.Config is { IsMirror: true } config
+            ? config.MirrorLink
+            : null;
+
     public SubjectVersion? FindSchema(GatewayCaller caller, int id) =>
         LocalSchemaLookup.Find(Services, caller.Session.User, caller.Address, id);
 

@@ -1,8 +1,6 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Services;
 using ClusterLog.Kafka;
-using ClusterLog.Links;
 using ClusterLog.ObjectStorage;
 using ClusterLog.Server.Logging;
 using ClusterLog.Storage.Disk;
@@ -75,7 +73,7 @@ internal sealed class RestartingBroker : IAsyncDisposable
     private async Task StartHostAsync()
     {
         _options.TieredStorage.Open = static store => ObjectStores.Open(store.Location, store.Endpoint, store.Region);
-        LinkHost.AddTo(_options, static (services, loggers) => new LinkEngine(services, loggers));
+        LinkHosting.AddTo(_options);
         _host = await BrokerHost.StartAsync(_options, _loggers, _time, CancellationToken.None, _diskLayer, kafka: static services => new KafkaProtocol(services));
     }
 

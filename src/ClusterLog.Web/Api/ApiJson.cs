@@ -5,6 +5,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Web.Mirroring;
 using Microsoft.OpenApi;
 
 namespace ClusterLog.Web.Api;
@@ -31,6 +32,7 @@ internal static class ApiJson
         json.Converters.Add(InputEnum<AclOperation>());
         json.Converters.Add(InputEnum<AclResourceType>());
         json.Converters.Add(InputEnum<QueueRoutes.NackAction>());
+        json.Converters.Add(InputEnum<SourceProtocol>());
         json.Converters.Add(new JsonStringEnumConverter(JsonNamingPolicy.CamelCase, allowIntegerValues: false));
         const JsonSchemaType Long = JsonSchemaType.Integer | JsonSchemaType.String;
         json.Converters.Add(new Converter<long>(Long, WriteLong, ParseLong));

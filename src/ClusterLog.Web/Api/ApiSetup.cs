@@ -50,6 +50,7 @@ internal static class ApiSetup
         ConnectionRoutes.Map(api);
         SecurityRoutes.Map(api);
         TenantRoutes.Map(api);
+        LinkRoutes.Map(api);
     }
 
     // The generator knows nothing about types with custom converters.

@@ -65,7 +65,7 @@ internal sealed record Problem(int Status, string Code, string Detail) : IResult
         AuthenticationRequired or AuthenticationFailed => 401,
         AccessDenied => 403,
         UnknownTopic or UnknownPartition or UnknownBroker or UnknownGroup or UnknownSubscription or UnknownUser => 404,
-        UnknownTenant or UnknownConnection => 404,
+        UnknownTenant or UnknownConnection or UnknownLink => 404,
         UnknownSubject or UnknownSchemaVersion or UnknownSchema => 404,
         InvalidSubject or InvalidSchemaVersion => 400,
         InvalidArgument or InvalidTopicName or InvalidPartitionCount or InvalidReplicaCount or KeyRequired or InvalidBatch or MalformedRequest => 400,

@@ -1,20 +1,9 @@
-using System.Net;
-using System.Security.Claims;
 using System.Text.RegularExpressions;
 using ClusterLog.Client;
-using ClusterLog.Gateways.Sessions;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Kafka.Shares;
-using ClusterLog.Web.Sessions;
-using ClusterLog.Web.Ui.Controls;
+using ClusterLog.Web.Tests.Clusters;
 using Microsoft.AspNetCore.Components;
-using Microsoft.AspNetCore.Components.Authorization;
-using Microsoft.AspNetCore.Components.Endpoints;
-using Microsoft.AspNetCore.Components.Routing;
-using Microsoft.AspNetCore.Components.Web;
-using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Gateways.Tests.Access;
 
@@ -57,6 +46,8 @@ public sealed partial class ConsoleAccessTests(AccessCluster cluster) : IClassFi
         Of("/settings", "DescribeConfigs Cluster *"),
         Of("/tiering", Describe),
         Of("/backups", Describe),
+        Of("/links", Describe),
+        Of("/links/view?name=$", Describe) with { Expected = "UnknownLink" },
         Of("/access-keys", Describe) with { Lists = AccessCluster.Stranger },
         Of("/users", Describe) with { Lists = "b-shop" },
         Of("/acls", Describe) with { Lists = "User:ann" },
@@ -70,7 +61,7 @@ public sealed partial class ConsoleAccessTests(AccessCluster cluster) : IClassFi
     public static TheoryData<string> Operations => Table.Names;
 
     [Fact]
-    public void Table_CoversEveryPage() => Table.AssertCovers(PagesOf(cluster).Keys);
+    public void Table_CoversEveryPage() => Table.AssertCovers(RendererOf(cluster).Pages.Keys);
 
     [Theory]
     [MemberData(nameof(Operations), DisableDiscoveryEnumeration = true)]
@@ -108,11 +99,8 @@ public sealed partial class ConsoleAccessTests(AccessCluster cluster) : IClassFi
                 .Contains("rejected by a share consumer", StringComparison.Ordinal));
     }
 
-    private static Dictionary<string, Type> PagesOf(AccessCluster cluster) => (
-        from route in cluster.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
-        let page = route.Metadata.GetMetadata<ComponentTypeMetadata>()
-        where page is not null
-        select (route.RoutePattern.RawText!, page.Type)).ToDictionary();
+    private static PageRenderer RendererOf(AccessCluster cluster) =>
+        new(cluster.Services, static condition => GatewayCluster.UntilAsync(condition));
 
     private static Operation Of(string url, string rights) =>
         new(url.Split('?')[0], rights, call => RenderAsync(call.Cluster, call.User, call.Fill(url)));
@@ -124,39 +112,15 @@ public sealed partial class ConsoleAccessTests(AccessCluster cluster) : IClassFi
 
     private static async Task<Answer> RenderAsync(AccessCluster cluster, string userName, string url)
     {
-        await using var scope = cluster.Services.CreateAsyncScope();
-        var services = scope.ServiceProvider;
-        var session = await services.GetRequiredService<SessionStore>()
-            .GetAsync(IPAddress.Loopback, userName, AccessCluster.Password, AccessCluster.Token);
-        var user = new ClaimsPrincipal(new CallerIdentity(session, IPAddress.Loopback));
-        ((IHostEnvironmentAuthenticationStateProvider)services.GetRequiredService<AuthenticationStateProvider>())
-            .SetAuthenticationState(Task.FromResult(new AuthenticationState(user)));
-        ((IHostEnvironmentNavigationManager)services.GetRequiredService<NavigationManager>())
-            .Initialize("https://localhost/", "https://localhost" + url);
-
-        ConsolePage? page = null;
-        RenderFragment content = builder =>
-        {
-            builder.OpenComponent(0, PagesOf(cluster)[url.Split('?')[0]]);
-            builder.AddComponentReferenceCapture(1, one => page = (ConsolePage)one);
-            builder.CloseComponent();
-        };
-        var parameters = new Dictionary<string, object?> { [nameof(LayoutView.ChildContent)] = content };
-        await using var renderer = new HtmlRenderer(services, NullLoggerFactory.Instance);
-        var dispatcher = renderer.Dispatcher;
-        var root = await dispatcher.InvokeAsync(
-            () => renderer.RenderComponentAsync<LayoutView>(ParameterView.FromDictionary(parameters)));
-        await GatewayCluster.UntilAsync(
-            () => dispatcher.InvokeAsync(() => page is { IsLoaded: true } or { LoadError: not null }));
-        var html = GeneratedIds().Replace(await dispatcher.InvokeAsync(root.ToHtmlString), "");
-        var code = page!.LoadError switch
+        var (html, failure) = await RendererOf(cluster).RenderAsync(userName, AccessCluster.Password, url);
+        var code = failure switch
         {
             null => Answer.Ok,
             ClusterLogException error => $"{error.Code}",
             NavigationException => Redirected,
             var other => $"{other}",
         };
-        return new(code, html);
+        return new(code, GeneratedIds().Replace(html, ""));
     }
 
     [GeneratedRegex(@" (id|for|aria-[a-z]+|blazor:[\w:]+)=""[^""]*""")]

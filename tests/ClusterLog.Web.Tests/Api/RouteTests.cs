@@ -95,6 +95,8 @@ public sealed class RouteTests(SecureCluster secure)
     [InlineData("POST tenants", "{'name':'x','limits':{'partitions':-1}}", "negative")]
     [InlineData("POST tenants", "{'name':'x','administrators':[null]}", "administrators[0]")]
     [InlineData("PATCH tenants/x", "{'prefix':'y.'}", "prefix")]
+    [InlineData("POST links", "{'name':'x','protocol':'amqp'}", "protocol must be one of clusterlog, kafka")]
+    [InlineData("POST links", "{'name':'x','protocol':'kafka','topics':[null]}", "topics[0]")]
     [InlineData("PUT users/x/password", "{}", "password")]
     [InlineData("GET topics?limit=0", null, "limit")]
     [InlineData("GET topics?limit=many", null, "limit")]
@@ -136,6 +138,8 @@ public sealed class RouteTests(SecureCluster secure)
         "ack" or "nack" => $"{{{Receipts}}}",
         "extend" => $"{{{Receipts},'leaseMs':1}}",
         "redrive" or "startRedrive" or "alterTenant" => "{}",
+        "createLink" or "checkPlannedLink" => "{'name':'x','protocol':'kafka'}",
+        "alterLink" => "{}",
         "rebalance" => "{'dryRun':false}",
         "createUser" => "{'name':'x','password':null}",
         "setPassword" => "{'password':null}",

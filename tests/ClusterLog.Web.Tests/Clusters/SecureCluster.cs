@@ -19,6 +19,9 @@ public sealed class SecureCluster : IAsyncLifetime
 
     internal HttpCaller Admin => field ??= AdminAt(1);
 
+    internal string AdminPassword =>
+        File.ReadAllText(Cluster.Brokers[0].Options.Authentication.AdminPasswordFile!).Trim();
+
     public async ValueTask InitializeAsync()
     {
         await Issuer.StartAsync();
@@ -27,6 +30,7 @@ public sealed class SecureCluster : IAsyncLifetime
             (options.Authentication.Oidc.Issuer, options.Authentication.Oidc.Audience) = (Issuer.Url, LoopbackIssuer.Audience);
             options.Authentication.FailuresPerMinuteMax = 2;
             options.JoinToken = JoinToken;
+            options.Links.AllowedSources = "127.0.0.1";
         });
     }
 
@@ -36,8 +40,7 @@ public sealed class SecureCluster : IAsyncLifetime
         await Issuer.DisposeAsync();
     }
 
-    internal HttpCaller AdminAt(int broker) =>
-        Cluster.Connect(broker).As("admin", File.ReadAllText(Cluster.Brokers[0].Options.Authentication.AdminPasswordFile!).Trim());
+    internal HttpCaller AdminAt(int broker) => Cluster.Connect(broker).As("admin", AdminPassword);
 
     internal ClusterLogClient ConnectAdmin()
     {

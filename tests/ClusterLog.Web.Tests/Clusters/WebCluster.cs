@@ -56,6 +56,7 @@ internal sealed class WebCluster : IAsyncDisposable
             EffectiveSettings.Publish(new() { Broker = options });
             WebHosting.AddTo(options);
             RedriveHosting.AddTo(options);
+            LinkHosting.AddTo(options);
             options.MapHttp += application => cluster.Services = application.Services;
             cluster.Brokers.Add(await BrokerHost.StartAsync(options, NullLoggerFactory.Instance, TimeProvider.System, Cancellation));
         }

@@ -66,9 +66,9 @@ class Cluster {
     }
   }
 
-  async waitUntilReady() {
+  async waitUntilReady(ids = IDS) {
     await expect(async () => {
-      for (const id of IDS) {
+      for (const id of ids) {
         const response = await fetch(`${this.url(id)}/health/ready`).catch(() => null);
         expect(response?.status, `broker ${id} is ready\n${this.log.slice(-2000)}`).toBe(200);
       }
@@ -88,6 +88,7 @@ export class SecureCluster extends Cluster {
     mkdirSync(this.objects, { recursive: true });
     const settings = [
       `TieredStorage.Location=${this.objects}`, 'Push.AllowedDestinations=127.0.0.1',
+      'Links.AllowedSources=127.0.0.1',
       'Authentication.Mode=required', 'Authentication.AdminPasswordFile=password', 'Authorization.Mode=enforce', 'Audit.Enabled=true',
       'Storage.WalFileBytes=32MiB', 'Replication.CatchUpBytesPerSecondMax=1MiB',
     ];
@@ -106,5 +107,17 @@ export class DemoCluster extends Cluster {
   async start() {
     this.spawnIfStopped(1, ['dev', '--demo', '--port-base', this.portBase]);
     await this.waitUntilReady();
+  }
+}
+
+/** One broker without logins, for a link to copy from. */
+export class SourceCluster extends Cluster {
+  async start() {
+    this.spawnIfStopped(1, [
+      'run', '--broker-id', 1, '--data-dir', 'broker-1', '--web', 'api', '--cluster', `1=${this.address(1, 1)}`,
+      '--client-listen', this.address(1), '--peer-listen', this.address(1, 1), '--http-listen', this.address(1, 2),
+      '--set', 'Storage.WalFileBytes=32MiB',
+    ]);
+    await this.waitUntilReady([1]);
   }
 }

@@ -1,5 +1,5 @@
 import { test as base, expect } from '@playwright/test';
-import { DemoCluster, SecureCluster } from './cluster.js';
+import { DemoCluster, SecureCluster, SourceCluster } from './cluster.js';
 
 export { expect };
 
@@ -21,6 +21,13 @@ export const test = base.extend({
     await demo.start();
     await use(demo);
     await demo.stop();
+  },
+
+  source: async ({}, use) => {
+    const source = new SourceCluster(30);
+    await source.start();
+    await use(source);
+    await source.stop();
   },
 
   baseURL: `http://127.0.0.1:${Number(process.env.PORT_BASE ?? 19400) + 2}`,

@@ -18,9 +18,14 @@ internal sealed record HealthReport(string Sentence, IReadOnlyList<Problem> Prob
     /// <summary>A CSS class.</summary>
     public string Tone => Problems.Count == 0 ? "ok" : Problems.Any(static problem => problem.IsCritical) ? "bad" : "warn";
 
-    public static HealthReport Of(ClusterStatus status)
+    public static HealthReport Of(ClusterStatus status) =>
+        Summarize(status.Brokers.SelectMany(OfBroker).Concat(OfCluster(status)));
+
+    public HealthReport With(IEnumerable<Problem> more) => Summarize(Problems.Concat(more));
+
+    private static HealthReport Summarize(IEnumerable<Problem> all)
     {
-        Problem[] problems = [.. status.Brokers.SelectMany(OfBroker).Concat(OfCluster(status)).OrderBy(static problem => !problem.IsCritical)];
+        Problem[] problems = [.. all.OrderBy(static problem => !problem.IsCritical)];
         var named = problems.Take(ProblemsNamedMax).Select(static (problem, index) =>
             index == 0 ? problem.Text : char.ToLowerInvariant(problem.Text[0]) + problem.Text[1..]);
         var sentence = problems.Length == 0

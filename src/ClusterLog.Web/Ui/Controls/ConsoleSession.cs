@@ -74,6 +74,9 @@ internal sealed class ConsoleSession(
     /// <summary>Whether the user may describe any name of the type. Call it once connected.</summary>
     public bool MayDescribeAny(AclResourceType type) => broker.AllowsAny(_lease!.Caller, type, AclOperation.Describe);
 
+    /// <summary>The link that copies a topic, or null. Pass only topics that the user can see.</summary>
+    public string? MirrorLinkOf(string topic) => broker.MirrorLinkOf(topic);
+
     [JSInvokable]
     public void SetVisible(bool isVisible)
     {

@@ -14,6 +14,10 @@ internal static class Links
 
     public static string Queue(string name) => Of("queues/view", name);
 
+    public static string Link(string name) => Of("links/view", name);
+
+    public static string Mirror(string link, string topic) => $"{Link(link)}&topic={Uri.EscapeDataString(topic)}";
+
     public static string Timeline(string queue, string topic, int partition, long offset) =>
         $"{Of("queues/record", queue)}&topic={Uri.EscapeDataString(topic)}&record={partition}-{offset}";
 

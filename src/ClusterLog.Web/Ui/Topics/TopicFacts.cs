@@ -23,6 +23,10 @@ internal static class TopicFacts
         topic.Config.Where(static one => one is { Key: TopicSetting.RetentionTime or TopicSetting.RetentionBytes, Value: not "-1" })
             .Select(static one => one.Value).DefaultIfEmpty("Unlimited"));
 
+    /// <summary>Whether a mirror's setting is this cluster's own. The others follow the source.</summary>
+    public static bool IsLocalSetting(string name) => name is TopicSetting.RemoteStorage or "min.insync.replicas"
+        || name.StartsWith("local.retention.", StringComparison.Ordinal);
+
     /// <summary>The listed settings, and the defaults of the schema settings, so that those can be edited.</summary>
     public static KeyValuePair<string, string>[] SettingsOf(TopicDescription topic)
     {
