@@ -4,6 +4,7 @@ using System.CommandLine.Invocation;
 using ClusterLog.Cli.Commands;
 using ClusterLog.Cli.Commands.Accounts;
 using ClusterLog.Cli.Commands.Bench;
+using ClusterLog.Cli.Commands.Links;
 using ClusterLog.Cli.Commands.Routes;
 using ClusterLog.Cli.Output;
 using ClusterLog.Cli.Records;
@@ -47,6 +48,7 @@ internal sealed class CommandLine
         ("broker", BrokerCommand.Create),
         ("connection", ConnectionCommand.Create),
         ("backup", BackupCommand.Create),
+        ("link", LinkCommand.Create),
         ("encryption", EncryptionCommand.Create),
         ("user", UserCommand.Create),
         ("access-key", AccessKeyCommand.Create),

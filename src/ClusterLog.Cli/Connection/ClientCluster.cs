@@ -15,6 +15,9 @@ internal sealed class ClientCluster : ICluster
     public SchemaAdmin Schemas => _client.Admin.Schemas;
 
     /// <inheritdoc/>
+    public LinkAdmin Links => _client.Admin.Links;
+
+    /// <inheritdoc/>
     public Task<TopicDescription> CreateTopicAsync(
         string name, CreateTopicOptions options, CancellationToken cancellationToken) =>
         _client.Admin.CreateTopicAsync(name, options, cancellationToken);

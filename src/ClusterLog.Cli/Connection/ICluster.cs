@@ -12,6 +12,9 @@ internal interface ICluster : IAsyncDisposable
     /// <summary>The schema registry, which decodes and encodes records.</summary>
     SchemaAdmin Schemas { get; }
 
+    /// <summary>The links, whose names the shell completes.</summary>
+    LinkAdmin Links { get; }
+
     /// <summary>Creates a topic.</summary>
     Task<TopicDescription> CreateTopicAsync(
         string name, CreateTopicOptions options, CancellationToken cancellationToken);

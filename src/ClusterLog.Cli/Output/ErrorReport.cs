@@ -41,6 +41,8 @@ internal sealed record ErrorReport(string? Code, string Message, string? Hint)
         ErrorCode.UnknownSubject => "See `clusterlog schema list`.",
         ErrorCode.UnknownSchemaVersion => "See `clusterlog schema versions SUBJECT`.",
         ErrorCode.IncompatibleSchema => "`clusterlog schema check` lists the reasons.",
+        ErrorCode.UnknownLink => "See `clusterlog link list`.",
+        ErrorCode.LinkAlreadyExists or ErrorCode.InvalidLinkState => "See `clusterlog link describe NAME`.",
         ErrorCode.UnknownTenant => "See `clusterlog tenant list`.",
         ErrorCode.TenantAlreadyExists or ErrorCode.TenantLimitExceeded => "See `clusterlog tenant describe NAME`.",
         ErrorCode.InvalidReplicaCount => "Each replica needs its own active broker; see `clusterlog broker list`.",

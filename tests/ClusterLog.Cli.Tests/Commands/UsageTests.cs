@@ -111,6 +111,12 @@ public sealed class UsageTests
     [InlineData("schema")]
     [InlineData("schema register")]
     [InlineData("schema check")]
+    [InlineData("link")]
+    [InlineData("link create")]
+    [InlineData("link alter")]
+    [InlineData("link check")]
+    [InlineData("link promote")]
+    [InlineData("link failover")]
     [InlineData("completion")]
     public async Task RunAsync_Help_ShowsExamplesThatParse(string command)
     {

@@ -70,7 +70,8 @@ internal static class GlobalOptions
                 + $"found '{PrintableText.Shorten(text)}'.");
     }
 
-    private static bool TryParseBootstrap(string text, out string[]? addresses)
+    /// <summary>Reads a comma-separated list of addresses.</summary>
+    public static bool TryParseBootstrap(string text, out string[]? addresses)
     {
         addresses = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         return addresses.Length > 0 && addresses.All(IsAddress);

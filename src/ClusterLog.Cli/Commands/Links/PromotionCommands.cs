@@ -1,0 +1,130 @@
+using System.CommandLine;
+using ClusterLog.Cli.Commands.Accounts;
+using ClusterLog.Cli.Output;
+using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Text;
+
+namespace ClusterLog.Cli.Commands.Links;
+
+/// <summary><c>clusterlog link promote</c> and <c>failover</c>.</summary>
+internal static class PromotionCommands
+{
+    public static Command Promote(CliHost host)
+    {
+        var command = new CliCommand(
+            "promote",
+            "Wait for zero lag, then let mirror topics accept producers",
+            new("The whole link", "clusterlog link promote move"),
+            new("One topic, in a script", "clusterlog link promote move --topic orders --yes --timeout 5m"))
+        {
+            Details = "Stop the source's consumers and producers first. A promotion cannot be undone. It waits until "
+                + "--timeout if you give one, and otherwise without a limit. Ctrl-C or the timeout cancels a promotion "
+                + "that still waits. Exits with 1 if records reached the source after the copy was fenced.",
+        };
+        return Bind(host, command, PromoteAsync);
+    }
+
+    public static Command Failover(CliHost host)
+    {
+        var command = new CliCommand(
+            "failover",
+            "Let mirror topics accept producers now, and report what may be lost",
+            new("See what may be lost, and confirm", "clusterlog link failover dr"),
+            new("Keep the report", "clusterlog link failover dr --yes -o json > loss.json"))
+        {
+            Details = "Does not need the source, and cannot be cancelled or undone. The report gives, for each "
+                + "partition, the first offset that was not copied, the number of records known to be missing, and the "
+                + "time after which any write to the source may be lost. Run it again to see the report again.",
+        };
+        return Bind(host, command, FailoverAsync);
+    }
+
+    private static Command Bind(CliHost host, CliCommand command, Func<Promotion, bool, Task<int>> action)
+    {
+        var (link, yes) = (LinkArguments.Existing(host), Confirmation.Option());
+        var topics = LinkArguments.Topics(host, link);
+        command.Add(link);
+        command.Add(topics);
+        command.Add(yes);
+        return AccountRun.Bind(host, command, run => action(
+            new(run, run.Parse.GetRequiredValue(link), LinkArguments.ReadTopics(run, topics)),
+            run.Parse.GetValue(yes)));
+    }
+
+    private static async Task<int> PromoteAsync(Promotion promotion, bool isConfirmed)
+    {
+        var (run, console) = (promotion.Run, promotion.Run.Context.Console);
+        var before = await promotion.DescribeAsync(run.Cancel);
+        if (!isConfirmed && console.IsInputTerminal)
+        {
+            await console.Error.WriteAsync(LinkText.Topics(before.Select(MirrorJson.From), console.ErrorPalette));
+        }
+
+        var question = $"Stop the source's clients first. Promote {promotion.Subject}";
+        if (!await ConfirmAsync(run, isConfirmed, $"Promoting {promotion.Subject}", question))
+        {
+            return ExitCode.Failed;
+        }
+
+        if (await promotion.PromoteAsync(run.Parse.GetValue(GlobalOptions.Timeout)) is not { } link)
+        {
+            return run.Cancel.IsCancellationRequested ? ExitCode.Interrupted : ExitCode.Failed;
+        }
+
+        // Topics that were promoted earlier have had their report, unless this command only repeats that promotion.
+        var earlier = before.Where(static one => one.State == MirrorState.Promoted).Select(static one => one.Topic);
+        var all = promotion.Select(link);
+        var promoted = all.ExceptBy(earlier, static one => one.Topic).ToList() is [_, ..] fresh ? fresh : all;
+        await run.WriteAsync(
+            LinkJson.From(link),
+            $"Promoted {HumanFormat.Count(promoted.Count, "topic")}. Start the clients on this cluster.\n");
+        return await ReportLateRecordsAsync(run, promoted);
+    }
+
+    private static async Task<int> ReportLateRecordsAsync(AccountRun run, List<MirrorDescription> promoted)
+    {
+        long late = 0;
+        foreach (var mirror in promoted)
+        {
+            foreach (var position in mirror.Partitions.Where(static one => one.LagRecords > 0))
+            {
+                var count = position.LagRecords ?? 0;
+                late += count;
+                run.Context.Warn($"{mirror.Topic}/{position.Partition} lacks {HumanFormat.Count(count, "record")} "
+                    + $"of the source, from offset {position.EndOffset}.");
+            }
+        }
+
+        return late == 0 ? ExitCode.Success : await LinkCommand.FailAsync(run, new(
+            "Incomplete",
+            $"The topics are promoted, but {HumanFormat.Count(late, "record")} reached the source after the fence.",
+            "Stop its producers, and save the records there with `clusterlog consume --partition N --from OFFSET`."));
+    }
+
+    private static async Task<int> FailoverAsync(Promotion promotion, bool isConfirmed)
+    {
+        var (run, console) = (promotion.Run, promotion.Run.Context.Console);
+        if (!isConfirmed && console.IsInputTerminal)
+        {
+            var open = (await promotion.DescribeAsync(run.Cancel)).Where(static one => one.State != MirrorState.Promoted);
+            await console.Error.WriteAsync(LinkText.Loss([.. open.Select(MirrorJson.From)], console.ErrorPalette));
+        }
+
+        var question = $"This cannot be undone. Fail over {promotion.Subject}";
+        if (!await ConfirmAsync(run, isConfirmed, $"Failing over {promotion.Subject}", question))
+        {
+            return ExitCode.Failed;
+        }
+
+        var link = await promotion.FailoverAsync();
+        var mirrors = promotion.Select(link).Where(static one => one.IsFailover).Select(MirrorJson.From).ToList();
+        var text = mirrors.Count == 0
+            ? "No topic was left to fail over.\n"
+            : $"Failed over {HumanFormat.Count(mirrors.Count, "topic")}. Keep clients off the source.\n\n"
+                + LinkText.Loss(mirrors, console.Palette);
+        return await run.WriteAsync(LinkJson.From(link), text);
+    }
+
+    private static Task<bool> ConfirmAsync(AccountRun run, bool isConfirmed, string action, string question) =>
+        Confirmation.IsGivenAsync(run.Context, isConfirmed, action, question, "Nothing was changed.", run.Cancel);
+}

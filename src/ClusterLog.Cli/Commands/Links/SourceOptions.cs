@@ -1,0 +1,166 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using ClusterLog.Cli.Commands.Accounts;
+using ClusterLog.Cli.Records;
+using ClusterLog.Cli.Terminal;
+using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Sasl;
+using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Text;
+using ClusterLog.Protocol.Transports;
+
+namespace ClusterLog.Cli.Commands.Links;
+
+/// <summary>TLS and the logins at a link's source. No option takes a secret, since others can see arguments.</summary>
+internal sealed class SourceOptions(CliHost host)
+{
+    private const string PasswordVariable = "CLUSTERLOG_SOURCE_PASSWORD";
+    private const string RegistryPasswordVariable = "CLUSTERLOG_SOURCE_REGISTRY_PASSWORD";
+
+    private readonly Option<bool> _tls = new("--source-tls")
+    {
+        Description = "Use TLS, trusting the brokers' system CAs unless --source-ca-file is given",
+    };
+
+    private readonly Option<string?> _ca =
+        Text("--source-ca-file", "FILE", "Use TLS and trust these CAs").WithAlias("--source-tls-ca");
+
+    private readonly Option<string?> _certificate =
+        Text("--source-cert-file", "FILE", "Client certificate, PEM or PKCS#12").WithAlias("--source-tls-cert");
+
+    private readonly Option<string?> _key =
+        Options.Text("--source-key-file", "FILE", "PEM private key of the certificate").WithAlias("--source-tls-key");
+
+    private readonly Option<string?> _keyPassword =
+        Options.Text("--source-tls-password-file", "FILE", "Password of the key or PKCS#12 file");
+
+    private readonly Option<string?> _user = Text("--source-user", "NAME", "Log in to the source as this user");
+
+    private readonly Option<string?> _password = Options.Text(
+        "--source-password-file", "FILE", $"Password of --source-user. Default: {PasswordVariable}, or a prompt");
+
+    private readonly Option<string?> _mechanism = Text(
+        "--source-mechanism",
+        "NAME",
+        "PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. Default: what the source offers, and PLAIN only over TLS");
+
+    private readonly Option<string?> _registry = Text("--source-registry", "URL", "A Kafka source's schema registry");
+
+    private readonly Option<string?> _registryUser =
+        Text("--source-registry-user", "NAME", "Log in to the registry as this user");
+
+    private readonly Option<string?> _registryPassword = Options.Text(
+        "--source-registry-password-file",
+        "FILE",
+        $"Password of the registry user. Default: {RegistryPasswordVariable}, or a prompt");
+
+    public Option[] CreateAll()
+    {
+        _mechanism.CompletionSources.Add(SaslMechanisms.Plain, SaslMechanisms.ScramSha256, SaslMechanisms.ScramSha512);
+        return
+        [
+            _tls, _ca, _certificate, _key, _keyPassword, _user, _password, _mechanism, _registry, _registryUser,
+            _registryPassword,
+        ];
+    }
+
+    /// <summary>Applies the options that were given. Secrets that were not given are empty.</summary>
+    public async Task<(LinkDefinition Link, LinkSecrets Secrets)> ApplyAsync(AccountRun run, LinkDefinition link)
+    {
+        var parse = run.Parse;
+        var (user, registry) = (parse.GetValue(_user), parse.GetValue(_registry));
+        link = link with
+        {
+            User = user ?? link.User,
+            Mechanism = parse.GetValue(_mechanism)?.ToUpperInvariant() ?? (user == "" ? "" : link.Mechanism),
+            RegistryUrl = registry ?? link.RegistryUrl,
+            RegistryUser = parse.GetValue(_registryUser) ?? (registry == "" ? "" : link.RegistryUser),
+        };
+        (link, var key) = ApplyTls(parse, link);
+        return (link, new()
+        {
+            ClientKey = key,
+            Password = await ReadPasswordAsync(run, _user, _password, PasswordVariable),
+            RegistryPassword = await ReadPasswordAsync(run, _registryUser, _registryPassword, RegistryPasswordVariable),
+        });
+    }
+
+    private (LinkDefinition Link, string Key) ApplyTls(ParseResult parse, LinkDefinition link)
+    {
+        var files = new TlsFiles(PathOf(_ca), PathOf(_certificate), PathOf(_key), PathOf(_keyPassword));
+        if (string.IsNullOrEmpty(files.CertificateFile) && (files.KeyFile ?? files.PasswordFile) is not null)
+        {
+            throw new UsageException($"{_key.Name} and {_keyPassword.Name} need {_certificate.Name}.");
+        }
+
+        var loaded = files.Load();
+        var usesTls = parse.GetResult(_tls) is { Implicit: false }
+            ? parse.GetValue(_tls)
+            : link.UsesTls || loaded.Authorities is not null || loaded.Identity is not null;
+
+        // The certificates also serve an HTTPS registry.
+        var keepsStored = usesTls || link.RegistryUrl.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
+        X509Certificate2[] chain = loaded.Identity is { } own
+            ? [own.TargetCertificate, .. own.IntermediateCertificates]
+            : [];
+        link = link with
+        {
+            UsesTls = usesTls,
+            CaCertificates = files.CaFile is null && keepsStored
+                ? link.CaCertificates
+                : loaded.Authorities?.ExportCertificatePems() ?? "",
+            ClientCertificate = files.CertificateFile is null && keepsStored
+                ? link.ClientCertificate
+                : new X509Certificate2Collection(chain).ExportCertificatePems(),
+        };
+        return (link, chain is [var leaf, ..] ? ExportKey(leaf, files.KeyFile ?? files.CertificateFile) : "");
+
+        string? PathOf(Option<string?> option) =>
+            parse.GetValue(option) is { Length: > 0 } path ? HomePath.Expand(path) : parse.GetValue(option);
+    }
+
+    private static string ExportKey(X509Certificate2 certificate, string? path)
+    {
+        try
+        {
+            using var key = (AsymmetricAlgorithm?)certificate.GetRSAPrivateKey() ?? certificate.GetECDsaPrivateKey();
+            return key?.ExportPkcs8PrivateKeyPem() ?? throw new IOException($"The key in '{path}' must be RSA or EC.");
+        }
+        catch (CryptographicException error)
+        {
+            throw new IOException($"The key in '{path}' cannot be converted. Give it as an unencrypted PEM.", error);
+        }
+    }
+
+    /// <summary>The variable counts only with the user's option, so that it never changes a link by accident.</summary>
+    private async Task<string> ReadPasswordAsync(
+        AccountRun run, Option<string?> user, Option<string?> file, string variable)
+    {
+        var console = run.Context.Console;
+        if (run.Parse.GetValue(file) is { } path)
+        {
+            using var input = InputFile.Open(path, console);
+            return await PasswordText.ReadAsync(input.Stream, path == "-" ? "standard input" : $"'{path}'", run.Cancel);
+        }
+
+        if (run.Parse.GetValue(user) is not { Length: > 0 } name)
+        {
+            return "";
+        }
+
+        var password = host.Variable(variable) ?? "";
+        if (password.Length == 0 && console.IsInputTerminal)
+        {
+            var prompt = $"Password of {user.Name} {PrintableText.Escape(name)}: ";
+            password = await HiddenInput.AskAsync(console.Error, prompt, run.Cancel);
+        }
+
+        return password.Length > 0
+            ? password
+            : throw new UsageException($"{user.Name} needs a password: give {file.Name} or set {variable}.");
+    }
+
+    private static Option<string?> Text(string name, string helpName, string description) =>
+        new(name) { Description = description, HelpName = helpName };
+}

@@ -1,0 +1,142 @@
+using ClusterLog.Protocol.Links;
+
+namespace ClusterLog.Cli.Output;
+
+/// <summary>A link. Its lag is that of the topics that are not promoted yet.</summary>
+internal sealed record LinkJson(
+    string Name,
+    string Protocol,
+    bool IsPaused,
+    long? LagRecords,
+    double? LagSeconds,
+    IReadOnlyList<MirrorJson> Mirrors,
+    IReadOnlyList<FindingJson> Findings,
+    string State,
+    string? Error,
+    DateTimeOffset? OffsetsCopiedAt,
+    LinkDefinitionJson Definition)
+{
+    public static LinkJson From(LinkDescription link)
+    {
+        var mirrors = link.Mirrors.Select(MirrorJson.From).ToList();
+        var open = mirrors.Where((_, index) => link.Mirrors[index].State != MirrorState.Promoted).ToList();
+        return new(
+            link.Definition.Name,
+            link.Definition.Protocol.ToString().ToLowerInvariant(),
+            link.IsPaused,
+            Sum(open.ConvertAll(static mirror => mirror.LagRecords)),
+            Max(open.ConvertAll(static mirror => mirror.LagSeconds)),
+            mirrors,
+            [.. link.Findings.Select(FindingJson.From)],
+            StateOf(link, open.Count),
+            link.Error.Length > 0 ? link.Error : null,
+            TimeOf(link.OffsetsReadAtMs),
+            LinkDefinitionJson.From(link.Definition));
+    }
+
+    public static long? Sum(List<long?> values) => values.Contains(null) ? null : values.Sum();
+
+    public static double? Max(List<double?> values) => values.Contains(null) ? null : values.Max() ?? 0;
+
+    public static DateTimeOffset? TimeOf(long unixMs) =>
+        unixMs > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(unixMs) : null;
+
+    private static string StateOf(LinkDescription link, int unpromoted) => link switch
+    {
+        { IsEnding: true } when unpromoted == 0 => "promoted",
+        { IsPaused: true } => "paused",
+        { Error.Length: > 0 } => "failing",
+        { IsEnding: true } => "promoting",
+        _ => "copying",
+    };
+}
+
+/// <summary>A topic of a link. A promoted one keeps its positions at the fence.</summary>
+internal sealed record MirrorJson(
+    string Topic,
+    string State,
+    string? StopReason,
+    string Message,
+    long? LagRecords,
+    double? LagSeconds,
+    IReadOnlyList<MirrorPartitionJson> Partitions,
+    bool IsFailover)
+{
+    public static MirrorJson From(MirrorDescription mirror)
+    {
+        var partitions = mirror.Partitions.Select(MirrorPartitionJson.From).ToList();
+        return new(
+            mirror.Topic,
+            mirror.State.ToString().ToLowerInvariant(),
+            mirror.StopReason == MirrorStopReason.None ? null : mirror.StopReason.ToString(),
+            mirror.Message,
+            partitions.Count == 0 ? null : LinkJson.Sum(partitions.ConvertAll(static one => one.LagRecords)),
+            partitions.Count == 0 ? null : LinkJson.Max(partitions.ConvertAll(static one => one.LagSeconds)),
+            partitions,
+            mirror.IsFailover);
+    }
+}
+
+internal sealed record MirrorPartitionJson(
+    int Partition,
+    long? EndOffset,
+    long? SourceEndOffset,
+    long? LagRecords,
+    double? LagSeconds,
+    DateTimeOffset? CaughtUpAt,
+    string? Error)
+{
+    public static MirrorPartitionJson From(MirrorPartition position) => new(
+        position.Partition,
+        position.EndOffset < 0 ? null : position.EndOffset,
+        position.SourceEndOffset < 0 ? null : position.SourceEndOffset,
+        position.LagRecords,
+        position.LagMs < 0 ? null : position.LagMs / 1000.0,
+        LinkJson.TimeOf(position.CaughtUpAtMs),
+        position.Error.Length > 0 ? position.Error : null);
+}
+
+internal sealed record FindingJson(string Severity, string Kind, string Name, string Message)
+{
+    public static FindingJson From(LinkFinding finding) =>
+        new(finding.Severity.ToString().ToLowerInvariant(), finding.Kind, finding.Name, finding.Message);
+}
+
+internal sealed record LinkDefinitionJson(
+    IReadOnlyList<string> Bootstrap,
+    IReadOnlyList<string> Topics,
+    IReadOnlyList<string> ExcludedTopics,
+    IReadOnlyList<string> Groups,
+    IReadOnlyList<string> ExcludedGroups,
+    long BytesPerSecond,
+    int Replicas,
+    bool CopiesAcls,
+    bool CopiesSchemas,
+    bool UsesTls,
+    string User,
+    string Mechanism,
+    string RegistryUrl,
+    string RegistryUser)
+{
+    public static LinkDefinitionJson From(LinkDefinition link) => new(
+        link.Bootstrap,
+        link.Topics,
+        link.ExcludedTopics,
+        link.Groups,
+        link.ExcludedGroups,
+        link.BytesPerSecond,
+        link.Replicas,
+        link.CopiesAcls,
+        link.CopiesSchemas,
+        link.UsesTls,
+        link.User,
+        link.Mechanism,
+        link.RegistryUrl,
+        link.RegistryUser);
+}
+
+internal sealed record LinkListJson(IReadOnlyList<LinkJson> Links);
+
+internal sealed record LinkCheckJson(IReadOnlyList<FindingJson> Findings);
+
+internal sealed record LinkChangedJson(string Action, string Name, IReadOnlyList<FindingJson> Findings);

@@ -1,0 +1,121 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using ClusterLog.Cli.Tests.Support;
+using ClusterLog.Protocol.Links;
+
+namespace ClusterLog.Cli.Tests.Commands;
+
+public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<LinkedClusters>
+{
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Promote_CopiedTopic_BecomesWritable()
+    {
+        await sites.MirrorAsync("move", "--bandwidth 50MiB");
+        await sites.RunAsync("link check move");
+        var again = await sites.JsonAsync("link create move --clusterlog SOURCE --topic x --if-not-exists");
+        Assert.Equal("none", (string?)again["action"]);
+        var link = await sites.JsonAsync("link describe move");
+        Assert.Equal(("clusterlog", 0), ((string?)link["protocol"], (int?)link["lagRecords"]));
+        Assert.Equal("copying", (string?)link["mirrors"]![0]!["state"]);
+        Assert.Equal(2, (int?)link["mirrors"]![0]!["partitions"]![0]!["sourceEndOffset"]);
+        Assert.Matches(@"move +0 +2 +2 +0 ", (await sites.RunAsync("link describe move --partitions")).Output);
+        Assert.Matches(@"move +clusterlog ", (await sites.RunAsync("link list")).Output);
+        await sites.RunAsync("link delete move --yes", ExitCode.Failed);
+        await sites.RunAsync("link promote move", ExitCode.Usage);
+
+        Assert.Equal("promoted", (string?)(await sites.JsonAsync("link promote move --yes"))["mirrors"]![0]!["state"]);
+        await sites.RunAsync("produce move", input: "c\n");
+        await sites.RunAsync("link delete move --yes");
+        Assert.Equal("a\nb\nc\n", (await sites.RunAsync("consume move --from earliest")).Output);
+    }
+
+    [Fact]
+    public async Task Promote_InterruptedWhileItWaits_IsCancelled()
+    {
+        // A local topic that the link selects holds up a promotion of the whole link.
+        await sites.RunAsync("topic create held-local");
+        await sites.RunAsync("topic create held-local -b SOURCE");
+        await sites.MirrorAsync("held");
+        using var stop = new CancellationTokenSource();
+        var promotion = sites.RunAsync("link promote held --yes", ExitCode.Interrupted, stop: stop.Token);
+        await sites.UntilAsync("held", static link => link.Mirrors is [{ State: MirrorState.Promoting }]);
+        await stop.CancelAsync();
+
+        Assert.Contains("The promotion was cancelled", (await promotion).Error, StringComparison.Ordinal);
+        var link = await sites.Client.Admin.Links.DescribeAsync("held", Cancelled);
+        Assert.Equal((MirrorState.Copying, false), (link.Mirrors[0].State, link.IsEnding));
+        var check = await sites.RunAsync("link check held", ExitCode.Failed);
+        Assert.Contains("error: topic held-local: ", check.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Failover_PausedLink_AsksAndReportsTheLoss()
+    {
+        await sites.MirrorAsync("lost");
+        await sites.RunAsync("link pause lost");
+        var refused = await sites.RunAsync("link failover lost", ExitCode.Failed, answer: "n\n");
+        Assert.Contains("MAY BE LOST AFTER", refused.Error, StringComparison.Ordinal);
+        Assert.Equal("copying", (string?)(await sites.JsonAsync("link describe lost"))["mirrors"]![0]!["state"]);
+
+        var report = await sites.RunAsync("link failover lost", answer: "y\n");
+        Assert.Matches(@"lost +0 +2 +0 +20\d\d-", report.Output);
+    }
+
+    [Fact]
+    public async Task Create_SourceIsRefused_CreatesNothing()
+    {
+        var line = $"link create self --clusterlog {sites.Target.Bootstrap[0]} --topic t";
+        Assert.Contains("--no-check", (await sites.RunAsync(line, ExitCode.Failed)).Error, StringComparison.Ordinal);
+        await sites.RunAsync("link describe self", ExitCode.Failed);
+    }
+
+    [Fact]
+    public async Task Alter_SomeOptions_KeepsTheOthers()
+    {
+        await sites.RunAsync(
+            "link create edit --clusterlog SOURCE --topic e1 --topic e2 --exclude-group g --no-acls --no-check "
+            + "--source-user ann --source-password-file -",
+            input: "secret\n");
+        await sites.RunAsync("link alter edit --add-topic e3* --remove-topic e1 --bandwidth 1KiB");
+        await sites.RunAsync("link alter edit --remove-topic e9", ExitCode.Usage);
+
+        var link = (await sites.Client.Admin.Links.DescribeAsync("edit", Cancelled)).Definition;
+        Assert.Equal(["e2", "e3*"], link.Topics);
+        Assert.Equal(["g"], link.ExcludedGroups);
+        Assert.Equal((1024, false, "ann"), (link.BytesPerSecond, link.CopiesAcls, link.User));
+        await sites.RunAsync("link alter edit --acls --source-user  --exclude-group ");
+        link = (await sites.Client.Admin.Links.DescribeAsync("edit", Cancelled)).Definition;
+        Assert.Equal((true, "", 0), (link.CopiesAcls, link.User, link.ExcludedGroups.Count));
+    }
+
+    [Fact]
+    public async Task Create_Pkcs12Identity_IsConvertedToPem()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = new CertificateRequest("CN=link", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
+        var (file, password) = (Path.Combine(sites.Target.Folder, "link.p12"), Path.Combine(sites.Target.Folder, "pw"));
+        await File.WriteAllBytesAsync(file, certificate.Export(X509ContentType.Pkcs12, "secret"), Cancelled);
+        await File.WriteAllTextAsync(password, "secret\n", Cancelled);
+
+        // The broker accepts only the unencrypted PEM key of the certificate.
+        await sites.RunAsync("link create tls --clusterlog SOURCE --topic t --no-check "
+            + $"--source-cert-file {file} --source-tls-password-file {password}");
+        await sites.RunAsync("link pause tls");
+        var link = (await sites.Client.Admin.Links.DescribeAsync("tls", Cancelled)).Definition;
+        Assert.Equal((true, certificate.ExportCertificatePem()), (link.UsesTls, link.ClientCertificate));
+    }
+
+    [Theory]
+    [InlineData("link create a --topic t", "--kafka HOST:PORT")]
+    [InlineData("link create a --kafka SOURCE", "Give --topic")]
+    [InlineData("link create a --kafka SOURCE --clusterlog SOURCE --topic t", "either")]
+    [InlineData("link create a --kafka SOURCE --topic t --source-user u", "CLUSTERLOG_SOURCE_PASSWORD")]
+    [InlineData("link create a --kafka SOURCE --topic t --source-ca-file ", "--source-ca-file needs a value")]
+    [InlineData("link check", "--kafka HOST:PORT")]
+    [InlineData("link alter a", "Give what to change")]
+    public async Task RunAsync_IncompleteLine_IsAUsageError(string line, string expected) =>
+        Assert.Contains(expected, (await sites.RunAsync(line, ExitCode.Usage)).Error, StringComparison.Ordinal);
+}

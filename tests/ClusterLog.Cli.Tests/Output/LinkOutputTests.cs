@@ -1,0 +1,43 @@
+using ClusterLog.Cli.Output;
+using ClusterLog.Cli.Terminal;
+using ClusterLog.Protocol.Links;
+
+namespace ClusterLog.Cli.Tests.Output;
+
+public sealed class LinkOutputTests
+{
+    private static readonly LinkDefinition Definition = new("dr", LinkProtocol.Kafka, ["kafka:9092"], ["*"]);
+    private static readonly MirrorDescription Behind = new("a", MirrorState.Copying, [new(0, 5, 8, 1000, 1500)]);
+    private static readonly MirrorDescription Unknown = new("b", MirrorState.Stopped, [new(0, 4, -1, 0, -1)]);
+
+    [Fact]
+    public void From_Lag_CountsUnpromotedTopicsAndIsUnknownIfOneIs()
+    {
+        var known = LinkJson.From(new(Definition, [Behind, Behind, Unknown with { State = MirrorState.Promoted }], []));
+        var unknown = LinkJson.From(new(Definition, [Behind, Unknown], []));
+        Assert.Equal((6, 1.5), (known.LagRecords, known.LagSeconds));
+        Assert.Equal((null, null), (unknown.LagRecords, unknown.LagSeconds));
+    }
+
+    [Fact]
+    public void Loss_Partitions_ShowOffsetCountAndTime()
+    {
+        var text = LinkText.Loss([MirrorJson.From(Behind), MirrorJson.From(Unknown)], Palette.Plain);
+        Assert.Matches(@"a +0 +5 +3 +1970-01-01T00:00:01.000Z\nb +0 +4 +\? +any time", text);
+        Assert.Contains("Known to be missing: 3 records.", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Describe_ControlCharacters_AreEscaped()
+    {
+        const string Text = "x\e[2J";
+        var link = new LinkDescription(
+            Definition with { Groups = [Text], User = Text },
+            [Behind with { Message = Text }],
+            [new(FindingSeverity.Warning, Text, Text, Text)])
+        {
+            Error = Text,
+        };
+        Assert.DoesNotContain('\e', LinkText.Describe(LinkJson.From(link), showsPartitions: true, Palette.Plain));
+    }
+}
