@@ -182,7 +182,9 @@ internal sealed class DefinitionPlan
     private void Add(CopyDefinitionsCommand change)
     {
         var continuesQueue = change.Entries is [var own] && QueueSelection.IsOfQueue(own.Key.Kind);
-        if (Commands.Count == 0 || _room.Bytes <= 0 || (_room.Changes <= 0 && !continuesQueue))
+        var createsQueue = change.Subscriptions is [var put]
+            && _snapshot.Subscriptions[put.Name].Id == _snapshot.Version;
+        if (Commands.Count == 0 || createsQueue || _room.Bytes <= 0 || (_room.Changes <= 0 && !continuesQueue))
         {
             Commands.Add(_empty);
             _room = (ChangesPerCommand, BytesPerCommand);

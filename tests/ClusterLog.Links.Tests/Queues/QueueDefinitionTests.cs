@@ -29,6 +29,8 @@ public sealed class QueueDefinitionTests(TwoSites sites)
             new[] { gone, again, changed }.Select(one => Source.CreateSubscriptionAsync(one, Name, null, Token)));
         await _scene.LinkAsync();
         await UntilAsync(() => _scene.Copy.Subscriptions.GetValueOrDefault(late)?.Starts is [2]);
+        await UntilAsync(() => _scene.Copy.Topics[Name].Subscriptions.Length == 6);
+        Assert.Equal(6, _scene.Copy.Topics[Name].Subscriptions.DistinctBy(static one => one.Id).Count());
         var first = _scene.Copy.Subscriptions[again].Id;
         Assert.True(QueueRules.OwnsTopic(_scene.Copy, _scene.Copy.Subscriptions[Name]));
 

@@ -46,6 +46,7 @@ public sealed class QueueProgressTests(TwoSites sites)
         await _scene.Source.Admin.CreateTopicAsync(Name, 1, cancellationToken: Token);
         await _scene.Source.Admin.CreateSubscriptionAsync(
             Name, Name, new() { Settings = Settings("order=key") }, Token);
+        await _scene.Source.Admin.CreateSubscriptionAsync($"{Name}-idle", Name, null, Token);
         await _scene.ProduceAsync(Enumerable.Range(0, 4).Select(i => _scene.Record($"{i}") with { Key = new byte[1] }));
         await using (var old = _scene.Source.OpenWorker(Name))
         {
@@ -69,6 +70,8 @@ public sealed class QueueProgressTests(TwoSites sites)
             Assert.Equal(expected, TextOf(Assert.Single(got)));
             await worker.AckAsync(got, Token);
         }
+
+        Assert.Equal(4, (await _scene.Target.Admin.Queues.CountAsync($"{Name}-idle", Token)).Ready);
     }
 
     [Fact]

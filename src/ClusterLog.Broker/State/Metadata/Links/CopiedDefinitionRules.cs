@@ -18,6 +18,7 @@ internal sealed class CopiedDefinitionRules
     private readonly ImmutableSortedDictionary<long, long>.Builder _owned;
     private MetadataSnapshot _snapshot;
     private MetadataResult? _refusal;
+    private bool _hasCreated;
 
     private CopiedDefinitionRules(MetadataSnapshot before, LinkInfo link) =>
         (_snapshot, _link, _owned) = (before, link.Name, link.Definitions.ToBuilder());
@@ -114,6 +115,13 @@ internal sealed class CopiedDefinitionRules
     // Without its dead-letter topic, which may not be mirrored yet. A local one of that name would block the mirror.
     private Applied Create(CopiedSubscription wanted)
     {
+        // A subscription's id is the index of the entry that created it, and must be unique.
+        if (_hasCreated)
+        {
+            return Applied.Refuse(_snapshot, ErrorCode.InvalidArgument, "A command can create only one subscription.");
+        }
+
+        _hasCreated = true;
         var before = _snapshot.Subscriptions.ContainsKey(wanted.Name)
             ? CatalogRules.RemoveOrphans(SubscriptionRules.Delete(_snapshot, new(wanted.Name))).Snapshot
             : _snapshot;

@@ -5,8 +5,8 @@ using ClusterLog.Protocol.Serialization;
 namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>
-/// Makes subscriptions and catalog entries follow a link's source: all or nothing, and safe to repeat. See
-/// <see cref="CopiedDefinitionRules"/>.
+/// Makes subscriptions and catalog entries follow a link's source: all or nothing, and safe to repeat. It creates
+/// at most one subscription. See <see cref="CopiedDefinitionRules"/>.
 /// </summary>
 /// <param name="Promoted">How many of the link's topics were promoted when the command was planned.</param>
 [Command(187, Level = FeatureLevel.Links, Feature = "copying queues and routes")]
