@@ -85,7 +85,8 @@ public sealed class QueueDefinitionTests(TwoSites sites)
         Assert.False(Has(unrelated));
         Assert.Equal("fanout", ExchangeDefinition.Find(_scene.Copy.Catalog, own)!.Type);
         Assert.Superset(
-            new HashSet<string> { inner, outer, $"sns.{Name}" }, RouteGrants.Of(_scene.Copy).SourcesOf(Name).ToHashSet());
+            new HashSet<string> { inner, outer, $"sns.{Name}" },
+            RouteGrants.Of(_scene.Copy).SourcesOf(Name).ToHashSet());
 
         // Declaring a copied route again succeeds.
         await Target.Routes.CreateAsync(copied[4], Token);
