@@ -92,7 +92,7 @@ internal static class LinkText
         }
 
         var stops = mirrors.Where(static mirror => mirror.StopReason is not null).Select(static mirror =>
-            PrintableText.Escape($"Topic {mirror.Topic} had stopped with {mirror.StopReason}. {mirror.Message}") + "\n");
+            PrintableText.Escape($"Topic {mirror.Topic} stopped with {mirror.StopReason}. {mirror.Message}") + "\n");
         return $"{Write(table, palette)}\n{string.Concat(stops)}Known to be missing: "
             + $"{HumanFormat.Count(known, "record")}. Anything that the source accepted after the times above may be "
             + "missing too.\n";

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using ClusterLog.Client;
 
 namespace ClusterLog.Cli.Output;
@@ -19,6 +20,10 @@ internal sealed record QueueSummaryJson(
     IReadOnlyList<string> Unanswered,
     bool IsPaused)
 {
+    /// <summary>Left out unless the queue's topic is a mirror.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? MirrorLink { get; init; }
+
     public static QueueSummaryJson From(QueueSummary queue) => new(
         queue.Name,
         queue.VirtualHost,

@@ -56,12 +56,20 @@ internal sealed record TopicListJson(IReadOnlyList<TopicSummaryJson> Topics)
     public static TopicListJson From(IReadOnlyList<TopicSummary> topics) => new(
         [
             .. topics.Select(topic => new TopicSummaryJson(
-                topic.Name, topic.PartitionCount, topic.ReplicaCount, topic.LeaderlessPartitions)),
+                topic.Name, topic.PartitionCount, topic.ReplicaCount, topic.LeaderlessPartitions)
+            {
+                MirrorLink = topic.MirrorLink,
+            }),
         ]);
 }
 
 /// <summary>A topic in a list.</summary>
-internal sealed record TopicSummaryJson(string Name, int PartitionCount, int ReplicaCount, int LeaderlessPartitions);
+internal sealed record TopicSummaryJson(string Name, int PartitionCount, int ReplicaCount, int LeaderlessPartitions)
+{
+    /// <summary>Left out unless the topic is a mirror.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? MirrorLink { get; init; }
+}
 
 /// <summary>What `topic alter` writes: all settings, as they are now.</summary>
 internal sealed record TopicAlteredJson(string Name, IReadOnlyDictionary<string, string> Config);

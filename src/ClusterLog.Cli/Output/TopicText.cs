@@ -26,6 +26,11 @@ internal static class TopicText
             .Append(": ").Append(HumanFormat.Count(topic.Partitions.Count, "partition"))
             .Append(", ").Append(HumanFormat.Count(topic.ReplicaCount, "replica"))
             .Append(", ").Append(HumanFormat.Count(records, "record")).Append('\n');
+        if (MirrorLinkOf(topic) is { } link)
+        {
+            text.Append(palette.Paint(Tone.Warning, $"Read-only mirror of link {link}")).Append('\n');
+        }
+
         if (topic.Config.Count > 0)
         {
             text.Append(Settings(topic.Config)).Append('\n');
@@ -64,20 +69,28 @@ internal static class TopicText
     public static string List(IReadOnlyList<TopicSummary> topics, Palette palette)
     {
         var text = new StringBuilder();
-        var table = new TextTable("TOPIC", ">PARTITIONS", ">REPLICAS", ">LEADERLESS");
+        string[] mirrorHeader = topics.Any(static topic => topic.MirrorLink is not null) ? ["MIRROR OF LINK"] : [];
+        var table = new TextTable(["TOPIC", ">PARTITIONS", ">REPLICAS", ">LEADERLESS", .. mirrorHeader]);
         foreach (var topic in topics)
         {
             var tone = topic.LeaderlessPartitions == 0 ? Tone.Plain : Tone.Bad;
             table.Add(
+            [
                 topic.Name,
                 Number(topic.PartitionCount),
                 Number(topic.ReplicaCount),
-                new Cell(Number(topic.LeaderlessPartitions), tone));
+                new Cell(Number(topic.LeaderlessPartitions), tone),
+                .. mirrorHeader.Select(_ => new Cell(topic.MirrorLink ?? "-")),
+            ]);
         }
 
         table.AppendTo(text, palette);
         return text.ToString();
     }
+
+    /// <summary>The link that copies a topic; null unless it is a mirror.</summary>
+    public static string? MirrorLinkOf(TopicDescription topic) =>
+        topic.Config.FirstOrDefault(static setting => setting is ("mirror.link", not "")).Value;
 
     /// <summary>A leader, or that there is none.</summary>
     public static Cell Leader(int? broker) =>

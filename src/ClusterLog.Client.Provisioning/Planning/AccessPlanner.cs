@@ -53,9 +53,16 @@ internal sealed class AccessPlanner(Plan plan)
             Declared.Listed.Contains(section) && name.StartsWith(prefix, StringComparison.Ordinal);
 
         // Allow rules go first, for the same reason as above. ACLs do not apply to an admin.
+        var linked = plan.Linked.FindAcls(_acls);
         foreach (var acl in _acls.Where(acl => IsPruned(Sections.Acls, acl.ResourceName))
             .Except(Declared.Acls.Keys).OrderBy(static acl => acl.IsDeny))
         {
+            if (linked.Contains(acl))
+            {
+                plan.Diagnostics.Warn($"kept acl {acl}, because a link may have copied it");
+                continue;
+            }
+
             var step =
                 new Step(Change(ChangeAction.Delete, acl), null, token => Security.RemoveAclsAsync([acl], token));
             Delete(

@@ -14,6 +14,8 @@ internal sealed class Plan(ClusterState state, DeclarationSet declared, ApplyOpt
 
     public DeclarationSet Declared => declared;
 
+    public LinkedResources Linked { get; } = new(state);
+
     public Admin Admin => state.Admin;
 
     public Diagnostics Diagnostics { get; } = new(declared.Diagnostics);

@@ -6,16 +6,19 @@ namespace ClusterLog.Client.Provisioning.Planning;
 
 /// <summary>
 /// Plans the deletion of undeclared routes, queues and topics, in the sections that the files have. It keeps what
-/// ClusterLog made by itself, and what a remaining resource needs.
+/// ClusterLog made by itself, what a link maintains, and what a remaining resource needs.
 /// </summary>
 internal sealed class PrunePlanner(Plan plan, string prefix)
 {
+    private readonly HashSet<RouteDefinition> _linkedRoutes = plan.Linked.FindRoutes();
+
     private ClusterState State => plan.State;
 
     public void AddAll()
     {
         // The ends of declared routes, by stored name.
         var needed = plan.Declared.Routes.Values.SelectMany(static one => EndsOf(one.Route)).ToHashSet();
+        needed.UnionWith(_linkedRoutes.SelectMany(EndsOf));
         needed.UnionWith(new FallbackTargets(plan, IsPruned).Find(needed.Concat(ListRemaining())));
         PruneRoutes(needed);
         var used = PruneQueues(needed);
@@ -23,6 +26,12 @@ internal sealed class PrunePlanner(Plan plan, string prefix)
             && !plan.Declared.Topics.ContainsKey(one.Name) && !State.IsAutomatic(one)
             && !State.IsDeadLetterTopic(one.Name)))
         {
+            if (topic.MirrorLink is { } link)
+            {
+                plan.Diagnostics.Warn($"kept topic {topic.Name}, which is a mirror of link {link}");
+                continue;
+            }
+
             if (IsKafkaToolState(topic.Name))
             {
                 plan.Diagnostics.Warn($"kept topic {topic.Name}, which looks like a Kafka tool's own topic");
@@ -110,10 +119,11 @@ internal sealed class PrunePlanner(Plan plan, string prefix)
             : plan.Admin.Queues.DeleteAsync(queue.Name, cancellationToken);
 
     private bool IsPruned(RouteDefinition route) => !plan.Declared.Routes.ContainsKey(route.Key)
+        && !_linkedRoutes.Contains(route)
         && !State.IsAutomatic(route) && IsPruned(Sections.Of(route), RoutePlanner.StoredNameOf(route));
 
     private bool IsPruned(ListedSubscription queue) => !plan.Declared.Queues.ContainsKey(queue.Name)
-        && !State.IsAutomatic(queue) && IsPruned(Sections.Queues, queue.Name);
+        && !State.IsAutomatic(queue) && !plan.Linked.Has(queue) && IsPruned(Sections.Queues, queue.Name);
 
     private bool IsPruned(string section, string name) =>
         plan.Declared.Listed.Contains(section) && name.StartsWith(prefix, StringComparison.Ordinal);

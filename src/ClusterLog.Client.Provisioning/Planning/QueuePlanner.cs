@@ -160,7 +160,11 @@ internal sealed class QueuePlanner(Plan plan, TopicPlanner topics)
         await plan.CheckEncryptionAsync(queue.Origin, AwsAttributes.OfQueues, changes, cancellationToken)
             .ConfigureAwait(false);
         var altered = Differences.OfSettings(preview);
-        if (altered.Count + changes.Count > 0)
+        if (altered.Count + changes.Count > 0 && plan.Linked.Has(existing))
+        {
+            plan.Diagnostics.Warn(queue.Origin.At, queue.Origin.Say("left unchanged while its topic is a mirror"));
+        }
+        else if (altered.Count + changes.Count > 0)
         {
             var change = new ResourceChange(ChangeAction.Update, Kind, NameOf(queue), [.. changes, .. altered]);
             var isRedirected = altered.Exists(static one => one.Name == SubscriptionSetting.DeadLetterTopic);

@@ -14,6 +14,12 @@ internal sealed class TopicPlanner(Plan plan)
 
     public async Task AddAsync(TopicDeclaration topic, CancellationToken cancellationToken)
     {
+        if (plan.State.Topics.GetValueOrDefault(topic.Name) is { MirrorLink: not null } mirror)
+        {
+            await CompareMirrorAsync(topic, mirror, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
         if (await PreviewAsync(topic, cancellationToken).ConfigureAwait(false) is not { } preview)
         {
             return;
@@ -63,6 +69,19 @@ internal sealed class TopicPlanner(Plan plan)
         ];
         return counts.Where(static one => one.To != 0 && one.To != one.From)
             .Select(static one => new PropertyChange(one.Name, one.From is null ? null : $"{one.From}", $"{one.To}"));
+    }
+
+    /// <summary>A mirror follows its source, so a difference is only a warning.</summary>
+    private async Task CompareMirrorAsync(TopicDeclaration topic, TopicSummary mirror, CancellationToken token)
+    {
+        var request = new PreviewChangeRequest(PreviewKind.Topic, topic.Name, [.. topic.Settings], 0, 0, true);
+        var preview = await plan.PreviewAsync(topic.Origin, topic.SettingsKey, request, token).ConfigureAwait(false);
+        var settings = preview is null ? [] : Differences.OfSettings(preview);
+        if (Counts(topic, mirror).Any() || settings.Exists(change => topic.Settings.ContainsKey(change.Name)))
+        {
+            plan.Diagnostics.Warn(
+                topic.Origin.At, topic.Origin.Say($"left unchanged while it is a mirror of link {mirror.MirrorLink}"));
+        }
     }
 
     private Step? Update(TopicDeclaration topic, TopicSummary existing, PreviewChangeResponse preview)

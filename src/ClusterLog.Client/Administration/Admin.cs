@@ -147,7 +147,10 @@ public sealed partial class Admin
                 topic.Name,
                 topic.Partitions.Count,
                 topic.ReplicaCount,
-                topic.Partitions.Count(partition => partition.LeaderId == 0))),
+                topic.Partitions.Count(partition => partition.LeaderId == 0))
+            {
+                MirrorLink = topic.MirrorLink.Length > 0 ? topic.MirrorLink : null,
+            }),
         ];
     }
 

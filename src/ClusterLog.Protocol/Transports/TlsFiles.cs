@@ -11,6 +11,9 @@ internal sealed record TlsFiles(string? CaFile, string? CertificateFile, string?
     private const int FileBytesMax = 1 << 20;
     private const string PemStart = "-----BEGIN ";
 
+    /// <summary>On Windows and macOS, a key can be exported only if this says so.</summary>
+    public X509KeyStorageFlags KeyStorage { get; init; }
+
     /// <summary>Reads the files. Returns <paramref name="previous"/> if their content is unchanged.</summary>
     /// <exception cref="IOException">A file is unreadable or invalid; the message names it.</exception>
     public TlsSnapshot Load(TlsSnapshot? previous = null)
@@ -91,7 +94,9 @@ internal sealed record TlsFiles(string? CaFile, string? CertificateFile, string?
         var isPkcs12 = key is null && !Decode(certificate).Contains(PemStart, StringComparison.Ordinal);
         try
         {
-            var chain = isPkcs12 ? X509CertificateLoader.LoadPkcs12Collection(certificate, password) : ParseCertificates(CertificateFile, certificate);
+            var chain = isPkcs12
+                ? X509CertificateLoader.LoadPkcs12Collection(certificate, password, KeyStorage)
+                : ParseCertificates(CertificateFile, certificate);
             var leaf = isPkcs12 ? chain.FirstOrDefault(static one => one.HasPrivateKey) : AddKey(chain[0], DecodePem(key ?? certificate), password);
             return SslStreamCertificateContext.Create(leaf ?? throw new IOException($"'{CertificateFile}' holds no private key."), chain, offline: true);
         }
@@ -105,13 +110,15 @@ internal sealed record TlsFiles(string? CaFile, string? CertificateFile, string?
         }
     }
 
-    private static X509Certificate2 AddKey(X509Certificate2 certificate, string key, string? password)
+    private X509Certificate2 AddKey(X509Certificate2 certificate, string key, string? password)
     {
         var pair = key.Contains(PemStart + "ENCRYPTED", StringComparison.Ordinal)
             ? X509Certificate2.CreateFromEncryptedPem(certificate.ExportCertificatePem(), key, password)
             : X509Certificate2.CreateFromPem(certificate.ExportCertificatePem(), key);
 
         // TLS on Windows cannot use an ephemeral key.
-        return OperatingSystem.IsWindows() ? X509CertificateLoader.LoadPkcs12(pair.Export(X509ContentType.Pkcs12), null) : pair;
+        return OperatingSystem.IsWindows()
+            ? X509CertificateLoader.LoadPkcs12(pair.Export(X509ContentType.Pkcs12), null, KeyStorage)
+            : pair;
     }
 }

@@ -64,6 +64,26 @@ public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<Linke
     }
 
     [Fact]
+    public async Task OtherCommands_Mirror_ShowItAndLeaveItAlone()
+    {
+        await sites.MirrorAsync("shown");
+        await sites.RunAsync("subscription create shown-jobs --topic shown");
+        Assert.Matches(@"shown +1 +1 +\d +shown\n", (await sites.RunAsync("topic list")).Output);
+        Assert.Matches("Read-only mirror of link shown", (await sites.RunAsync("topic describe shown")).Output);
+        Assert.Matches(@"shown-jobs \(mirror\)", (await sites.RunAsync("queue list")).Output);
+        Assert.Matches("ReadOnlyMirror", (await sites.RunAsync("produce shown", ExitCode.Failed)).Error);
+        Assert.DoesNotMatch(@"mirror\.link", (await sites.RunAsync("export --only topics --prefix shown")).Output);
+
+        var file = Path.Combine(sites.Target.Folder, "shown.yaml");
+        await File.WriteAllTextAsync(file, "topics: [{name: shown, partitions: 4}]", Cancelled);
+        Assert.Matches("left unchanged", (await sites.RunAsync($"apply --file {file}")).Error);
+        await File.WriteAllTextAsync(file, "topics: []\nqueues: []", Cancelled);
+        var pruned = await sites.RunAsync($"apply --file {file} --prune --prefix shown --yes");
+        Assert.Matches("kept topic shown, which is a mirror", pruned.Error);
+        Assert.Matches("is a mirror of link", (await sites.RunAsync("subscription describe shown-jobs")).Error);
+    }
+
+    [Fact]
     public async Task Create_SourceIsRefused_CreatesNothing()
     {
         var line = $"link create self --clusterlog {sites.Target.Bootstrap[0]} --topic t";

@@ -111,6 +111,7 @@ internal sealed class DiscoveryService(ClientServices services)
         })])
         {
             TopicId = request.Caller.WantsIds ? topic.Id : Guid.Empty,
+            MirrorLink = request.Caller.WantsIds ? topic.Config.MirrorLink : "",
             RecordBytesMax = request.Caller.KnowsLargeRecords && topic.Config.AllowsLargeRecords
                 ? Math.Min(
                     topic.Config.RecordBytesMax(services.Options.Limits),

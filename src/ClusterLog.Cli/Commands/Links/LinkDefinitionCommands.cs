@@ -122,14 +122,16 @@ internal static class LinkDefinitionCommands
         if (findings.Any(static one => one is { Severity: FindingSeverity.Error, Kind: "source" }))
         {
             return await LinkCommand.FailAsync(run, new(
-                "CheckFailed", "The link was not created, because its source cannot be read.", "--no-check overrides."));
+                "CheckFailed", "The source cannot be read, so nothing was created.", "Fix that, or use --no-check."));
         }
 
         var isNew = await Existence.TryAsync(
             () => links.CreateAsync(definition, secrets, run.Cancel), ErrorCode.LinkAlreadyExists, ifNotExists);
         return await run.WriteAsync(
             new LinkChangedJson(isNew ? "created" : "none", name, [.. findings.Select(FindingJson.From)]),
-            isNew ? $"Created link {name}. Watch it: clusterlog link describe {name}\n" : $"Link {name} already exists.\n");
+            isNew
+                ? $"Created link {name}. Watch it: clusterlog link describe {name}\n"
+                : $"Link {name} already exists.\n");
     }
 
     private static async Task<T> WaitAsync<T>(AccountRun run, Task<T> check)

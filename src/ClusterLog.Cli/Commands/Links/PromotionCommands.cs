@@ -106,7 +106,8 @@ internal static class PromotionCommands
         var (run, console) = (promotion.Run, promotion.Run.Context.Console);
         if (!isConfirmed && console.IsInputTerminal)
         {
-            var open = (await promotion.DescribeAsync(run.Cancel)).Where(static one => one.State != MirrorState.Promoted);
+            var selected = await promotion.DescribeAsync(run.Cancel);
+            var open = selected.Where(static one => one.State != MirrorState.Promoted);
             await console.Error.WriteAsync(LinkText.Loss([.. open.Select(MirrorJson.From)], console.ErrorPalette));
         }
 

@@ -94,7 +94,7 @@ internal sealed class SourceOptions(CliHost host)
             throw new UsageException($"{_key.Name} and {_keyPassword.Name} need {_certificate.Name}.");
         }
 
-        var loaded = files.Load();
+        var loaded = (files with { KeyStorage = X509KeyStorageFlags.Exportable }).Load();
         var usesTls = parse.GetResult(_tls) is { Implicit: false }
             ? parse.GetValue(_tls)
             : link.UsesTls || loaded.Authorities is not null || loaded.Identity is not null;

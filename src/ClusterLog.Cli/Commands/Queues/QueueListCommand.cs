@@ -28,7 +28,10 @@ internal static class QueueListCommand
             var only = run.Parse.GetValue(virtualHost);
             var all = await run.Client.Admin.Queues.ListAsync(run.Cancel);
             var queues = all.Where(queue => only is null || queue.VirtualHost == only).ToList();
-            var rows = queues.ConvertAll(QueueSummaryJson.From);
+            var topics = await run.Context.TryLookUpAsync(run.Client.Admin.ListTopicsAsync, run.Cancel);
+            var links = topics.ToDictionary(static topic => topic.Name, static topic => topic.MirrorLink);
+            var rows = queues.ConvertAll(
+                queue => QueueSummaryJson.From(queue) with { MirrorLink = links.GetValueOrDefault(queue.Topic) });
             run.Context.Names.IsVerbatim = true;
             var exitCode = await run.ListAsync(new QueueListJson(rows), Headers, rows.Select(ToRow));
             run.Context.WarnUnanswered(queues.SelectMany(static queue => queue.Unanswered));
@@ -40,7 +43,7 @@ internal static class QueueListCommand
     {
         long?[] counts =
             [queue.Ready, queue.Delayed, queue.Retrying, queue.InFlight, queue.DeadLetters, queue.Consumers];
-        var name = queue.IsPaused ? $"{queue.Name} (paused)" : queue.Name;
+        var name = queue.Name + (queue.IsPaused ? " (paused)" : "") + (queue.MirrorLink is null ? "" : " (mirror)");
         return [name, queue.VirtualHost, queue.Protocol, .. counts.Select(TopicText.Number)];
     }
 }

@@ -33,6 +33,12 @@ internal static class SubscriptionDescribeCommand
             ? CliJson.Write(SubscriptionJson.From(subscription))
             : SubscriptionText.Describe(subscription, context.Console.Palette);
         await context.Console.WriteAsync(text, cancellationToken);
+        var topics = await context.TryLookUpAsync(cluster.ListTopicsAsync, cancellationToken);
+        if (topics.FirstOrDefault(topic => topic.Name == subscription.Topic) is { MirrorLink: { } link })
+        {
+            context.Warn($"Its topic is a mirror of link '{link}', so it delivers nothing until the promotion.");
+        }
+
         context.WarnUnanswered(subscription.Unanswered);
         return ExitCode.Success;
     }

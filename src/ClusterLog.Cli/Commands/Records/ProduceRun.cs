@@ -54,6 +54,14 @@ internal sealed class ProduceRun
     private async Task<int> CheckTopicAsync(ICluster cluster, CancellationToken cancellationToken)
     {
         var topic = await cluster.DescribeTopicAsync(_request.Topic, cancellationToken);
+        if (TopicText.MirrorLinkOf(topic) is { } link)
+        {
+            throw new ClusterLogException(
+                ErrorCode.ReadOnlyMirror,
+                $"Topic '{topic.Name}' is a read-only mirror of link '{link}'. Write to its source, "
+                + $"or run `clusterlog link promote {link}`.");
+        }
+
         if (_request.Template.Partition is { } partition && partition >= topic.Partitions.Count)
         {
             throw new ClusterLogException(

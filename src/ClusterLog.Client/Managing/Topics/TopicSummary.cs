@@ -18,4 +18,7 @@ public sealed record TopicSummary(string Name, int PartitionCount, int ReplicaCo
 
     /// <summary>The sum of <see cref="PartitionDescription.TieredBytes"/>.</summary>
     public long? TieredBytes { get; init; }
+
+    /// <summary>The link that copies it, if it is a read-only mirror; otherwise null.</summary>
+    public string? MirrorLink { get; init; }
 }

@@ -21,4 +21,8 @@ internal sealed partial record MetadataTopic(
     /// <summary>The topic's record size limit if above 1 MiB, else 0. Needs <c>responseBytesMax</c>.</summary>
     [WireOptional]
     public int RecordBytesMax { get; init; }
+
+    /// <summary>The link that copies it, if it is a mirror. Needs <c>wantsIds</c>.</summary>
+    [WireOptional]
+    public string MirrorLink { get; init; } = "";
 }
