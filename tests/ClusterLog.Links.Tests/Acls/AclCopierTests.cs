@@ -20,7 +20,8 @@ public sealed class AclCopierTests(TwoSites sites)
         Assert.Contains(findings, static one => one is { Kind: "user", Name: "User:kept" });
         Assert.Contains(findings, static one => one.Message.Contains("does not enforce", StringComparison.Ordinal));
         var stored = MetadataSnapshotCodec.Decode(MetadataSnapshotCodec.Encode(rig.Snapshot)).Security;
-        Assert.Contains((rig.Link.Id, revoked), stored.CopiedAcls);
+        var restored = new FinishRestoreCommand(1, stored).ApplyTo(MetadataSnapshot.Empty).Snapshot.Security;
+        Assert.Contains((rig.Link.Id, revoked), restored.CopiedAcls);
 
         await sites.Target.Native.Admin.Security.AddAclsAsync([adopted], KafkaCluster.Cancelled);
         Assert.Equal([adopted, earlier, kept, revoked], await CopyAsync(null));
