@@ -59,7 +59,7 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
             track.Written = isFinal || resends ? null : track.Written;
         }
 
-        var (changes, unknown) = await ChooseAsync(round, cancellationToken);
+        var (changes, unknown) = await ChooseAsync(round, isSourceDown: failure is not null, cancellationToken);
         await WriteAsync(round.Link.Id, changes, findings, cancellationToken);
         failure?.Throw();
         if (unknown.Find(partition => round.Final.Contains(partition.Topic)) is ({ } topic, var number))
@@ -154,11 +154,14 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
 
     /// <summary>The offsets that are not written yet, and the partitions whose leader did not answer.</summary>
     private async Task<(List<Change> Changes, List<TopicPartition> Unknown)> ChooseAsync(
-        CopyRound round, CancellationToken cancellationToken)
+        CopyRound round, bool isSourceDown, CancellationToken cancellationToken)
     {
         var snapshot = Services.Metadata.Snapshot;
         var tracks = _tracks.Values.Where(track => round.Topics.Contains(track.Latest.Topic)).ToList();
-        var starts = await ReadStartsAsync(snapshot, tracks, cancellationToken);
+
+        // A start matters while a later offset waits, or may never be read. So idle partitions are not asked.
+        var unsettled = tracks.Where(track => isSourceDown || track.SafeUntilMs is not null);
+        var starts = await ReadStartsAsync(snapshot, unsettled, cancellationToken);
         var (changes, unknown) = (new List<Change>(), new List<TopicPartition>());
         foreach (var track in tracks)
         {
@@ -171,7 +174,7 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
             }
 
             if (!round.Ends.TryGetValue(partition, out var end)
-                || track.Choose((long)topic.CreatedAt.Value, start, end) is not { } offset)
+                || track.Choose((long)topic.CreatedAt.Value, start, end, isSourceDown) is not { } offset)
             {
                 unknown.Add(partition);
             }
@@ -184,12 +187,10 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
         return (changes, unknown);
     }
 
-    // A start matters only while a later offset waits, so idle partitions are not asked.
     private async Task<Dictionary<TopicPartition, long>> ReadStartsAsync(
-        MetadataSnapshot snapshot, List<OffsetTrack> tracks, CancellationToken cancellationToken)
+        MetadataSnapshot snapshot, IEnumerable<OffsetTrack> tracks, CancellationToken cancellationToken)
     {
-        var partitions = tracks.Where(static track => track.SafeUntilMs is not null)
-            .Select(track => snapshot.FindPartition(track.Latest.Topic, track.Latest.Partition))
+        var partitions = tracks.Select(track => snapshot.FindPartition(track.Latest.Topic, track.Latest.Partition))
             .OfType<PartitionInfo>()
             .DistinctBy(static partition => partition.Group)
             .ToList();

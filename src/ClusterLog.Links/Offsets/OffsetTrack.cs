@@ -68,7 +68,8 @@ internal sealed class OffsetTrack
 
     /// <summary>The range for the group's offset here; null if that needs the unknown start.</summary>
     /// <param name="start">The mirror's first offset.</param>
-    public CopiedOffset? Choose(long createdAt, long? start, long end)
+    /// <param name="isSourceDown">If so, the mirror may have followed a trim without the commit before it.</param>
+    public CopiedOffset? Choose(long createdAt, long? start, long end, bool isSourceDown = false)
     {
         if (_safe is null && start is null)
         {
@@ -76,7 +77,8 @@ internal sealed class OffsetTrack
         }
 
         // Below the start, a consumer would fall back to auto.offset.reset, which may skip to the end.
-        var lowest = Math.Min(end, Math.Max(_safe?.Offset ?? 0, Math.Min(start ?? 0, Latest.Offset)));
+        var floor = isSourceDown ? start ?? 0 : Math.Min(start ?? 0, Latest.Offset);
+        var lowest = Math.Min(end, Math.Max(_safe?.Offset ?? 0, floor));
 
         // Until an offset is safe, one that an earlier controller has installed may stay.
         var highest = _safe is null ? Math.Clamp(_lowest, lowest, end) : lowest;

@@ -59,8 +59,8 @@ public sealed partial record LinkDefinition(
     public string User { get; init; } = "";
 
     /// <summary>
-    /// PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. Default: empty, which tries those that the source offers, and PLAIN
-    /// only over TLS.
+    /// PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. Default: empty, for SCRAM-SHA-256. A link from Kafka then tries both
+    /// SCRAM variants, and PLAIN only over TLS.
     /// </summary>
     [WireField]
     public string Mechanism { get; init; } = "";

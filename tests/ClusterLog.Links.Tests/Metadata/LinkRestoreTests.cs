@@ -17,7 +17,9 @@ public sealed class LinkRestoreTests
     public LinkRestoreTests()
     {
         _source.Require(_source.Mirror("a"), _source.Mirror("b"), _source.Mirror("c"));
-        _source.Require(Stop("b", MirrorStopReason.SourceDeleted), Command(LinkAction.Failover), Finish("c", 0));
+        _source.Require(Stop("b", MirrorStopReason.SourceDeleted));
+        _source.Require(Command(LinkAction.Promote) with { Topics = ["a"] });
+        _source.Require(Command(LinkAction.Failover) with { Topics = ["c"] }, Finish("c", 0));
     }
 
     [Fact]
@@ -41,6 +43,18 @@ public sealed class LinkRestoreTests
             note => Assert.Contains("is not continued", note, StringComparison.Ordinal),
             note => Assert.Contains("b:1, which is not in", note, StringComparison.Ordinal));
         _target.Require(Command(LinkAction.Failover), Finish("a", 0));
+    }
+
+    [Fact]
+    public void Restore_OfAFailoverThatHadBegun_CompletesIt()
+    {
+        _source.Require(Command(LinkAction.Failover));
+        var plan = new RestorePlan(1, _source.Snapshot, _source.Link.Mirrors.Keys.ToHashSet(), "", 0);
+
+        Assert.Empty(Start(plan));
+        _target.Require(plan.Finish, Command(LinkAction.Resume));
+
+        Assert.Equal(("a:Fencing b:Fencing c:Promoted", true), (_target.States, _target.Link.IsEnding));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Services.Links;
 using ClusterLog.Kafka.Tests;
 using ClusterLog.Links.Offsets;
 using ClusterLog.Links.Sources;
@@ -49,6 +50,24 @@ public sealed class OffsetCopierTests(TwoSites sites)
 
         await rig.PromoteAsync();
         Assert.Equal(50, await CopyAsync(rig, copier, 60, Always));
+    }
+
+    [Fact]
+    public async Task Copy_SourceLostAfterATrim_RaisesTheOffsetToTheStart()
+    {
+        var rig = await StateRig.StartAsync(sites);
+        var copier = new OffsetCopier(rig.Context, rig);
+        await CopyAsync(rig, copier, 50, Always);
+        var partition = rig.Snapshot.Topics[rig.Topic].Partitions[0];
+        await new MirrorWriter(rig.Services).AppendAsync(partition, new(0, [], rig.End, StartOffset: 60, null));
+
+        rig.Offsets = null;
+
+        await KafkaCluster.UntilAsync(async () =>
+        {
+            await Assert.ThrowsAsync<SourceException>(() => rig.RunAsync(copier, Always));
+            return await ReadAsync(sites.Target, rig.Prefix) == 60;
+        });
     }
 
     [Fact]

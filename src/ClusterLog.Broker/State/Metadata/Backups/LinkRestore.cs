@@ -34,11 +34,11 @@ internal sealed class LinkRestore(RestorePlan plan)
         from link in Links
         where !target.Links.ContainsKey(link.Name)
         let promoted = link.Mirrors.RemoveRange(link.Unpromoted.Select(static mirror => mirror.Topic))
-        let isEnding = link.IsEnding && !link.Unpromoted.Any()
+        let isEnding = link.IsEnding && !link.Unpromoted.Any(static mirror => mirror.IsOpen)
         select new CreateLinkCommand(
             link with { IsPaused = true, IsEnding = isEnding, Mirrors = promoted, LastChangeId = plan.Id });
 
-    /// <summary>Creates a topic, as a mirror if it is to be one. Promotions are not continued.</summary>
+    /// <summary>Creates a topic, as a mirror if it is to be one. A promotion that still waits is cancelled.</summary>
     public MetadataCommand Recreate(CreateTopicCommand topic)
     {
         if (!plan.IsWhole || !plan.Source.Links.TryGetValue(topic.Config.MirrorLink, out var link))
@@ -47,8 +47,14 @@ internal sealed class LinkRestore(RestorePlan plan)
         }
 
         var mirror = link.Mirrors[topic.Name];
-        var state = mirror.StopReason == MirrorStopReason.None ? MirrorState.Copying : MirrorState.Stopped;
-        return new CreateMirrorCommand(link.Id, mirror with { State = state, IsFailover = false }, topic);
+        mirror = mirror.State switch
+        {
+            // The backup read the records after this state, so they may include those of producers.
+            MirrorState.Fencing => mirror with { IsFailover = true },
+            MirrorState.Promoting => mirror with { State = MirrorState.Copying },
+            _ => mirror,
+        };
+        return new CreateMirrorCommand(link.Id, mirror, topic);
     }
 
     /// <summary>What the operator needs to know or do after the restore.</summary>
@@ -61,7 +67,7 @@ internal sealed class LinkRestore(RestorePlan plan)
 
     private static IEnumerable<string> Describe(LinkInfo link, DestinationList? allowed)
     {
-        var mirrors = link.Unpromoted.ToList();
+        var mirrors = link.Unpromoted.Where(static mirror => mirror.IsOpen).ToList();
         if (link.IsEnding && mirrors.Count == 0)
         {
             yield break;
@@ -70,7 +76,7 @@ internal sealed class LinkRestore(RestorePlan plan)
         var count = HumanFormat.Count(mirrors.Count, "read-only mirror topic");
         yield return $"Link '{link.Name}' is paused, with {count}. "
             + "Run 'clusterlog link resume' to continue copying, or 'clusterlog link failover' to admit producers.";
-        if (mirrors.Exists(static mirror => mirror.State is MirrorState.Promoting or MirrorState.Fencing))
+        if (mirrors.Exists(static mirror => mirror.State == MirrorState.Promoting))
         {
             yield return $"The promotion that link '{link.Name}' had begun is not continued. Run it again.";
         }
