@@ -113,7 +113,8 @@ def lag(source: Source, protocol: str) -> bool:
                     break
             consumer.kill()
     source.cli("topic", "delete", topic, "--yes")
-    say(f"{protocol}: lag at 10,000 records/s over 20 ms: median {statistics.median(lags):.3f} s, max {max(lags):.3f} s")
+    median = statistics.median(lags)
+    say(f"{protocol}: lag at 10,000 records/s over 20 ms: median {median:.3f} s, max {max(lags):.3f} s")
     return max(lags) < 1
 
 

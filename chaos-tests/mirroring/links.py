@@ -44,7 +44,8 @@ def require(condition: object, message: str) -> None:
 
 def create_link(source: Site, target: Site, name: str, protocol: str) -> None:
     addresses = source.addresses(WIRE_KAFKA if protocol == "kafka" else WIRE_NATIVE)
-    target.cli("link", "create", name, f"--{protocol}", addresses, "--topic", f"{protocol}.*", "--group", f"{protocol}.*")
+    pattern = f"{protocol}.*"
+    target.cli("link", "create", name, f"--{protocol}", addresses, "--topic", pattern, "--group", pattern)
 
 
 def copy_through_faults(
