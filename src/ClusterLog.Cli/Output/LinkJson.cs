@@ -102,39 +102,6 @@ internal sealed record FindingJson(string Severity, string Kind, string Name, st
         new(finding.Severity.ToString().ToLowerInvariant(), finding.Kind, finding.Name, finding.Message);
 }
 
-internal sealed record LinkDefinitionJson(
-    IReadOnlyList<string> Bootstrap,
-    IReadOnlyList<string> Topics,
-    IReadOnlyList<string> ExcludedTopics,
-    IReadOnlyList<string> Groups,
-    IReadOnlyList<string> ExcludedGroups,
-    long BytesPerSecond,
-    int Replicas,
-    bool CopiesAcls,
-    bool CopiesSchemas,
-    bool UsesTls,
-    string User,
-    string Mechanism,
-    string RegistryUrl,
-    string RegistryUser)
-{
-    public static LinkDefinitionJson From(LinkDefinition link) => new(
-        link.Bootstrap,
-        link.Topics,
-        link.ExcludedTopics,
-        link.Groups,
-        link.ExcludedGroups,
-        link.BytesPerSecond,
-        link.Replicas,
-        link.CopiesAcls,
-        link.CopiesSchemas,
-        link.UsesTls,
-        link.User,
-        link.Mechanism,
-        link.RegistryUrl,
-        link.RegistryUser);
-}
-
 internal sealed record LinkListJson(IReadOnlyList<LinkJson> Links);
 
 internal sealed record LinkCheckJson(IReadOnlyList<FindingJson> Findings);

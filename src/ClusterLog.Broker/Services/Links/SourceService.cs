@@ -98,7 +98,7 @@ internal sealed class SourceService(ClientServices services)
 
     private static void RequireBounded(IReadOnlyList<string> patterns)
     {
-        const int CountMax = DescribeSourceRequest.PatternsMax;
+        const int CountMax = LinkLimits.PatternsMax;
         if (patterns.Count > CountMax || patterns.Any(static pattern => pattern.Length > PatternLengthMax))
         {
             throw new BrokerException(

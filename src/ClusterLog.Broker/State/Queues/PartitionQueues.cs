@@ -69,14 +69,6 @@ internal sealed partial class PartitionQueues
         _notes.Clear();
     }
 
-    /// <inheritdoc cref="QueueTable.Install"/>
-    public void Install(QueueTable copy)
-    {
-        Table.Install(copy, _partition.StartOffset);
-        DropBacklogs();
-        LookSoon();
-    }
-
     /// <summary>A command was committed.</summary>
     public void Apply(LogEntry entry, QueueCommand command)
     {
