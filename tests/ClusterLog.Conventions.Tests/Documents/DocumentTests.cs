@@ -51,7 +51,7 @@ public partial class DocumentTests
         "A document names a member that its type does not have:",
         from document in Document.All
         from member in document.Members()
-        where !DeclaredMembers.MayExist(member.Text)
+        where !DeclaredMembers.MayExist(member.Text) && !IsSetting(member.Text)
         select $"{member.At}: {member.Text}");
 
     [Fact]
@@ -97,4 +97,9 @@ public partial class DocumentTests
 
     [GeneratedRegex(@"\b(?:nuget|npmjs|pypi)\.(?:org|com)\b|(?<![\w./-])/(?:work|root|home)/[\w.-]+")]
     private static partial Regex RegistryOrMachine();
+
+    // A section of the settings may share its name with a type. The page is generated from the code.
+    private static bool IsSetting(string name) => Document.All
+        .Single(static document => document.Path == "docs/reference/settings.md").Lines
+        .Any(line => line.StartsWith($"| `{name}`", StringComparison.Ordinal));
 }
