@@ -35,7 +35,7 @@ public class WireArrayTests
         HoldAppended(new StatusHealth(false, ["r"], 2), plain => plain with { HasNoBackupSchedule = true });
         HoldAppended(
             new MetadataTopic("t", ErrorCode.None, 3, [new(0, 1, 2, [3])]),
-            plain => plain with { CreatedAt = 4, TopicId = id, RecordBytesMax = 5 });
+            plain => plain with { CreatedAt = 4, TopicId = id, RecordBytesMax = 5, MirrorLink = "l" });
         HoldAppended(
             new StatusBroker(1, "h", 2, "p", "q", true),
             plain => plain with { Rack = "r", IsDraining = true });

@@ -37,6 +37,8 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     private PartitionInfo? _partition;
     private PartitionQuestion _question;
     private PartitionRead _read;
+    private HistoryCheck _history;
+    private long _tombstoneHorizon;
     private Exception? _failure;
     private bool _keepsMarkers;
     private bool _needsNative;
@@ -204,6 +206,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
         _batches.Clear();
         (WasRemote, IsTruncated, ConvertedBytesMax) = (false, false, 0);
         (_wanted, _partition, _question, _read, _failure) = (default, null, default, default, null);
+        (_history, _tombstoneHorizon) = (default, 0);
     }
 
     private FetchedPartition Describe(long mark) =>
@@ -215,22 +218,22 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
                 ? _read.StableOffset
                 : null,
             Mark = mark,
-            TombstoneHorizon = _read.TombstoneHorizon,
+            TombstoneHorizon = _tombstoneHorizon,
 
             // Only a recovery can change the history of a tiered topic.
-            History = _read.History == HistoryCheck.Unchecked && _partition!.Config.RemoteStorage
+            History = _history == HistoryCheck.Unchecked && _partition!.Config.RemoteStorage
                 && services.Metadata.Snapshot.Recoveries.IsEmpty
                 ? HistoryCheck.Matches
-                : _read.History,
+                : _history,
         };
 
     private void Read(Shard shard, bool isConfirmed)
     {
         try
         {
-            _read = _isForLink
+            (_read, _history, _tombstoneHorizon) = _isForLink
                 ? _question.ReadForLink(shard, _wanted.Mark, _entries, _held)
-                : _question.ReadOn(shard, _entries, _held);
+                : (_question.ReadOn(shard, _entries, _held), default, 0);
         }
         catch (Exception exception)
         {
@@ -240,7 +243,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
 
         // This error resets a consumer's position, so it must not come from a deposed leader whose log is behind.
         var isBeyond = _read.Code == ErrorCode.OffsetOutOfRange
-            && (_wanted.Offset > _read.HighWatermark || _read.History == HistoryCheck.Differs);
+            && (_wanted.Offset > _read.HighWatermark || _history == HistoryCheck.Differs);
         if (!isConfirmed && isBeyond && shard.Find(_partition!.Group) is { } replica)
         {
             ReadConfirmed(shard, replica);

@@ -87,11 +87,16 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
     }
 
     /// <summary>As <see cref="ReadOn"/>, for a link whose last read ended with this <see cref="HistoryMark"/>.</summary>
-    public PartitionRead ReadForLink(Shard shard, long mark, List<LogEntry> entries, PayloadHold held)
+    /// <returns>
+    /// Also the result of checking the mark, and the offset below which tombstones may have been removed (-1 if the
+    /// topic was never compacted).
+    /// </returns>
+    public (PartitionRead Read, HistoryCheck History, long TombstoneHorizon) ReadForLink(
+        Shard shard, long mark, List<LogEntry> entries, PayloadHold held)
     {
         if (shard.Find(address.Group) is not { IsReadyToServe: true, Machine: Partition partition } replica)
         {
-            return ReadOn(shard, entries, held);
+            return (ReadOn(shard, entries, held), default, 0);
         }
 
         var history = HistoryMark.Check(partition, offset, mark);
@@ -99,14 +104,10 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
             ? PartitionRead.Failed(ErrorCode.OffsetOutOfRange, "", partition.HighWatermark, partition.FirstWorkOffset)
             : ReadOn(shard, entries, held);
         var config = partition.Address.Config;
-        return read with
-        {
-            StableOffset = partition.StableOffset,
-            History = history,
-            TombstoneHorizon = config.MayHaveCompacted
-                ? partition.Tombstones.Horizon.At(replica.Services.Clock.LatestMs, config.TombstoneGraceMs)
-                : -1,
-        };
+        var horizon = config.MayHaveCompacted
+            ? partition.Tombstones.Horizon.At(replica.Services.Clock.LatestMs, config.TombstoneGraceMs)
+            : -1;
+        return (read with { StableOffset = partition.StableOffset }, history, horizon);
     }
 
     private void Wait(Partition partition)

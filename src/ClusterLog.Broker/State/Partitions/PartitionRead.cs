@@ -1,7 +1,6 @@
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Payloads;
@@ -34,12 +33,6 @@ internal readonly record struct PartitionRead(
 
     /// <summary>The broker to read from instead; 0 for none.</summary>
     public int Follower { get; init; }
-
-    /// <summary>For a link: the result of checking its mark.</summary>
-    public HistoryCheck History { get; init; }
-
-    /// <summary>For a link: tombstones below it may have been removed; -1 if the topic was never compacted.</summary>
-    public long TombstoneHorizon { get; init; }
 
     public static PartitionRead Failed(ErrorCode code, string message, long highWatermark = -1, long firstOffset = -1) =>
         new(code, message, highWatermark, firstOffset, [], null, LogIndex.Zero);
