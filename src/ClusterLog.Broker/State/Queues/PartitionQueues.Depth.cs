@@ -38,6 +38,26 @@ internal sealed partial class PartitionQueues
         }
     }
 
+    /// <summary>How many records of a subscription may be under way here.</summary>
+    public QueueLimits LimitsOf(SubscriptionInfo subscription)
+    {
+        var subscriptions = Math.Max(1, _partition.Address.Subscriptions.Length);
+        var share = Math.Max(1, Replica.Services.QueueRecordsMax / subscriptions);
+        return subscription.Settings.InFlightMax switch
+        {
+            0 => new QueueLimits(share),
+            var wanted when Replica.Services.FeatureLevel() >= FeatureLevel.LeasedLimit => new(share, wanted),
+            var wanted => new QueueLimits(Math.Min(wanted, share)),
+        };
+    }
+
+    /// <summary>
+    /// Whether a queue has at most a tenth of its share outstanding: with reasons for all, the state might not fit into
+    /// a frame.
+    /// </summary>
+    public bool HasRoomForReasons(PartitionQueue queue) =>
+        queue.Runs.Records * Table.Count <= Replica.Services.QueueRecordsMax / 10;
+
     /// <summary>
     /// Whether <see cref="DoneTo"/> may be less soon: an entry that has records come again is in the log, and not applied. Nobody need
     /// wait for it any more.

@@ -16,14 +16,6 @@ internal sealed partial class PartitionQueues
     private readonly HashSet<LogIndex> _sortedForDiscards = [];
     private SortingShare _share;
 
-    /// <inheritdoc cref="QueueTable.Install"/>
-    public void Install(QueueTable copy)
-    {
-        Table.Install(copy, _partition.StartOffset);
-        DropBacklogs();
-        LookSoon();
-    }
-
     /// <summary>Whether all replicas know the apply rules of <see cref="FeatureLevel.QueueModel"/>.</summary>
     public bool HasQueueModel => Replica.Services.FeatureLevel() >= FeatureLevel.QueueModel;
 

@@ -1,7 +1,5 @@
 using ClusterLog.Broker.Foundation.Clocks;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
-using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -67,6 +65,14 @@ internal sealed partial class PartitionQueues
         (Table, table.Records) = (table, _partition.Records);
         DropBacklogs();
         _notes.Clear();
+    }
+
+    /// <inheritdoc cref="QueueTable.Install"/>
+    public void Install(QueueTable copy)
+    {
+        Table.Install(copy, _partition.StartOffset);
+        DropBacklogs();
+        LookSoon();
     }
 
     /// <summary>A command was committed.</summary>
@@ -197,21 +203,6 @@ internal sealed partial class PartitionQueues
     public bool IsGone(LogIndex subscription) =>
         subscription <= _partition.Address.SubscriptionsAt
         && _partition.Address.FindSubscription(subscription) is null;
-
-    /// <summary>How many records of a subscription may be under way here.</summary>
-    public QueueLimits LimitsOf(SubscriptionInfo subscription)
-    {
-        var share = Math.Max(1, Replica.Services.QueueRecordsMax / Math.Max(1, _partition.Address.Subscriptions.Length));
-        return subscription.Settings.InFlightMax switch
-        {
-            0 => new QueueLimits(share),
-            var wanted when Replica.Services.FeatureLevel() >= FeatureLevel.LeasedLimit => new QueueLimits(share, wanted),
-            var wanted => new QueueLimits(Math.Min(wanted, share)),
-        };
-    }
-
-    /// <summary>Whether a queue has at most a tenth of its share outstanding: with reasons for all, the state might not fit into a frame.</summary>
-    public bool HasRoomForReasons(PartitionQueue queue) => queue.Runs.Records * Table.Count <= Replica.Services.QueueRecordsMax / 10;
 
     private bool IsServing => _partition.IsServing;
 
