@@ -196,6 +196,12 @@ internal enum Invariant
     /// <summary>Nothing is copied after a mirror's fence, and nothing is produced before all its fences.</summary>
     FencesHold,
 
+    /// <summary>A mirror's queue is where its source's was, never beyond the copy, and stays after the fence.</summary>
+    CopiedProgressSkipsNothing,
+
+    /// <summary>A copied group offset replaces neither a newer copy nor a commit that followed its choice.</summary>
+    CopiedOffsetsKeepTheirOrder,
+
     /// <summary>Once faults have stopped, the logs of a group become equal.</summary>
     Convergence,
 

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Links;
@@ -14,7 +15,8 @@ namespace ClusterLog.Simulation.Mirrors;
 
 /// <summary>
 /// A short world in which a link copies a topic and promotes it under faults, while copiers and producers write all the
-/// time. Checks <see cref="Invariant.MirrorsMatchTheirSource"/> and <see cref="Invariant.FencesHold"/>.
+/// time. Checks <see cref="Invariant.MirrorsMatchTheirSource"/> and <see cref="Invariant.FencesHold"/>. The link
+/// also copies a <see cref="MirroredQueue"/> and a <see cref="MirroredGroup"/>.
 /// </summary>
 internal sealed class MirrorWorkload : IWorkload
 {
@@ -30,6 +32,7 @@ internal sealed class MirrorWorkload : IWorkload
     private readonly SimulatedRandom _random;
     private readonly TransactionCalls _calls;
     private readonly MirroredPartition[] _partitions;
+    private readonly MirroredGroup _group;
     private string? _missing = "the mirror is not created";
 
     private MirrorWorkload(World world)
@@ -37,9 +40,11 @@ internal sealed class MirrorWorkload : IWorkload
         (_world, _random) = (world, ClusterWorkload.RandomOf(world, 0));
         _calls = new(world, _random);
         _partitions = [new(world, _random, index: 0), new(world, _random, index: 1)];
+        _group = new(_calls, _random);
     }
 
-    private bool IsWriting => !_world.IsHealed || !_partitions.All(static one => one.HasProduced);
+    private bool IsWriting =>
+        !_world.IsHealed || !_group.HasCommitted || !_partitions.All(static one => one.HasProduced);
 
     public static SimulationResult Run(ulong seed, TextWriter? text) =>
         TransactionWorkload.RunShortWorld(seed, text, Name, static world => new MirrorWorkload(world));
@@ -50,7 +55,10 @@ internal sealed class MirrorWorkload : IWorkload
         await CommitAsync(new SetFeatureLevelCommand(FeatureLevel.Links));
         await CommitAsync(new CreateLinkCommand(new(LinkId, new("link", LinkProtocol.Kafka, ["source:1"], [Topic]))));
         await CommitAsync(new CreateMirrorCommand(LinkId, new(Topic, Guid.Empty), topic));
-        var writers = Task.WhenAll(_partitions.SelectMany(one => new[] { CopyAsync(one), ProduceAsync(one) }));
+        await CommitAsync(new CreateSubscriptionCommand(Topic, Topic, 1, [], new() { FailuresMax = 0 }));
+        await CommitAsync(new CreateTopicCommand(InternalTopics.Groups, 1, 0, InternalTopics.CreationId, []));
+        var writers = Task.WhenAll(
+            _partitions.SelectMany(one => new[] { CopyAsync(one), ProduceAsync(one) }).Append(CopyOffsetsAsync()));
 
         _missing = "the mirror is not promoted";
         await world.Delay(_random.Between(5, 22) * WorldSettings.Second);
@@ -69,6 +77,10 @@ internal sealed class MirrorWorkload : IWorkload
             if (replica is { IsStopped: false, Machine: Partition partition })
             {
                 _partitions[partition.Address.Partition].Check(partition);
+            }
+            else if (replica is { IsStopped: false, Machine: GroupCoordinator coordinator })
+            {
+                _group.Check(coordinator);
             }
         }
     }
@@ -104,6 +116,20 @@ internal sealed class MirrorWorkload : IWorkload
         {
             await partition.CopyAsync();
             await _calls.PauseAsync(partition.HasProduced ? 3_000 : 600);
+        }
+    }
+
+    private async Task CopyOffsetsAsync()
+    {
+        while (IsWriting)
+        {
+            await _group.CopyAsync();
+            if (!_group.HasCommitted && _partitions.Any(static one => one.HasProduced))
+            {
+                await _group.CommitAsync();
+            }
+
+            await _calls.PauseAsync(1_500);
         }
     }
 

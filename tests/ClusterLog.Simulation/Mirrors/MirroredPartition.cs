@@ -28,6 +28,8 @@ internal sealed class MirroredPartition(World world, SimulatedRandom random, int
 
     public bool HasProduced => _producedByOffset.Count > 0;
 
+    private MirroredQueue Queue => field ??= new(_calls, random, index);
+
     private long NowMs => world.Clock.UtcNow.ToUnixTimeMilliseconds();
 
     /// <summary>Reads the position and sends two appends. The second may arrive without the first.</summary>
@@ -43,6 +45,7 @@ internal sealed class MirroredPartition(World world, SimulatedRandom random, int
             var second = _source.Fetch(first.NextOffset, NowMs);
             _calls.SendLate(Topic, at => AppendAsync(at, random.Chance(500) ? first : second));
             await _calls.SendAsync(Topic, at => Task.WhenAll(AppendAsync(at, first), AppendAsync(at, second)));
+            await Queue.CopyAsync(_source.End, position.End);
         }
     }
 
@@ -83,6 +86,7 @@ internal sealed class MirroredPartition(World world, SimulatedRandom random, int
     /// <summary>Checks a replica's applied state.</summary>
     public void Check(Partition replica)
     {
+        Queue.Check(replica);
         var (position, entry) = (replica.Mirror.Position, replica.Replica.Applied);
         var state = (position, replica.Checksum, replica.Ages.Times?.Marks.Count);
         if (!_stateByEntry.TryAdd(entry, state))

@@ -16,6 +16,8 @@ internal sealed class ModelSource(SimulatedRandom random)
     private long _end = random.Chance(300) ? 5L << 31 : 0;
     private long _start;
 
+    public long End => _end;
+
     /// <summary>The offsets of the records in a range.</summary>
     public IEnumerable<long> OffsetsIn(long first, long end) => _batches
         .SelectMany(static batch => Enumerable.Range(0, (int)(batch.End - batch.First)).Select(i => batch.First + i))
