@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json.Serialization;
 using System.Text.Unicode;
 using ClusterLog.Protocol.Catalog;
 
@@ -8,7 +9,13 @@ internal sealed record QueueChangedJson(string Queue, string Action);
 
 internal sealed record QueuePurgedJson(string Queue, long Purged);
 
-internal sealed record QueueCountJson(string Queue, long Ready, long Delayed, long Retrying, long InFlight, int Consumers);
+internal sealed record QueueCountJson(
+    string Queue, long Ready, long Delayed, long Retrying, long InFlight, int Consumers)
+{
+    /// <summary>Left out unless the queue's topic is a mirror.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? MirrorLink { get; init; }
+}
 
 internal sealed record CatalogListJson(IReadOnlyList<CatalogEntryJson> Entries);
 

@@ -48,7 +48,7 @@ public sealed partial class Admin
     {
         ArgumentException.ThrowIfNullOrEmpty(subscription);
         var waiting = new WaitingLetters(_access, subscription);
-        if (await waiting.FindAsync(cancellationToken).ConfigureAwait(false) is { } topics)
+        if (await waiting.FindAsync(forRemoval: true, cancellationToken).ConfigureAwait(false) is { } topics)
         {
             return await new LetterPurge(waiting, new LetterOriginals(_access, subscription), where, recordsMax)
                 .RunAsync(topics, cancellationToken).ConfigureAwait(false);

@@ -43,7 +43,7 @@ public sealed partial class Admin
     internal async Task<long> CountHeldLettersAsync(string subscription, CancellationToken cancellationToken)
     {
         var waiting = new WaitingLetters(_access, subscription);
-        var topics = await waiting.FindAsync(cancellationToken).ConfigureAwait(false);
+        var topics = await waiting.FindAsync(forRemoval: false, cancellationToken).ConfigureAwait(false);
         return await waiting.CountHeldAsync(topics ?? [], cancellationToken).ConfigureAwait(false);
     }
 }

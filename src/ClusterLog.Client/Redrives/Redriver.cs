@@ -79,7 +79,9 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
     private async Task<ILetterSource> OpenAsync(CancellationToken cancellationToken)
     {
         var waiting = new WaitingLetters(access, subscription);
-        var topics = options.IsMove ? null : await waiting.FindAsync(cancellationToken).ConfigureAwait(false);
+        var topics = options.IsMove
+            ? null
+            : await waiting.FindAsync(forRemoval: true, cancellationToken).ConfigureAwait(false);
         _topics = topics ?? [];
         var opening = topics is null or [{ IsQueue: false, IsBuffer: false }]
             ? LeasingSource.OpenAsync(access, subscription, options, cancellationToken)

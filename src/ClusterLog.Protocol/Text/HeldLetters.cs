@@ -8,4 +8,9 @@ internal static class HeldLetters
         ? string.Empty
         : $"Skipped {HumanFormat.Count(count, "dead letter")} held by a consumer of the dead-letter queue. "
             + "Try again after the lease or visibility timeout has ended.";
+
+    /// <summary>Why a redrive or a purge is refused on a standby.</summary>
+    public static string DescribeMirrored(string queue, string link) =>
+        $"The dead letters of '{queue}' cannot be redriven or purged while link '{link}' mirrors their queue or topic. "
+        + "Do that at the source, or promote the queue and its dead-letter topic first.";
 }

@@ -32,6 +32,12 @@ internal static class RedriveRules
         {
             throw new BrokerException(ErrorCode.UnknownUser, $"{user} needs an account to start a redrive job.");
         }
+
+        if (job.State <= RedriveState.Running && FindMirror(services.Metadata.Snapshot, entry, job) is { } mirror)
+        {
+            throw new BrokerException(
+                ErrorCode.ReadOnlyMirror, HeldLetters.DescribeMirrored(entry.Key.Resource, mirror.Config.MirrorLink));
+        }
     }
 
     /// <summary>The audit detail of a change; null unless it puts a job.</summary>
@@ -60,4 +66,25 @@ internal static class RedriveRules
         && StoredRedrive.Of(catalog.Find(entry.Key)) is { } stored
             ? entry with { Value = (job with { Destination = stored.Destination }).Encode() }
             : entry;
+
+    private static PartitionInfo? FindMirror(MetadataSnapshot snapshot, CatalogEntry entry, StoredRedrive job)
+    {
+        if (snapshot.Subscriptions.GetValueOrDefault(entry.Key.Resource) is not { } queue)
+        {
+            return null;
+        }
+
+        if (!job.IsMove)
+        {
+            return LetterQueues.FindMirror(snapshot, queue);
+        }
+
+        // A move takes from the queue itself, and writes to its destination or to the queues that feed it.
+        var targets = snapshot.Subscriptions.Values.Where(one =>
+            job.Destination.Length > 0 ? one.Name == job.Destination : one.Settings.DeadLetterTopic == queue.Topic);
+        return FirstIfAllMirrors([queue]) ?? FirstIfAllMirrors(targets);
+
+        PartitionInfo? FirstIfAllMirrors(IEnumerable<SubscriptionInfo> queues) => LetterQueues.FirstIfAllMirrors(
+            queues.SelectMany(snapshot.TopicsOf).Select(static topic => topic.Partitions[0]));
+    }
 }

@@ -47,7 +47,8 @@ internal sealed class DeadLetterService(ClientServices services)
                 }
             }
 
-            listed[i] = listed[i] with { Letters = places };
+            var mirror = snapshot.Links.IsEmpty || isList ? null : LetterQueues.FindMirror(snapshot, source);
+            listed[i] = listed[i] with { Letters = places, MirrorLink = mirror?.Config.MirrorLink ?? "" };
         }
 
         var filter = request.Access.Names;

@@ -52,7 +52,8 @@ internal sealed class SettleWork(
         item is { Verb: SettleVerb.Extend } or { Verb: SettleVerb.Release or SettleVerb.Fail, DelayMs: not 0 });
 
     /// <inheritdoc/>
-    public override bool IsAdministrative => items.Any(static item => item.Verb == SettleVerb.Redeliver);
+    public override bool IsAdministrative =>
+        items.Any(static item => item.Verb is SettleVerb.Redeliver or SettleVerb.Drop);
 
     /// <inheritdoc/>
     public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes)

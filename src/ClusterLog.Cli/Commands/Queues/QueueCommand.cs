@@ -60,11 +60,30 @@ internal static class QueueCommand
         {
             var queue = run.Parse.GetRequiredValue(name);
             var (ready, delayed, retrying, inFlight, consumers) = await run.Client.Admin.Queues.CountAsync(queue, run.Cancel);
+            var links = await run.Context.TryLookUpAsync(token => FindLinksAsync(run, queue, token), run.Cancel);
+            var link = links is [var first, ..] ? first : null;
+            if (link is not null)
+            {
+                run.Context.Warn(SubscriptionDescribeCommand.DescribeMirror(link));
+            }
+
             return await run.ListAsync(
-                new QueueCountJson(queue, ready, delayed, retrying, inFlight, consumers),
+                new QueueCountJson(queue, ready, delayed, retrying, inFlight, consumers) { MirrorLink = link },
                 ["READY", "DELAYED", "RETRYING", "IN FLIGHT", "CONSUMERS"],
                 [[$"{ready}", $"{delayed}", $"{retrying}", $"{inFlight}", $"{consumers}"]]);
         });
+    }
+
+    /// <summary>The link that mirrors the queue's topic, if there is one.</summary>
+    private static async Task<IReadOnlyList<string>> FindLinksAsync(
+        AccountRun run, string queue, CancellationToken cancellationToken)
+    {
+        var topics = await run.Client.Admin.ListTopicsAsync(cancellationToken);
+        var mirrors = topics.Where(static topic => topic.MirrorLink is not null).ToList();
+        var name = mirrors.Count == 0
+            ? null
+            : (await run.Client.Admin.DescribeSubscriptionAsync(queue, cancellationToken)).Topic;
+        return [.. mirrors.Where(topic => topic.Name == name).Select(static topic => topic.MirrorLink!)];
     }
 
     private static Command Purge(CliHost host)

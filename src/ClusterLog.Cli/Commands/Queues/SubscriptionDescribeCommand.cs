@@ -25,6 +25,9 @@ internal static class SubscriptionDescribeCommand
         return command;
     }
 
+    public static string DescribeMirror(string link) =>
+        $"Its topic is a mirror of link '{link}', so it delivers nothing until the promotion.";
+
     private static async Task<int> RunAsync(CommandContext context, string name, CancellationToken cancellationToken)
     {
         await using var cluster = context.Connect();
@@ -36,7 +39,7 @@ internal static class SubscriptionDescribeCommand
         var topics = await context.TryLookUpAsync(cluster.ListTopicsAsync, cancellationToken);
         if (topics.FirstOrDefault(topic => topic.Name == subscription.Topic) is { MirrorLink: { } link })
         {
-            context.Warn($"Its topic is a mirror of link '{link}', so it delivers nothing until the promotion.");
+            context.Warn(DescribeMirror(link));
         }
 
         context.WarnUnanswered(subscription.Unanswered);

@@ -4,6 +4,7 @@ using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Queues;
 
@@ -19,10 +20,18 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
     private const int GapOffsetsMax = 1_000;
 
     /// <summary>Where the letters wait. Null without a dead-letter topic, and below feature level 22.</summary>
-    public async Task<IReadOnlyList<LetterTopic>?> FindAsync(CancellationToken cancellationToken)
+    /// <param name="forRemoval">Whether to fail if a link mirrors the letters or their originals.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task<IReadOnlyList<LetterTopic>?> FindAsync(bool forRemoval, CancellationToken cancellationToken)
     {
         var found = await new SubscriptionLookup(access).FindAsync(subscription, cancellationToken)
             .ConfigureAwait(false);
+        if (forRemoval && found.MirrorLink.Length > 0)
+        {
+            throw new ClusterLogException(
+                ErrorCode.ReadOnlyMirror, HeldLetters.DescribeMirrored(subscription, found.MirrorLink));
+        }
+
         return found.Letters.Count == 0
             ? null
             : [.. found.Letters.Select(static place => new LetterTopic(place.Topic, place.IsQueue, place.IsBuffer))];
@@ -80,7 +89,7 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
     public async IAsyncEnumerable<ConsumedRecord> ReadAllAsync(
         string? topic, long offset, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        if (await FindAsync(cancellationToken).ConfigureAwait(false) is not { } topics)
+        if (await FindAsync(forRemoval: false, cancellationToken).ConfigureAwait(false) is not { } topics)
         {
             var leased = new DeadLetterQueue(access, subscription).PeekAsync(cancellationToken);
             await foreach (var letter in leased.ConfigureAwait(false))

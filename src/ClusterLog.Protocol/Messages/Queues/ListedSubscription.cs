@@ -20,4 +20,8 @@ internal sealed partial record ListedSubscription(
     /// <summary>Where its dead letters wait. Empty without a dead-letter topic, and below feature level 22.</summary>
     [WireOptional]
     public IReadOnlyList<LetterPlace> Letters { get; init; } = [];
+
+    /// <summary>The link that mirrors its topics or its dead letters. Set only if the request names it.</summary>
+    [WireOptional]
+    public string MirrorLink { get; init; } = "";
 }

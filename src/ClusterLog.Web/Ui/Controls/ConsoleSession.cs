@@ -77,6 +77,10 @@ internal sealed class ConsoleSession(
     /// <summary>The link that copies a topic, or null. Pass only topics that the user can see.</summary>
     public string? MirrorLinkOf(string topic) => broker.MirrorLinkOf(topic);
 
+    /// <summary>The link that keeps a queue's dead letters from being redriven or purged; null for none.</summary>
+    public string? MirrorLinkOfLetters(SubscriptionDescription queue) =>
+        LinkOfAll(queue.Partitions.Select(static one => one.Topic)) ?? LinkOfAll(queue.LetterTopics);
+
     [JSInvokable]
     public void SetVisible(bool isVisible)
     {
@@ -112,4 +116,7 @@ internal sealed class ConsoleSession(
         _counted?.Dispose();
         (_counted, _isDown) = (null, true);
     }
+
+    private string? LinkOfAll(IEnumerable<string> topics) =>
+        topics.Select(MirrorLinkOf).ToList() is [var first, ..] links && !links.Contains(null) ? first : null;
 }

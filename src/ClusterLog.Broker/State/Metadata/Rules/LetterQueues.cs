@@ -38,6 +38,18 @@ internal static class LetterQueues
     }
 
     /// <summary>
+    /// The mirror that keeps a subscription's letters from being redriven or purged: all of its topics are mirrors, or
+    /// all that hold its letters. Null if there is none.
+    /// </summary>
+    public static PartitionInfo? FindMirror(MetadataSnapshot snapshot, SubscriptionInfo source) =>
+        FirstIfAllMirrors(snapshot.TopicsOf(source).Select(static topic => topic.Partitions[0]))
+        ?? FirstIfAllMirrors(Of(snapshot, source).Where(static one => !one.IsBuffer).Select(one => one.Partition));
+
+    /// <summary>Null if there is no partition, or one that is not a mirror.</summary>
+    public static PartitionInfo? FirstIfAllMirrors(IEnumerable<PartitionInfo> partitions) =>
+        partitions.ToList() is [var first, ..] all && all.TrueForAll(static one => one.Config.IsMirror) ? first : null;
+
+    /// <summary>
     /// Whether a subscription only holds letters on their way to an exchange, and is no user's queue.
     /// </summary>
     public static bool IsBuffer(MetadataSnapshot snapshot, string subscription) =>
