@@ -4,6 +4,7 @@ using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Checking;
 using ClusterLog.Links.Control;
+using ClusterLog.Links.Local;
 using ClusterLog.Links.Sources;
 using ClusterLog.Links.Status;
 using ClusterLog.Protocol.Links;
@@ -55,6 +56,11 @@ internal sealed class LinkEngine : ILinkEngine
     public ValueTask<ReadOnlyMemory<byte>> AnswerAsync(
         ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
     {
+        if (PeerMessage.Decode<LeaderRequest>(request, LinkHost.LeaderKind) is { } question)
+        {
+            return new LocalLeaders(_environment.Services).AnswerAsync(question);
+        }
+
         var asked = PeerMessage.Decode<StatusRequest>(request, LinkHost.Kind);
         return new(PeerMessage.Encode(asked is null ? StatusResponse.Empty : Answer(asked)));
     }

@@ -23,6 +23,7 @@ internal sealed class RunningLink : IAsyncDisposable
     private readonly ILinkSource? _source;
     private readonly LinkCopier _copier;
     private readonly ProgressCopier? _progress;
+    private readonly ProgressErrors _progressErrors;
     private volatile LinkController? _controller;
 
     public RunningLink(LinkInfo link, LinkEnvironment environment, StatusCollector status)
@@ -35,9 +36,11 @@ internal sealed class RunningLink : IAsyncDisposable
 
         _source = _context is null ? null : LinkParts.OpenSource(_context);
         _copier = new(link, _source, environment.Services, environment.Loggers);
+        _progressErrors = new(link.Name, environment.Time, environment.Logger);
         if (_source is NativeSource native)
         {
-            _progress = new(link, native, environment.Services, () => _copier.LinkCaughtUpAtMs, environment.Logger);
+            var (services, interval) = (environment.Services, environment.Timings.Progress);
+            _progress = new(link, native, services, () => _copier.LinkCaughtUpAtMs, interval, _progressErrors);
             _copier.BeforeFence = _progress.CopyFinalAsync;
         }
     }
@@ -67,7 +70,8 @@ internal sealed class RunningLink : IAsyncDisposable
             _copier.BytesPerSecondShare = request.BytesPerSecond;
         }
 
-        return StatusResponse.Of(_copier.Report(), request.WantsController ? _controller?.Report() : null);
+        var controller = request.WantsController ? _controller?.Report() : null;
+        return StatusResponse.Of(_copier.Report(), controller, _progressErrors.Of);
     }
 
     public async ValueTask DisposeAsync()

@@ -22,8 +22,9 @@ public class Site : KafkaCluster
         Discovery = TimeSpan.FromMilliseconds(150),
         Absence = TimeSpan.FromMilliseconds(300),
         Quiet = TimeSpan.FromMilliseconds(150),
+        Progress = TimeSpan.FromMilliseconds(300),
         LastRead = TimeSpan.FromSeconds(30),
-        RoundIntervalMax = TimeSpan.FromMilliseconds(500),
+        RoundIntervalMax = TimeSpan.FromMilliseconds(300),
     };
 
     /// <summary>The newest metadata of any broker.</summary>

@@ -105,5 +105,14 @@ internal sealed class StateRig(Site site) : ILinkSource
         await new LinkStore(Services).FinishPromotionAsync(Link, Topic, [new(0, 0, 0, 0, 0)], Cancelled);
     }
 
-    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    /// <summary>Deletes the link and its mirror, so that they cost the other tests nothing.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (Link.Unpromoted.Any())
+        {
+            await site.Native.Admin.DeleteTopicAsync(Topic, Cancelled);
+        }
+
+        await site.Native.Admin.Links.DeleteAsync(Name, Cancelled);
+    }
 }

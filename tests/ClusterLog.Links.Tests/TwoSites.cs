@@ -2,6 +2,9 @@ using ClusterLog.Links.Tests;
 
 [assembly: AssemblyFixture(typeof(TwoSites))]
 
+// Most tests wait for the rounds of a link.
+[assembly: CollectionBehavior(MaxParallelThreads = 8)]
+
 namespace ClusterLog.Links.Tests;
 
 /// <summary>A source and a target that the assembly's tests share. Each test uses names of its own.</summary>

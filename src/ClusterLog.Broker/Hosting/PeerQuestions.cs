@@ -94,7 +94,7 @@ internal sealed class PeerQuestions(
             OffsetCopyLink.Kind when reader.Ok && OffsetCopies is not null => OffsetCopies.AnswerAsync(request),
             MasterKeySurvey.Kind when reader.Ok && MasterKeys is not null => ValueTask.FromResult(MasterKeys.Answer()),
             ShareLeaders.Kind when reader.Ok && Shares is not null => Shares.AnswerAsync(request),
-            LinkHost.Kind when reader.Ok && Links is { IsAvailable: true } =>
+            LinkHost.Kind or LinkHost.LeaderKind when reader.Ok && Links is { IsAvailable: true } =>
                 Links.Engine.AnswerAsync(request, cancellationToken),
             QuorumQuestion.Kind when reader.Ok && shards is not null => QuorumQuestion.AnswerAsync(shards),
             _ => metadata.OnRequestAsync(peer, request, cancellationToken),

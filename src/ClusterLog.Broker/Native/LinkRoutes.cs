@@ -17,7 +17,8 @@ internal static class LinkRoutes
         ApiRoute.Command<AlterLinkRequest, AlterLinkResponse>(async (request, body) =>
         {
             await Task.Yield();
-            await links.AlterAsync(request, body.ChangeId, body.Definition, body.Secrets, body.TimeoutMs);
+            await links.AlterAsync(
+                request, body.ChangeId, body.Definition, body.Secrets, body.NextRevision, body.TimeoutMs);
         }),
         ApiRoute.Async<CheckLinkRequest>(async (request, body) =>
         {

@@ -17,6 +17,9 @@ internal sealed class LinkHost(ClientServices services, ILoggerFactory loggers, 
     /// <summary>The first field of a peer request for <see cref="ILinkEngine.AnswerAsync"/>.</summary>
     public const int Kind = 104;
 
+    /// <summary>The same for a request to the leader of one partition or coordinator.</summary>
+    public const int LeaderKind = 106;
+
     private static readonly TimeSpan CatchUpPollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _lock = new();

@@ -33,6 +33,7 @@ public sealed class LinkAdmin
     }
 
     /// <summary>Replaces a link's definition. Mirrors that the new filter leaves out are still copied.</summary>
+    /// <remarks>To change only a part of it, use <see cref="UpdateAsync"/>.</remarks>
     /// <param name="definition">It must have the link's name and protocol.</param>
     /// <param name="secrets">
     /// Null or empty fields keep the stored secrets. A secret must be given again if its addresses or user change, or
@@ -45,6 +46,38 @@ public sealed class LinkAdmin
         ArgumentNullException.ThrowIfNull(definition);
         return CallAsync<AlterLinkRequest, AlterLinkResponse>(
             new(NewId(), definition, secrets ?? new(), _access.BrokerTimeoutMs), cancellationToken);
+    }
+
+    /// <summary>Changes part of a link's definition, without overwriting a concurrent change.</summary>
+    /// <param name="name">The link's name.</param>
+    /// <param name="change">Gets the stored definition. It is called again if another change comes first.</param>
+    /// <param name="secrets">See <see cref="AlterAsync"/>.</param>
+    /// <param name="cancellationToken">Stops the wait; the link may still be altered.</param>
+    public async Task UpdateAsync(
+        string name,
+        Func<LinkDefinition, LinkDefinition> change,
+        LinkSecrets? secrets = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        var started = _access.Time.GetTimestamp();
+        while (true)
+        {
+            var link = await DescribeAsync(name, cancellationToken).ConfigureAwait(false);
+            var definition = change(link.Definition) with { Name = name };
+            var request = new AlterLinkRequest(NewId(), definition, secrets ?? new(), _access.BrokerTimeoutMs);
+            try
+            {
+                await CallAsync<AlterLinkRequest, AlterLinkResponse>(
+                    request with { NextRevision = link.Revision + 1 }, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+            catch (ClusterLogException error) when (error.Code == ErrorCode.InvalidLinkState
+                && _access.Time.GetElapsedTime(started) < _access.Options.RequestTimeout)
+            {
+                await Task.Delay(PollIntervalMin, _access.Time, cancellationToken).ConfigureAwait(false);
+            }
+        }
     }
 
     /// <summary>Describes all links, in the order of their names.</summary>

@@ -2,7 +2,10 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Links.Local;
+using ClusterLog.Links.Native;
 using ClusterLog.Links.Rounds;
+using ClusterLog.Links.Schemas;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
@@ -76,24 +79,43 @@ internal sealed class AclCopier(SourceContext context, ILinkSource source) : ISt
 
         // The round's link may lack mirrors that were created since, which would then count as local topics.
         var snapshot = Services.Metadata.Snapshot;
-        link = snapshot.Links.Values.FirstOrDefault(one => one.Id == link.Id) ?? link;
+        link = LinkRules.Find(snapshot, link.Id) ?? link;
         var topics = link.Mirrors.Values.ToLookup(static one => one.State == MirrorState.Promoted, one => one.Topic);
         var mirrors = topics[false].Concat(planned).ToHashSet();
-        var resources = new LinkResources(snapshot, context.Definition, mirrors, new HashSet<string>());
-        var plan = new AclPlan(acls, resources, OwnedBy(snapshot, link), [.. topics[true]]);
-        if (plan.NeedsGroups && mirrors.Count > 0)
+        var (types, leaders) = (acls.Select(static acl => acl.ResourceType).ToHashSet(), new LocalLeaders(Services));
+        var hasGroups = types.Contains(AclResourceType.Group);
+        var offsets = hasGroups && mirrors.Count > 0 ? await source.ReadOffsetsAsync(mirrors, [], token) : [];
+        var resources = new LinkResources(snapshot, link, mirrors)
         {
-            var offsets = await source.ReadOffsetsAsync(mirrors, [], token);
-            resources = resources with { Groups = offsets.Select(static offset => offset.Group).ToHashSet() };
-            plan = new(acls, resources, OwnedBy(snapshot, link), [.. topics[true]]);
-        }
-
+            SourceGroups = [.. offsets.Select(static offset => offset.Group).Distinct()],
+            SourceSubjects = types.Contains(AclResourceType.Subject) ? await ListSubjectsAsync(token) : [],
+            LocalGroups = hasGroups ? await leaders.ListGroupsAsync(link.Id, token) : [],
+            LocalTransactionalIds =
+                types.Contains(AclResourceType.TransactionalId) ? await leaders.ListTransactionalIdsAsync(token) : [],
+        };
+        var plan = new AclPlan(acls, resources, OwnedBy(snapshot, link), [.. topics[true]]);
         foreach (var finding in plan.Findings.Concat(FindUnusable(snapshot, plan)))
         {
             findings.Add(finding);
         }
 
         return plan;
+    }
+
+    // Only ClusterLog has ACLs on subjects.
+    private async Task<IReadOnlyList<string>> ListSubjectsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return context.Definition.CopiesSchemas && source is NativeSource native
+                ? await new NativeRegistry(() => native.Client.Admin.Schemas).ListSubjectsAsync(cancellationToken)
+                : [];
+        }
+        catch (UnauthorizedAccessException)
+        {
+            // The link then copies no subjects, and the schema copier reports it.
+            return [];
+        }
     }
 
     private IEnumerable<LinkFinding> FindUnusable(MetadataSnapshot snapshot, AclPlan plan)

@@ -15,6 +15,9 @@ internal sealed class AclPlan
     private readonly IReadOnlySet<AclEntry> _owned;
     private readonly IReadOnlyList<string> _promoted;
 
+    // The principals with rules on promoted topics. Their applications run here, and may create resources.
+    private readonly HashSet<string> _moved;
+
     /// <param name="owned">The ACLs that the link has added.</param>
     /// <param name="promoted">The link's promoted topics, whose rights no longer follow the source.</param>
     public AclPlan(
@@ -24,6 +27,7 @@ internal sealed class AclPlan
         IReadOnlyList<string> promoted)
     {
         (_owned, _promoted) = (owned, promoted);
+        _moved = [.. owned.Where(acl => PromotedIn(acl, NameScope.Of(acl)).Any()).Select(static acl => acl.Principal)];
         _names = resources.Sort([.. resources.Snapshot.Security.Acls.Entries.Except(source).Except(owned)]);
         foreach (var allow in source.Where(static acl => !acl.IsDeny))
         {
@@ -44,9 +48,6 @@ internal sealed class AclPlan
 
     public List<LinkFinding> Findings { get; } = [];
 
-    /// <summary>Whether a rule for groups has to be written out for each group.</summary>
-    public bool NeedsGroups { get; private set; }
-
     private static string? Validate(AclEntry acl) =>
         SecurityValidation.Check(new SecurityChange(SecurityAction.AddAcls) { Acls = [acl] });
 
@@ -61,7 +62,9 @@ internal sealed class AclPlan
         Add(allow, Narrow(allow, out var isPartial));
         if (isPartial)
         {
-            Warn(allow, "covers only the resources that the link copies, because it would also reach others here.");
+            Warn(allow, NameScope.Of(allow).IsPrefix
+                ? "covers only the resources that the link copies, because it would also reach others here."
+                : "is not copied, because its resource is this cluster's own. Add it yourself if it is needed.");
         }
     }
 
@@ -108,18 +111,16 @@ internal sealed class AclPlan
             return [NameScope.Of(acl)];
         }
 
-        var scopes = names.Narrow(NameScope.Of(acl), scope => _owned.Contains(scope.ApplyTo(acl)), out isPartial);
-        NeedsGroups |= isPartial && acl.ResourceType == AclResourceType.Group;
-        return scopes;
+        return names.Narrow(NameScope.Of(acl), Stays, out isPartial);
+
+        bool Stays(NameScope scope) => _owned.Contains(scope.ApplyTo(acl))
+            && (_moved.Contains(acl.Principal) || !names.Foreign.Any(scope.Covers));
     }
 
     // An application that has moved here keeps its rights when they are cleaned up at the source.
     private void KeepPromoted()
     {
-        var moved = _owned.Where(acl => PromotedIn(acl, NameScope.Of(acl)).Any())
-            .Select(static acl => acl.Principal)
-            .ToHashSet();
-        foreach (var acl in _owned.Except(Wanted).Where(acl => moved.Contains(acl.Principal)).ToList())
+        foreach (var acl in _owned.Except(Wanted).Where(acl => _moved.Contains(acl.Principal)).ToList())
         {
             Wanted.UnionWith(acl.ResourceType == AclResourceType.Topic
                 ? PromotedIn(acl, NameScope.Of(acl)).Select(topic => NameScope.Of(topic).ApplyTo(acl))

@@ -11,23 +11,29 @@ internal sealed class LinkedNames(IReadOnlyList<string> included, IReadOnlyList<
     /// <summary>The names that the link copies now.</summary>
     public IReadOnlySet<string> Copied { get; init; } = new HashSet<string>();
 
-    /// <summary>The names of resources that exist here and are not the link's.</summary>
+    /// <summary>The names of resources that exist here and are not the link's. No new rule covers one.</summary>
     public IReadOnlySet<string> Local { get; init; } = new HashSet<string>();
 
-    /// <summary>Scopes that may hold such resources. No new rule covers one of them as a whole.</summary>
+    /// <summary>
+    /// Those of <see cref="Local"/> that belong to other applications, so that a rule which covers one is taken back.
+    /// The rest comes from clients of the link's topics, which must not lose their rights by using them.
+    /// </summary>
+    public IReadOnlySet<string> Foreign { get; init; } = new HashSet<string>();
+
+    /// <summary>Scopes that may hold local resources. No new rule covers one of them as a whole.</summary>
     public IReadOnlyList<NameScope> Reserved { get; init; } = [];
 
     /// <summary>The parts of a scope that the link may have rules for.</summary>
-    /// <param name="isPresent">
-    /// Whether the link already has the rule for a prefix. It then stays, also for what is created here under it.
-    /// </param>
-    /// <param name="isPartial">Whether names that the link may copy later are left out.</param>
-    public List<NameScope> Narrow(NameScope scope, Func<NameScope, bool> isPresent, out bool isPartial)
+    /// <param name="stays">Whether the link has the rule for a scope already, and may keep it.</param>
+    /// <param name="isPartial">Whether names that the link's filter selects are left out.</param>
+    public List<NameScope> Narrow(NameScope scope, Func<NameScope, bool> stays, out bool isPartial)
     {
         isPartial = false;
         if (!scope.IsPrefix)
         {
-            var isLinked = Copied.Contains(scope.Text) || (_filter.Matches(scope.Text) && !Local.Contains(scope.Text));
+            var isSelected = _filter.Matches(scope.Text);
+            var isLinked = Copied.Contains(scope.Text) || (Local.Contains(scope.Text) ? stays(scope) : isSelected);
+            isPartial = isSelected && !isLinked;
             return isLinked ? [scope] : [];
         }
 
@@ -41,9 +47,9 @@ internal sealed class LinkedNames(IReadOnlyList<string> included, IReadOnlyList<
 
             if (!part.IsPrefix)
             {
-                parts.AddRange(Narrow(part, isPresent, out _));
+                parts.AddRange(Narrow(part, stays, out _));
             }
-            else if (isExact && !IsExcluded(part) && (isPresent(part) || IsFree(part)))
+            else if (isExact && !IsExcluded(part) && (stays(part) || IsFree(part)))
             {
                 parts.Add(part);
             }
@@ -54,7 +60,8 @@ internal sealed class LinkedNames(IReadOnlyList<string> included, IReadOnlyList<
         }
 
         // A rule for a group that is named "*" would cover all groups.
-        var rest = Copied.Where(name => name != "*" && scope.Covers(name) && !parts.Exists(part => part.Covers(name)));
+        var rest = Copied.Concat(Local.Where(name => scope.Covers(name) && stays(NameScope.Of(name))))
+            .Where(name => name != "*" && scope.Covers(name) && !parts.Exists(part => part.Covers(name)));
         return [.. parts, .. rest.Select(NameScope.Of)];
     }
 

@@ -11,7 +11,7 @@ namespace ClusterLog.Links.Checking;
 /// <summary>Reports what a link would not carry over. It opens its own connections, and changes nothing.</summary>
 internal sealed class LinkCheck(SourceContext context, LinkInfo? existing, ILinkSource source)
 {
-    /// <summary>Two steps follow each other, and both must fit the limit of the whole check.</summary>
+    /// <summary>Two steps read the source in turn, and both must fit the limit of the whole check.</summary>
     private static readonly TimeSpan StepTimeout = LinkLimits.CheckTimeout * 0.45;
 
     public async Task<IReadOnlyList<LinkFinding>> RunAsync(
@@ -34,6 +34,7 @@ internal sealed class LinkCheck(SourceContext context, LinkInfo? existing, ILink
         }
 
         var target = new TargetCheck(context, existing, cluster);
+        var local = await RunStepAsync("topic", "local topics", target.CheckLocalTopicsAsync, cancellationToken);
         var probe = new ReadProbe(source, context.Services.Time, target.Copied);
         var steps = await Task.WhenAll(
         [
@@ -49,7 +50,8 @@ internal sealed class LinkCheck(SourceContext context, LinkInfo? existing, ILink
                 (found, token) => kind.Copier.CheckAsync(cluster, existing, found, token),
                 cancellationToken)),
         ]);
-        return [.. target.Find().Concat(cluster.Findings).Concat(steps.SelectMany(static found => found)).Distinct()];
+        var findings = local.Concat(target.Find()).Concat(cluster.Findings);
+        return [.. findings.Concat(steps.SelectMany(static found => found)).Distinct()];
     }
 
     private async Task<IReadOnlyList<LinkFinding>> RunStepAsync(

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Control;
@@ -16,6 +17,7 @@ internal sealed class TargetCheck
     private readonly SourceCluster _cluster;
     private readonly MetadataSnapshot _snapshot;
     private readonly List<LinkFinding> _obstacles = [];
+    private readonly List<SourceTopic> _existingHere = [];
 
     public TargetCheck(SourceContext context, LinkInfo? existing, SourceCluster cluster)
     {
@@ -29,6 +31,10 @@ internal sealed class TargetCheck
             {
                 _obstacles.Add(obstacle);
             }
+            else if (mirror is null && _snapshot.Topics.ContainsKey(topic.Name))
+            {
+                _existingHere.Add(topic);
+            }
             else if (mirror is null || mirror.IsOpen)
             {
                 Copied.Add(topic);
@@ -36,8 +42,28 @@ internal sealed class TargetCheck
         }
     }
 
-    /// <summary>The topics that have an open mirror, or whose name is free.</summary>
+    /// <summary>The topics that have an open mirror, or can get one.</summary>
     public List<SourceTopic> Copied { get; } = [];
+
+    /// <summary>Reports the local topics that have a source topic's name, and adds the unused ones to Copied.</summary>
+    public async Task CheckLocalTopicsAsync(ICollection<LinkFinding> findings, CancellationToken cancellationToken)
+    {
+        const string Adopted = "This cluster has an unused topic with this name. The link makes it a read-only mirror.";
+        foreach (var topic in _existingHere)
+        {
+            try
+            {
+                var adoption = new TopicAdoption(_context.Services, topic, _snapshot.Topics[topic.Name]);
+                await adoption.CheckAsync(cancellationToken);
+                findings.Add(new(FindingSeverity.Warning, "topic", topic.Name, Adopted));
+                Copied.Add(topic);
+            }
+            catch (BrokerException error)
+            {
+                findings.Add(Error(topic.Name, $"It is not copied. {error.Message}"));
+            }
+        }
+    }
 
     public IEnumerable<LinkFinding> Find() =>
         [.. FindUnmatched(), .. _obstacles, .. FindStopped(), .. FindExcess(), .. FindTenantExcess()];

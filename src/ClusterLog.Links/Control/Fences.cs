@@ -99,8 +99,9 @@ internal sealed class Fences(ControlledLink link, LinkProgress progress, StateRo
     private static IEnumerable<MirrorPartition> PositionsOf(
         TopicInfo topic, LinkStatus status, IReadOnlyDictionary<TopicPartition, SourceRange>? ranges)
     {
-        foreach (var position in topic.Partitions.Select(status.PositionOf))
+        foreach (var partition in topic.Partitions)
         {
+            var position = status.PositionOf(partition) with { Error = status.ProgressErrorOf(partition) };
             if (ranges is null || !ranges.TryGetValue(new(topic.Name, position.Partition), out var range))
             {
                 yield return position;

@@ -24,6 +24,9 @@ internal sealed record LinkTimings
     /// <summary>How long a topic's first copy may hold back the consumer progress of the whole link.</summary>
     public TimeSpan FirstCopy { get; init; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>The time between two reads of a partition's queue progress.</summary>
+    public TimeSpan Progress { get; init; } = TimeSpan.FromSeconds(2);
+
     /// <summary>The longest round of one state copier.</summary>
     public TimeSpan Round { get; init; } = TimeSpan.FromMinutes(2);
 

@@ -12,7 +12,7 @@ internal sealed class MirrorTopics(ControlledLink link)
     /// <summary>A refused command can still add to the metadata log, so it is not repeated every round.</summary>
     private static readonly TimeSpan RefusalLifetime = TimeSpan.FromSeconds(15);
 
-    private readonly ConcurrentDictionary<string, (SourceTopic Topic, long At, LinkFinding Finding)> _refusals = [];
+    private readonly ConcurrentDictionary<string, Refusal> _refusals = [];
 
     /// <summary>Returns what could not be done. Throws a failure that a retry may cure.</summary>
     public async Task<IReadOnlyList<LinkFinding>> FollowAsync(
@@ -52,6 +52,12 @@ internal sealed class MirrorTopics(ControlledLink link)
             return false;
         }
 
+        if (MirrorPlan.IsMirrorOfThisCluster(topic, view.Snapshot))
+        {
+            const string Message = "It is a mirror on both sites. Fail it over on the site that is to write to it.";
+            findings.Enqueue(new(FindingSeverity.Error, "topic", topic.Name, Message));
+        }
+
         var local = view.Snapshot.Topics[topic.Name];
         return topic.Partitions > local.Partitions.Length
             || (topic.Config is { } config && MirrorSettings.Merge(config, local.Config) != local.Config);
@@ -59,14 +65,15 @@ internal sealed class MirrorTopics(ControlledLink link)
 
     private async Task ChangeAsync(SourceTopic topic, ConcurrentQueue<LinkFinding> findings, CancellationToken token)
     {
-        if (_refusals.TryGetValue(topic.Name, out var refusal) && refusal.Topic == topic)
+        var (info, snapshot) = link.Read();
+        var local = snapshot.Topics.GetValueOrDefault(topic.Name);
+        if (_refusals.TryGetValue(topic.Name, out var refusal) && (refusal.Topic, refusal.Id) == (topic, local?.Id))
         {
             findings.Enqueue(refusal.Finding);
             return;
         }
 
         // An operator who pauses the link in order to delete its mirrors must not see them come back.
-        var info = link.Read().Link;
         if (info.IsPaused)
         {
             throw new OperationCanceledException("The link was paused.");
@@ -74,7 +81,13 @@ internal sealed class MirrorTopics(ControlledLink link)
 
         try
         {
-            if (info.Mirrors.ContainsKey(topic.Name))
+            if (local is not null && !info.Mirrors.ContainsKey(topic.Name))
+            {
+                await new TopicAdoption(link.Environment.Services, topic, local).RunAsync(info, token);
+                link.Logger.MirrorCreated(info.Name, topic.Name);
+            }
+
+            if (local is not null)
             {
                 await link.Store.UpdateMirrorAsync(info, topic.Name, topic.Partitions, topic.Config, token);
                 return;
@@ -88,8 +101,13 @@ internal sealed class MirrorTopics(ControlledLink link)
         catch (BrokerException error) when (!error.IsTransient)
         {
             var finding = Describe(topic, error.Message);
-            _refusals[topic.Name] = (topic, link.Time.GetTimestamp(), finding);
+            _refusals[topic.Name] = new(topic, local?.Id, link.Time.GetTimestamp(), finding);
             findings.Enqueue(finding);
+        }
+        catch (BrokerException error) when (local is not null && !link.Read().Link.Mirrors.ContainsKey(topic.Name))
+        {
+            // A local topic without a leader must not hold up the whole link.
+            findings.Enqueue(Describe(topic, error.Message));
         }
     }
 
@@ -102,4 +120,7 @@ internal sealed class MirrorTopics(ControlledLink link)
             ? new(FindingSeverity.Error, "topic", topic.Name, $"Its new partitions are not copied. {refusal}")
             : new(FindingSeverity.Warning, "setting", topic.Name, $"The mirror keeps its old settings. {refusal}");
     }
+
+    /// <param name="Id">That of the local topic with this name, if there was one.</param>
+    private sealed record Refusal(SourceTopic Topic, Guid? Id, long At, LinkFinding Finding);
 }

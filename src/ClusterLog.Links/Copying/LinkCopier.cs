@@ -120,6 +120,10 @@ internal sealed class LinkCopier
                 {
                     _fences.Tick(copy, nowMs, unixMs, cancellationToken);
                     writes.Tick(copy, nowMs, unixMs, cancellationToken);
+                    if (copy is { IsCopying: true, Progress.Committed.IsFenced: true })
+                    {
+                        stopper.Stop(copy, StopRules.WrittenHere(copy.Info), cancellationToken);
+                    }
                 }
 
                 router?.Tick(nowMs);

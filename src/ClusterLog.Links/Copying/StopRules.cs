@@ -18,6 +18,10 @@ internal static class StopRules
         || partition.Config.Depth.Sheds
         || partition.Topic.EndsWith("-repartition", StringComparison.Ordinal);
 
+    /// <summary>For a partition that has a fence although its topic is still being copied.</summary>
+    public static CopyStop WrittenHere(PartitionInfo partition) => new(
+        MirrorStopReason.WrittenHere, $"A client here wrote to {partition} while it became a mirror. {CopyAgain}");
+
     /// <summary>Checks that the source's cluster and topic are still the ones that were copied.</summary>
     public static CopyStop? CheckIdentity(LinkInfo link, MirrorInfo mirror, SourceRoutes routes)
     {

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Sources;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Security;
@@ -25,6 +26,14 @@ internal static class DefinitionCheck
                 one.Name,
                 $"Its dead-letter topic '{one.Settings.DeadLetterTopic}' is not among the link's topics, so its dead "
                 + "letters are not copied. The promotion creates that topic if it is missing.");
+        var wide =
+            from one in source.Subscriptions
+            where TopicName.IsPattern(one.Topic)
+            let copy = local.Subscriptions.GetValueOrDefault(one.Name)
+            where copy?.CreationId == one.CreationId
+            let topic = local.TopicsOf(copy).FirstOrDefault(topic => !filter.Matches(topic.Name))
+            where topic is not null
+            select Warn("queue", one.Name, $"Its patterns also match '{topic.Name}', which the link does not copy.");
         var isEnforced = context.Services.Options.Authorization.Mode == AuthorizationMode.Enforce;
         var authors =
             from entry in source.Entries
@@ -45,6 +54,7 @@ internal static class DefinitionCheck
             + "not copied, and the link follows no deletions of queues or routes.");
         return source.Findings.Take(FindingsMax)
             .Concat(letters)
+            .Concat(wide)
             .Concat(authors.Distinct())
             .Concat(source.IsPartial ? [partial] : []);
     }
@@ -57,14 +67,16 @@ internal static class DefinitionCheck
         var subscriptions =
             from wanted in source.Subscriptions
             let own = local.Subscriptions.GetValueOrDefault(wanted.Name)
-            where own is not null && (own.Topic, own.Settings) != (wanted.Topic, wanted.Settings)
+            where own is not null && !CopiedDefinitionRules.IsAlike(own, wanted)
             where !Owns(DefinitionHash.OfName(own.Name), DefinitionHash.OfValue(CopiedSubscription.Of(own, [])))
             select Warn("queue", wanted.Name, $"The subscription {Message}");
         var entries =
             from wanted in source.Entries
             let own = local.Catalog.Find(wanted.Key)
             where own is not null && DefinitionHash.OfValue(own) != DefinitionHash.OfValue(wanted)
-            where !Owns(DefinitionHash.OfName(own.Key), DefinitionHash.OfValue(own))
+            let name = DefinitionHash.OfName(own.Key)
+            where !Owns(name, DefinitionHash.OfValue(own))
+            where !QueueSelection.IsOfQueue(own.Key.Kind) || existing?.Definitions.ContainsKey(name) == true
             select Warn(KindOf(own.Key), own.Key.Resource, $"The catalog entry {own.Key} {Message}");
         return subscriptions.Concat(entries);
 

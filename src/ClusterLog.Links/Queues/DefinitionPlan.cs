@@ -87,7 +87,7 @@ internal sealed class DefinitionPlan
         var wanted = WithReachedStarts(source, local?.CreationId == source.CreationId ? local : null);
         var owned = Owned.GetValueOrDefault(DefinitionHash.OfName(source.Name));
         var isEqual = local is not null && (local.Topic, local.Settings) == (source.Topic, source.Settings);
-        if (!isEqual || (owned != 0 && (owned != DefinitionHash.OfValue(source) || !HasStarts(local!, wanted))))
+        if (!isEqual || owned != DefinitionHash.OfValue(source) || !HasStarts(local!, wanted))
         {
             Try(_empty with { Subscriptions = [wanted] }, "queue", source.Name);
         }
@@ -133,9 +133,7 @@ internal sealed class DefinitionPlan
                 key.Name,
                 "This policy is not copied, because its virtual host has other queues here, which it could change."));
         }
-        else if (local is null
-            || DefinitionHash.OfValue(local) != value
-            || (owned != 0 && (owned != value || !HasRights(local, wanted))))
+        else if (local is null || DefinitionHash.OfValue(local) != value || owned != value || !HasRights(local, wanted))
         {
             Try(_empty with { Entries = [wanted] }, DefinitionCheck.KindOf(key), key.Resource);
         }

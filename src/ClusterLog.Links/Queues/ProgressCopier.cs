@@ -9,9 +9,7 @@ using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
-using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
-using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Links.Queues;
 
@@ -20,10 +18,16 @@ namespace ClusterLog.Links.Queues;
 /// link has caught up to the time when it was read, so the output and dead letters of finished work are here.
 /// </summary>
 /// <param name="caughtUpAtMs">Gives the link's CaughtUpAtMs.</param>
+/// <param name="interval">The time between two reads of a partition.</param>
 internal sealed class ProgressCopier(
-    LinkInfo link, NativeSource source, ClientServices services, Func<long> caughtUpAtMs, ILogger logger)
+    LinkInfo link,
+    NativeSource source,
+    ClientServices services,
+    Func<long> caughtUpAtMs,
+    TimeSpan interval,
+    ProgressErrors errors)
 {
-    private const int IntervalMs = 2_000;
+    private const string NoLeader = "The source has no leader for it.";
 
     /// <summary>A partition with a large state is read less often: 256 KiB per second.</summary>
     private const int BytesPerMs = 256;
@@ -31,14 +35,14 @@ internal sealed class ProgressCopier(
     /// <summary>Nothing more is read while this much waits to be installed.</summary>
     private const long PendingBytesMax = 16 << 20;
     private const int PartsPerRequestMax = 5_000;
-    private const int WarningIntervalMs = 60_000;
-
-    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
     // The partitions whose final progress is being installed. An older state must not follow it.
     private readonly ConcurrentDictionary<GroupId, bool> _final = [];
     private Dictionary<GroupId, PartitionProgress> _partitions = [];
-    private long _warnAtMs = long.MinValue;
+
+    private long IntervalMs => (long)interval.TotalMilliseconds;
+
+    private TimeSpan Tick => interval / 8;
 
     private long Now => services.Time.GetMilliseconds();
 
@@ -53,7 +57,7 @@ internal sealed class ProgressCopier(
         {
             while (await timer.WaitForNextTickAsync(cancellationToken))
             {
-                await TryAsync(ProcessAsync(cancellationToken), partition: null, cancellationToken);
+                await ProcessAsync(cancellationToken);
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -75,6 +79,7 @@ internal sealed class ProgressCopier(
         }
 
         _final[partition.Group] = true;
+        errors.BeginFinal(partition);
         try
         {
             var progress = new PartitionProgress(current, mirror.SourceTopicId, default);
@@ -85,6 +90,8 @@ internal sealed class ProgressCopier(
         {
             // An earlier leader has done it.
         }
+
+        errors.EndFinal(partition);
     }
 
     private async Task<ChangedProgress> ReadFinalAsync(PartitionProgress progress, CancellationToken cancellationToken)
@@ -105,9 +112,10 @@ internal sealed class ProgressCopier(
     private async Task ProcessAsync(CancellationToken cancellationToken)
     {
         _partitions = FindLed().ToDictionary(static one => one.Partition.Group);
+        errors.KeepOnly(_partitions.ContainsKey);
         var caughtUp = caughtUpAtMs();
         var ripe = _partitions.Values.Where(one => one.Pending?.ReadAtMs < caughtUp);
-        await Task.WhenAll(ripe.Select(one => TryAsync(InstallAsync(one, false), one.Partition, cancellationToken)));
+        await Task.WhenAll(ripe.Select(one => TryAsync(InstallAsync(one, false), [one], cancellationToken)));
 
         var due = _partitions.Values.Where(one => one.Pending is null && one.ReadAtMs <= Now).ToList();
         if (due.Count == 0 || _partitions.Values.Sum(static one => one.Pending?.Command.Length ?? 0L) > PendingBytesMax)
@@ -117,10 +125,15 @@ internal sealed class ProgressCopier(
 
         // The one that has waited longest goes first, because an answer may not have room for all.
         due.Sort(static (a, b) => a.ReadAtMs.CompareTo(b.ReadAtMs));
+        await TryAsync(ReadAllAsync(due, cancellationToken), due, cancellationToken);
+    }
+
+    private async Task ReadAllAsync(List<PartitionProgress> due, CancellationToken cancellationToken)
+    {
         var routes = await source.LocateAsync(
             [.. due.Select(static one => one.Partition.Topic).Distinct()], cancellationToken);
         await Task.WhenAll(due.GroupBy(one => LeaderOf(routes, one.Partition)).Select(ofLeader =>
-            TryAsync(ReadAsync(ofLeader.Key, [.. ofLeader], cancellationToken), partition: null, cancellationToken)));
+            TryAsync(ReadAsync(ofLeader.Key, [.. ofLeader], cancellationToken), ofLeader, cancellationToken)));
     }
 
     private IEnumerable<PartitionProgress> FindLed()
@@ -151,6 +164,7 @@ internal sealed class ProgressCopier(
         due.ForEach(one => one.ReadAtMs = Now + IntervalMs);
         if (leader < 0)
         {
+            due.ForEach(one => errors.Set(one.Partition, NoLeader, isTransient: true));
             return;
         }
 
@@ -163,7 +177,7 @@ internal sealed class ProgressCopier(
             {
                 due[i].ReadAtMs = dueAt[i];
             }
-            else if (!ErrorCodes.IsTransient(answers[i].Error))
+            else
             {
                 Accept(due[i], answers[i], readAtMs);
             }
@@ -176,10 +190,11 @@ internal sealed class ProgressCopier(
         try
         {
             progress.Accept(answer, readAtMs, StateBytesMax);
+            errors.Clear(progress.Partition);
         }
         catch (SourceException error)
         {
-            Warn(progress.Partition, error.Message);
+            errors.Set(progress.Partition, error.Message, isTransient: ErrorCodes.IsTransient(answer.Error));
         }
     }
 
@@ -211,9 +226,10 @@ internal sealed class ProgressCopier(
             }
         });
         progress.Pending = null;
+        errors.Clear(progress.Partition);
     }
 
-    private async Task TryAsync(Task work, PartitionInfo? partition, CancellationToken cancellationToken)
+    private async Task TryAsync(Task work, IEnumerable<PartitionProgress> affected, CancellationToken cancellationToken)
     {
         try
         {
@@ -226,16 +242,10 @@ internal sealed class ProgressCopier(
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
-            Warn(partition, error.Message);
-        }
-    }
-
-    private void Warn(PartitionInfo? partition, string reason)
-    {
-        var (now, warnAt) = (Now, Interlocked.Read(ref _warnAtMs));
-        if (now >= warnAt && Interlocked.CompareExchange(ref _warnAtMs, now + WarningIntervalMs, warnAt) == warnAt)
-        {
-            logger.ProgressNotCopied(link.Name, partition?.ToString() ?? "its topics", PrintableText.ForError(reason));
+            foreach (var progress in affected)
+            {
+                errors.Set(progress.Partition, error.Message, isTransient: false);
+            }
         }
     }
 }

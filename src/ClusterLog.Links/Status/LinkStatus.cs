@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Links.Rounds;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Raft;
@@ -8,6 +9,7 @@ namespace ClusterLog.Links.Status;
 /// <summary>The brokers' answers about one link, merged. Immutable.</summary>
 internal sealed class LinkStatus
 {
+    private const int ProgressFindingsMax = 100;
     private const string NoLeader = "No leader has reported this partition.";
     private const string NoController = "Waiting for the metadata leader to report on the promotion.";
 
@@ -48,6 +50,11 @@ internal sealed class LinkStatus
             }
             : new(partition.Partition, -1, -1, 0, -1) { Error = NoLeader };
 
+    /// <summary>Why the partition's queue progress is not copied; empty if it is.</summary>
+    public string ProgressErrorOf(PartitionInfo partition) => _partitions.TryGetValue(partition.Group, out var found)
+        ? found.From.Errors.ElementAtOrDefault(found.Row.ProgressError) ?? ""
+        : "";
+
     /// <summary>The committed ends of the topics' partitions, as far as they were reported.</summary>
     public Dictionary<TopicPartition, long> EndsOf(IEnumerable<TopicInfo> topics) =>
         (from topic in topics
@@ -72,7 +79,7 @@ internal sealed class LinkStatus
                     : mirror.StopMessage,
             });
         var errors = Responses.Select(static response => response.Error).Prepend(controller?.Error ?? "");
-        return new(link.Definition, [.. mirrors], controller?.Findings ?? [])
+        return new(link.Definition, [.. mirrors], [.. controller?.Findings ?? [], .. FindOldProgress(link, snapshot)])
         {
             IsPaused = link.IsPaused,
             IsEnding = link.IsEnding,
@@ -81,8 +88,28 @@ internal sealed class LinkStatus
         };
     }
 
+    // One finding per topic. Those of a promoted topic were stored with its fences.
+    private IReadOnlyList<LinkFinding> FindOldProgress(LinkInfo link, MetadataSnapshot snapshot)
+    {
+        var findings = new FindingList(ProgressFindingsMax);
+        foreach (var mirror in link.Mirrors.Values)
+        {
+            var errors = mirror.State == MirrorState.Promoted
+                ? mirror.Fenced.Select(static one => one.Error)
+                : (snapshot.Topics.GetValueOrDefault(mirror.Topic)?.Partitions ?? []).Select(ProgressErrorOf);
+            if (errors.Index().FirstOrDefault(static one => one.Item.Length > 0) is (var partition, { } error))
+            {
+                var message = $"The queue progress of partition {partition} is out of date, so finished work may be "
+                    + $"delivered again. {error}";
+                findings.Add(new(FindingSeverity.Warning, "queue", mirror.Topic, message));
+            }
+        }
+
+        return findings.Complete();
+    }
+
     private MirrorPartition[] PartitionsOf(MirrorInfo mirror, MetadataSnapshot snapshot) =>
         mirror.State == MirrorState.Promoted
-            ? [.. mirror.Fenced]
+            ? [.. mirror.Fenced.Select(static one => one with { Error = "" })]
             : [.. (snapshot.Topics.GetValueOrDefault(mirror.Topic)?.Partitions ?? []).Select(PositionOf)];
 }

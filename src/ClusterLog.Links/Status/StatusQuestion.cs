@@ -40,7 +40,9 @@ internal sealed partial record StatusResponse(
 
     public static StatusResponse Empty { get; } = new([], [""], 0, "", null);
 
-    public static StatusResponse Of(CopierReport report, ControllerReport? controller)
+    /// <param name="progressErrorOf">By a partition's group, and whether it is fenced.</param>
+    public static StatusResponse Of(
+        CopierReport report, ControllerReport? controller, Func<GroupId, bool, string>? progressErrorOf = null)
     {
         OrderedDictionary<string, int> errors = new() { [""] = 0, [OtherError] = 1 };
         var rows = report.Partitions.Select(partition => new PartitionRow(
@@ -50,7 +52,8 @@ internal sealed partial record StatusResponse(
             partition.Position.CaughtUpAtMs,
             partition.Position.LagMs,
             partition.IsFenced,
-            IndexOf(partition.Position.Error))).ToArray();
+            IndexOf(partition.Position.Error),
+            IndexOf(progressErrorOf?.Invoke(partition.Group, partition.IsFenced) ?? ""))).ToArray();
         var texts = errors.Keys.Select(static text => PrintableText.Shorten(text, PrintableText.ErrorLengthMax));
         return new(rows, [.. texts], report.Demand, report.Error, controller);
 
@@ -68,9 +71,17 @@ internal sealed partial record StatusResponse(
 
 /// <summary>A <see cref="MirrorPartition"/>, identified by its Raft group.</summary>
 /// <param name="Error">An index into <see cref="StatusResponse.Errors"/>.</param>
+/// <param name="ProgressError">The same, for the copy of its queue progress.</param>
 [WireRecord]
 internal readonly partial record struct PartitionRow(
-    GroupId Group, long End, long SourceEnd, long CaughtUpAtMs, long LagMs, bool IsFenced, int Error);
+    GroupId Group,
+    long End,
+    long SourceEnd,
+    long CaughtUpAtMs,
+    long LagMs,
+    bool IsFenced,
+    int Error,
+    int ProgressError);
 
 /// <summary>What only a link's controller knows.</summary>
 [WireRecord]

@@ -25,4 +25,8 @@ public sealed partial record LinkDescription(
     /// <summary>Why the last attempt to read the source failed; empty if it succeeded.</summary>
     [WireField]
     public string Error { get; init; } = "";
+
+    /// <summary>How often the link has been altered.</summary>
+    [WireOptional]
+    public int Revision { get; init; }
 }

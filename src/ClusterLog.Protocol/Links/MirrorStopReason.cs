@@ -23,4 +23,7 @@ public enum MirrorStopReason : byte
 
     /// <summary>The source has a record that this cluster cannot store.</summary>
     InvalidRecord = 6,
+
+    /// <summary>A client here wrote to the topic while it became a mirror.</summary>
+    WrittenHere = 7,
 }

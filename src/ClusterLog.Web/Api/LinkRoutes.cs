@@ -54,8 +54,7 @@ internal static class LinkRoutes
 
     private static async Task<NoContent> AlterAsync(ApiCall call, string link, LinkFields body)
     {
-        var stored = await call.Admin.Links.DescribeAsync(link, call.Aborted);
-        await call.Admin.Links.AlterAsync(body.ApplyTo(stored.Definition), body.ToSecrets(), call.Aborted);
+        await call.Admin.Links.UpdateAsync(link, body.ApplyTo, body.ToSecrets(), call.Aborted);
         return TypedResults.NoContent();
     }
 

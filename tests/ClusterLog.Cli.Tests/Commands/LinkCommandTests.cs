@@ -34,8 +34,9 @@ public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<Linke
     [Fact]
     public async Task Promote_InterruptedWhileItWaits_IsCancelled()
     {
-        // A local topic that the link selects holds up a promotion of the whole link.
+        // A local topic with records that the link selects holds up a promotion of the whole link.
         await sites.RunAsync("topic create held-local");
+        await sites.RunAsync("produce held-local", input: "a\n");
         await sites.RunAsync("topic create held-local -b SOURCE");
         await sites.MirrorAsync("held");
         using var stop = new CancellationTokenSource();
@@ -71,6 +72,8 @@ public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<Linke
         Assert.Matches(@"shown +1 +1 +\d +shown\n", (await sites.RunAsync("topic list")).Output);
         Assert.Matches("Read-only mirror of link shown", (await sites.RunAsync("topic describe shown")).Output);
         Assert.Matches(@"shown-jobs \(mirror\)", (await sites.RunAsync("queue list")).Output);
+        Assert.Equal("shown", (string?)(await sites.JsonAsync("queue count shown-jobs"))["mirrorLink"]);
+        Assert.Matches("is a mirror of link", (await sites.RunAsync("queue count shown-jobs")).Error);
         Assert.Matches("ReadOnlyMirror", (await sites.RunAsync("produce shown", ExitCode.Failed)).Error);
         Assert.DoesNotMatch(@"mirror\.link", (await sites.RunAsync("export --only topics --prefix shown")).Output);
 
@@ -81,6 +84,35 @@ public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<Linke
         var pruned = await sites.RunAsync($"apply --file {file} --prune --prefix shown --yes");
         Assert.Matches("kept topic shown, which is a mirror", pruned.Error);
         Assert.Matches("is a mirror of link", (await sites.RunAsync("subscription describe shown-jobs")).Error);
+    }
+
+    [Fact]
+    public async Task Apply_OnTheStandbyFirst_LeavesTheQueueToTheLink()
+    {
+        var file = Path.Combine(sites.Target.Folder, "both.yaml");
+        const string Queues = """
+            exchanges: [{name: both-x}]
+            queues:
+              - {name: both, protocol: sqs, attributes: {VisibilityTimeout: SECONDS}}
+              - {name: both-amqp, protocol: amqp, arguments: {x-dead-letter-exchange: both-x}}
+            """;
+        await sites.RunAsync("link create both --clusterlog SOURCE --topic both* --no-check");
+        foreach (var seconds in new[] { "40", "50" })
+        {
+            await File.WriteAllTextAsync(file, Queues.Replace("SECONDS", seconds, StringComparison.Ordinal), Cancelled);
+            await sites.RunAsync($"apply --file {file}");
+            await sites.RunAsync($"apply --file {file} -b SOURCE");
+            await sites.UntilAsync("both", static link => link.Mirrors.Any(static one => one.Topic == "both"));
+        }
+
+        await sites.RunAsync("produce both -b SOURCE", input: "a\n");
+        await sites.RunAsync("link promote both --yes");
+
+        Assert.Equal("a\n", (await sites.RunAsync("consume both --from earliest")).Output);
+        Assert.Matches(@"VisibilityTimeout: \W?50", (await sites.RunAsync("export --prefix both")).Output);
+        var original = (await sites.RunAsync("subscription describe both-amqp -o json -b SOURCE")).Output;
+        var buffer = original.Split('"').First(static text => text.Contains("._dlx-", StringComparison.Ordinal));
+        Assert.Matches(buffer, (await sites.RunAsync("subscription describe both-amqp -o json")).Output);
     }
 
     [Fact]
@@ -98,7 +130,10 @@ public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<Linke
             "link create edit --clusterlog SOURCE --topic e1 --topic e2 --exclude-group g --no-acls --no-check "
             + "--source-user ann --source-password-file -",
             input: "secret\n");
-        await sites.RunAsync("link alter edit --add-topic e3* --remove-topic e1 --bandwidth 1KiB");
+        await Task.WhenAll(
+            sites.RunAsync("link alter edit --add-topic e3*"),
+            sites.RunAsync("link alter edit --remove-topic e1"),
+            sites.RunAsync("link alter edit --bandwidth 1KiB"));
         await sites.RunAsync("link alter edit --remove-topic e9", ExitCode.Usage);
 
         var link = (await sites.Client.Admin.Links.DescribeAsync("edit", Cancelled)).Definition;

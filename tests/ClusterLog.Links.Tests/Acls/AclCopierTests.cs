@@ -1,6 +1,7 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Tests;
 using ClusterLog.Links.Acls;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Links.Tests.Acls;
@@ -10,7 +11,7 @@ public sealed class AclCopierTests(TwoSites sites)
     [Fact]
     public async Task Copy_FollowsRevocations_ButNotOfAnOperatorsAcls_OrAfterThePromotion()
     {
-        var rig = await StateRig.StartAsync(sites);
+        await using var rig = await StateRig.StartAsync(sites);
         var (earlier, adopted, revoked, kept) = (Rule("earlier"), Rule("adopted"), Rule("revoked"), Rule("kept"));
         await sites.Target.Native.Admin.Security.AddAclsAsync([earlier], KafkaCluster.Cancelled);
 
@@ -41,6 +42,34 @@ public sealed class AclCopierTests(TwoSites sites)
             rig.Acls = source;
             await rig.RunAsync(new AclCopier(rig.Context, rig));
             return Here();
+        }
+    }
+
+    [Fact]
+    public async Task Copy_OfAPrefix_IsTakenBackWhenALocalGroupOrExchangeAppearsUnderIt()
+    {
+        await using var rig = await StateRig.StartAsync(sites);
+        var (admin, prefix, local) = (sites.Target.Native.Admin, rig.Prefix, KafkaCluster.NewName());
+        AclEntry rule = new($"User:{prefix}", AclResourceType.Group, prefix, AclOperation.Read) { IsPrefix = true };
+        rig.Acls = [rule, rule with { ResourceType = AclResourceType.Topic }];
+        rig.Offsets = [new($"{prefix}-copied", rig.Topic, 0, 0, "")];
+        await admin.Queues.CreateAsync(local, new(), KafkaCluster.Cancelled);
+        Assert.Equal(["Group *", "Topic *"], await CopyAsync());
+
+        await sites.Target.CommitAsync($"{prefix}-reader", rig.Topic, 0);
+        Assert.Equal(["Group *", "Topic *"], await CopyAsync());
+
+        await sites.Target.CommitAsync($"{prefix}-local", local, 0);
+        await admin.Routes.CreateAsync(new ExchangeDefinition($"{prefix}-x", "fanout"), KafkaCluster.Cancelled);
+        await admin.Routes.CreateAsync(new BindingDefinition($"{prefix}-x", local), KafkaCluster.Cancelled);
+        Assert.Equal(["Group -copied", "Topic -a"], await CopyAsync());
+
+        async Task<IEnumerable<string>> CopyAsync()
+        {
+            await rig.RunAsync(new AclCopier(rig.Context, rig));
+            return rig.Snapshot.Security.Acls.Entries.Where(acl => acl.Principal == rule.Principal)
+                .Select(acl => $"{acl.ResourceType} {acl.ResourceName[prefix.Length..]}{(acl.IsPrefix ? "*" : "")}")
+                .Order(StringComparer.Ordinal);
         }
     }
 }

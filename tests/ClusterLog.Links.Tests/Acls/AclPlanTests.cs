@@ -1,6 +1,7 @@
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Acls;
+using ClusterLog.Links.Local;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Security;
 
@@ -49,6 +50,27 @@ public sealed class AclPlanTests
         Assert.Equal("g", TextOf(Plan([rule], "a*", ["aa"], ["b"])));
     }
 
+    [Theory]
+    [InlineData(AclResourceType.Group, "g*", false, false, "g")]
+    [InlineData(AclResourceType.Group, "g*", true, true, "g")]
+    [InlineData(AclResourceType.Group, "g*", true, false, "g*")]
+    [InlineData(AclResourceType.Group, "g1", false, false, "")]
+    [InlineData(AclResourceType.Group, "g1", true, false, "g1")]
+    [InlineData(AclResourceType.TransactionalId, "g*", false, false, "")]
+    [InlineData(AclResourceType.TransactionalId, "g*", true, true, "")]
+    [InlineData(AclResourceType.TransactionalId, "h*", false, true, "h*")]
+    public void Plan_OfARuleThatReachesALocalName_KeepsItOnlyForClientsOfTheLinksTopics(
+        AclResourceType type, string name, bool isPresent, bool isActive, string expected)
+    {
+        var operation = type == AclResourceType.Group ? AclOperation.Read : AclOperation.Write;
+        AclEntry[] rules = [Rule(name) with { ResourceType = type, Operation = operation }];
+
+        var plan = Plan(rules, "a*", ["aa"], ["b"], isPresent ? rules : [], names: [new("g1", false, isActive)]);
+
+        Assert.Equal(expected, TextOf(plan));
+        Assert.Equal(expected != name, plan.Findings.Count > 0);
+    }
+
     [Fact]
     public void Plan_AfterATopicIsPromoted_KeepsItsRightsAndTakesNoNewDeny()
     {
@@ -73,7 +95,9 @@ public sealed class AclPlanTests
             var selected = Names.Except(local).Where(new LinkFilter([filter], []).Matches);
             var copied = selected.Where(_ => random.Next(3) > 0).ToArray();
 
-            var here = Plan(source, filter, copied, local).Wanted;
+            // The local topics are there before the link, or are created under its rules.
+            AclEntry[] owned = seed % 2 == 0 ? [] : [.. Plan(source, filter, copied, []).Wanted];
+            var here = Plan(source, filter, copied, local, owned).Wanted;
 
             foreach (var name in Names)
             {
@@ -101,13 +125,20 @@ public sealed class AclPlanTests
         string[] mirrors,
         string[] local,
         AclEntry[]? owned = null,
-        string[]? promoted = null)
+        string[]? promoted = null,
+        LocalName[]? names = null)
     {
         var topics = mirrors.Concat(local)
             .Select(static name => KeyValuePair.Create(name, new TopicInfo(name, 1, [], new(1), 1)));
         var snapshot = MetadataSnapshot.Empty with { Topics = MetadataSnapshot.Empty.Topics.AddRange(topics) };
-        var link = new LinkDefinition("link", LinkProtocol.Kafka, [], [filter]);
-        var resources = new LinkResources(snapshot, link, mirrors.ToHashSet(), new HashSet<string> { "g", "*" });
+        var link = new LinkInfo(1, new("link", LinkProtocol.Kafka, [], [filter]))
+            .With(mirrors.Concat(promoted ?? []).Select(static name => new MirrorInfo(name, Guid.Empty)));
+        var resources = new LinkResources(snapshot, link, mirrors.ToHashSet())
+        {
+            SourceGroups = ["g", "*"],
+            LocalGroups = names ?? [],
+            LocalTransactionalIds = names ?? [],
+        };
         return new(source, resources, (owned ?? []).ToHashSet(), promoted ?? []);
     }
 }

@@ -14,6 +14,7 @@ public sealed class LinkCheckTests(TwoSites sites)
         await using var link = new TestLink(sites.Source, sites.Target, protocol);
         var (free, taken) = (await link.AddTopicAsync("free", partitions: 2), await link.AddTopicAsync("taken"));
         await sites.Target.Native.Admin.CreateTopicAsync(taken, cancellationToken: Cancelled);
+        await sites.Target.ProduceAsync(taken);
         await sites.Source.CommitAsync(link.Prefix, free, 1);
         var typo = $"{link.Prefix}.tpyo*";
 

@@ -69,17 +69,18 @@ public sealed class DiscoveryTests(TwoSites sites)
     }
 
     [Fact]
-    public async Task Link_LocalTopicWithTheSameName_IsAFindingThatHoldsUpAWholePromotion()
+    public async Task Link_UsedLocalTopicWithTheSameName_IsAFindingThatHoldsUpAWholePromotion()
     {
         await using var link = new TestLink(Source, Target, LinkProtocol.ClusterLog);
         var (taken, free) = (await link.AddTopicAsync("taken"), await link.AddTopicAsync("free"));
         await Target.Native.Admin.CreateTopicAsync(taken, cancellationToken: Cancelled);
+        await Target.ProduceAsync(taken);
         await link.StartAsync(free);
 
         var promotion = link.PromoteAsync();
         await link.UntilAsync(one => one.Findings.Any(found => found.Name == taken && found.Kind == "topic"));
         await link.UntilAsync(free, one => one.Message.StartsWith($"Topic '{taken}' is not", StringComparison.Ordinal));
-        Assert.Empty(await Target.DumpAsync(taken));
+        Assert.Single(await Target.DumpAsync(taken));
         await Target.Native.Admin.DeleteTopicAsync(taken, Cancelled);
 
         Assert.Equal([free, taken], (await promotion).Mirrors.Select(static mirror => mirror.Topic));

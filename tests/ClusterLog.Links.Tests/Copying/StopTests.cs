@@ -25,6 +25,7 @@ public sealed class StopTests(CopierSite site)
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task RunAsync_AnotherCluster_StopsBeforeAnyFetch()
     {
         await using var link = await ScriptedLink.CreateAsync(site);

@@ -139,7 +139,23 @@ public sealed class LinkRulesTests
         _cluster.Require(Alter(4, Definition with { User = "" }));
         Assert.Equal((3, new LinkSecrets()), (_cluster.Link.Revision, _cluster.Link.Secrets));
 
+        _cluster.AssertRefused(Alter(5, Definition) with { NextRevision = 3 }, ErrorCode.InvalidLinkState, "altered");
+        _cluster.Require(Alter(5, Definition with { User = "" }) with { NextRevision = 4 });
+
         static AlterLinkCommand Alter(long change, LinkDefinition definition) => new(Id, change, definition, new());
+    }
+
+    [Fact]
+    public void Adopt_OfATopicThatChangedAfterItsClaim_IsRefused()
+    {
+        _cluster.Require(new CreateTopicCommand("a", 2, 0, 1, []));
+        var adopt = new AdoptTopicCommand(Id, new("a", Guid.Empty), _cluster.Snapshot.Topics["a"].Id, 2, new());
+
+        _cluster.AssertRefused(adopt with { PartitionCount = 1 }, ErrorCode.MetadataNotAvailable, "just changed");
+        _cluster.AssertRefused(adopt with { TopicId = Guid.Empty }, ErrorCode.MetadataNotAvailable, "just changed");
+        _cluster.Require(adopt);
+
+        Assert.Equal("a:Copying", _cluster.States);
     }
 
     [Fact]

@@ -12,7 +12,7 @@ public sealed class OffsetCopierTests(TwoSites sites)
     [Fact]
     public async Task Copy_WaitsForTheMirrorsToCatchUp_ExceptForNewGroupsAndResets()
     {
-        var rig = await StateRig.StartAsync(sites);
+        await using var rig = await StateRig.StartAsync(sites);
         var copier = new OffsetCopier(rig.Context, rig);
 
         Assert.Equal(0, await CopyAsync(rig, copier, 50, caughtUpAtMs: 0));
@@ -37,7 +37,7 @@ public sealed class OffsetCopierTests(TwoSites sites)
     [Fact]
     public async Task Copy_WhileTheSourceIsDown_InstallsEarlierReadings_AndNothingAfterThePromotion()
     {
-        var rig = await StateRig.StartAsync(sites);
+        await using var rig = await StateRig.StartAsync(sites);
         var copier = new OffsetCopier(rig.Context, rig);
         await CopyAsync(rig, copier, 50, caughtUpAtMs: 0);
 
@@ -55,7 +55,7 @@ public sealed class OffsetCopierTests(TwoSites sites)
     [Fact]
     public async Task Copy_SourceLostAfterATrim_RaisesTheOffsetToTheStart()
     {
-        var rig = await StateRig.StartAsync(sites);
+        await using var rig = await StateRig.StartAsync(sites);
         var copier = new OffsetCopier(rig.Context, rig);
         await CopyAsync(rig, copier, 50, Always);
         var partition = rig.Snapshot.Topics[rig.Topic].Partitions[0];
@@ -76,7 +76,7 @@ public sealed class OffsetCopierTests(TwoSites sites)
     {
         await using var target = new Site { Size = 3 };
         await target.InitializeAsync();
-        var rig = await StateRig.StartAsync(sites, target);
+        await using var rig = await StateRig.StartAsync(sites, target);
         var copier = new OffsetCopier(rig.Context, rig);
         rig.Offsets = [.. Enumerable.Range(0, 3_000).Select(i => new SourceOffset($"g{i}", rig.Topic, 0, i % 997, ""))];
         rig.Offsets = [.. rig.Offsets, new("bad\n", rig.Topic, 0, 1, "")];

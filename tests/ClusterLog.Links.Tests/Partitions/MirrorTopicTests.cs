@@ -80,6 +80,7 @@ public sealed class MirrorTopicTests(MirrorSite site)
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Limits_DeleteNothingUntilThePromotion()
     {
         var mirror = await site.CreateMirrorAsync(new() { RetentionBytes = 0 });

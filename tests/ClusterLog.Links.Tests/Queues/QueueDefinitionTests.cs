@@ -9,7 +9,7 @@ namespace ClusterLog.Links.Tests.Queues;
 
 public sealed class QueueDefinitionTests(TwoSites sites)
 {
-    private readonly QueueScene _scene = new(sites);
+    private readonly QueueScene _scene = new(sites.Source, sites.Target);
 
     private string Name => _scene.Name;
 
@@ -96,6 +96,7 @@ public sealed class QueueDefinitionTests(TwoSites sites)
 
         await UntilAsync(() => !Has(copied[4]));
         Assert.All(copied.Where(route => route != copied[4]), route => Assert.True(Has(route), $"{route}"));
+        await _scene.FailOverAsync();
     }
 
     [Fact]

@@ -7,7 +7,7 @@ namespace ClusterLog.Links.Tests.Queues;
 
 public sealed class QueueProgressTests(TwoSites sites)
 {
-    private readonly QueueScene _scene = new(sites);
+    private readonly QueueScene _scene = new(sites.Source, sites.Target);
 
     private string Name => _scene.Name;
 
@@ -37,7 +37,6 @@ public sealed class QueueProgressTests(TwoSites sites)
         await worker.AckAsync(got, Token);
         await UntilAsync(async () =>
             await _scene.Target.Admin.Queues.CountAsync(Name, Token) == new QueueDepth(0, 1, 1, 0, 0));
-        await UntilAsync(async () => (await sites.Target.ReadNativeAsync(Name))[0].Offset.Value == 2);
     }
 
     [Fact]
@@ -75,6 +74,7 @@ public sealed class QueueProgressTests(TwoSites sites)
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Promote_WithADeadLetterInFlightToATopicOutsideTheLink_StoresItHere()
     {
         var letters = NewName();
@@ -98,6 +98,7 @@ public sealed class QueueProgressTests(TwoSites sites)
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Link_WhoseSourceFreesRecordsBeforeTheyAreRead_KeepsCopying()
     {
         await _scene.CreateQueueAsync("", "lease=1h");

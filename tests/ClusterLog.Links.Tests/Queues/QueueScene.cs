@@ -7,21 +7,21 @@ using ClusterLog.Protocol.Links;
 namespace ClusterLog.Links.Tests.Queues;
 
 /// <summary>One test's queues at the source, and the link that copies them. Their names share a prefix.</summary>
-internal sealed class QueueScene(TwoSites sites)
+internal sealed class QueueScene(Site source, Site target)
 {
     public static CancellationToken Token => KafkaCluster.Cancelled;
 
     public string Name { get; } = KafkaCluster.NewName();
 
-    public ClusterLogClient Source => sites.Source.Native;
+    public ClusterLogClient Source => source.Native;
 
-    public ClusterLogClient Target => sites.Target.Native;
+    public ClusterLogClient Target => target.Native;
 
-    public MetadataSnapshot Original => sites.Source.Hosts[0].Metadata.Snapshot;
+    public MetadataSnapshot Original => source.Snapshot;
 
-    public MetadataSnapshot Copy => sites.Target.Hosts[0].Metadata.Snapshot;
+    public MetadataSnapshot Copy => target.Snapshot;
 
-    public LinkDefinition Definition => sites.Source.LinkTo(LinkProtocol.ClusterLog, Name) with
+    public LinkDefinition Definition => source.LinkTo(LinkProtocol.ClusterLog, Name) with
     {
         Name = Name,
         CopiesAcls = false,
@@ -57,16 +57,18 @@ internal sealed class QueueScene(TwoSites sites)
     }
 
     /// <summary>Creates the link, and waits until it has copied the subscription called <see cref="Name"/>.</summary>
-    public async Task LinkAsync(LinkDefinition? definition = null)
+    public async Task LinkAsync(LinkDefinition? definition = null, LinkSecrets? secrets = null)
     {
-        await Target.Admin.Links.CreateAsync(definition ?? Definition, null, Token);
+        await Target.Admin.Links.CreateAsync(definition ?? Definition, secrets, Token);
         await KafkaCluster.UntilAsync(() => Copy.Subscriptions.ContainsKey(Name));
     }
 
     public Task PromoteAsync(params string[] topics) =>
-        Target.Admin.Links.PromoteAsync(Name, topics.Length > 0 ? topics : null, null, Token);
+        Target.Admin.Links.PromoteAsync(Name, topics.Length > 0 ? topics : null, null, Token)
+            .WaitAsync(KafkaCluster.Patience, Token);
 
-    public Task FailOverAsync() => Target.Admin.Links.FailoverAsync(Name, null, null, Token);
+    public Task FailOverAsync() =>
+        Target.Admin.Links.FailoverAsync(Name, null, null, Token).WaitAsync(KafkaCluster.Patience, Token);
 
     /// <summary>Waits until the mirror has this end, and so many unfinished records.</summary>
     public Task UntilUnfinishedAsync(long count, long end) => KafkaCluster.UntilAsync(async () =>

@@ -18,7 +18,7 @@ public sealed class SchemaCopierTests(TwoSites sites)
     public async Task Copy_KeepsIdsGuidsReferencesDeletionsAndLevels_AndFollowsChanges()
     {
         const int Id = 50_000_000;
-        var rig = await StateRig.StartAsync(sites);
+        await using var rig = await StateRig.StartAsync(sites);
         await using var registry = new MockRegistry();
         var (subject, inner, broken) = ($"{rig.Topic}-value", $"{rig.Prefix}/in ner", $"{rig.Prefix}-broken");
         registry.Versions[(subject, 2)] = new(Id + 1, "\"int\"", IsDeleted: true);
@@ -48,7 +48,7 @@ public sealed class SchemaCopierTests(TwoSites sites)
     [Fact]
     public async Task Copy_FromClusterLog_KeepsTheIdAndGuid()
     {
-        var rig = await StateRig.StartAsync(sites);
+        await using var rig = await StateRig.StartAsync(sites);
         var (schemas, subject) = (sites.Source.Native.Admin.Schemas, $"{rig.Topic}-value");
         var context = rig.Context with { Definition = sites.Source.LinkTo(LinkProtocol.ClusterLog, rig.Prefix) };
         await using var source = new NativeSource(context);
@@ -68,7 +68,7 @@ public sealed class SchemaCopierTests(TwoSites sites)
     public async Task Copy_OfATakenIdOrVersion_ReportsItAndOverwritesNothing()
     {
         const int Id = 60_000_000;
-        var rig = await StateRig.StartAsync(sites);
+        await using var rig = await StateRig.StartAsync(sites);
         await using var registry = new MockRegistry();
         var (subject, other) = ($"{rig.Topic}-value", $"{rig.Topic}-key");
         registry.Versions[(subject, 1)] = new(Id, "\"int\"");
@@ -94,7 +94,7 @@ public sealed class SchemaCopierTests(TwoSites sites)
     [Fact]
     public async Task Copy_ForAPromotion_WhenTheRegistryFails_SaysHowToGoOn()
     {
-        var rig = await StateRig.StartAsync(sites);
+        await using var rig = await StateRig.StartAsync(sites);
         await using var registry = new MockRegistry();
         using var copier = new SchemaCopier(ContextOf(rig, registry) with { Secrets = new() }, rig);
 
@@ -107,7 +107,7 @@ public sealed class SchemaCopierTests(TwoSites sites)
     public async Task Copy_WithAFailingSubjectAndAContext_CopiesTheOthers()
     {
         const int Id = 70_000_000;
-        var rig = await StateRig.StartAsync(sites);
+        await using var rig = await StateRig.StartAsync(sites);
         await using var registry = new MockRegistry();
         registry.Versions[("failing", 1)] = new(Id, "\"int\"");
         registry.Versions[(":.context:a", 1)] = new(Id + 1, "\"int\"");

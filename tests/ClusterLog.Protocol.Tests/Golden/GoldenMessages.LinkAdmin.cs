@@ -31,7 +31,7 @@ internal static partial class GoldenMessages
         return
         [
             .. Pair(new CreateLinkRequest(7, link, secrets, 9), new CreateLinkResponse()),
-            .. Pair(new AlterLinkRequest(7, link, secrets, 9), new AlterLinkResponse()),
+            .. Pair(new AlterLinkRequest(7, link, secrets, 9) { NextRevision = 2 }, new AlterLinkResponse()),
             .. Pair(new ControlLinkRequest("l", LinkAction.Resume, ["t"], true, 9), new ControlLinkResponse(8)),
             .. Pair(new ListLinksRequest(), new ListLinksResponse(["l"])),
             .. Pair(new DescribeLinkRequest("l", 8), new DescribeLinkResponse(description)),

@@ -343,7 +343,7 @@ FINDING = [2, "topic", "t", "m"]
 MIRROR = ["t", 4, [[0, 1, 2, 3, -1, "e"]], 4, "m", True]
 for key, (api, request, response) in enumerate([
     ("CreateLink", [7, LINK, LINK_SECRETS, 9], []),
-    ("AlterLink", [7, LINK, LINK_SECRETS, 9], []),
+    ("AlterLink", [7, LINK, LINK_SECRETS, 9, 2], []),
     ("ControlLink", ["l", 1, ["t"], True, 9], [8]),
     ("ListLinks", [], [["l"]]),
     ("DescribeLink", ["l", 8], [[LINK, [MIRROR], [FINDING], False, True, 4, ""]]),

@@ -35,10 +35,12 @@ public sealed class LinkTests(SecureCluster secure) : IAsyncLifetime
         (await Admin.OkAsync("GET links")).Has("items/name", "east").Has("items/protocol", "clusterlog");
         await AssertPageAsync("/topics/view?name=east.jobs", "Mirror of link east", not: "Produce record");
         await AssertPageAsync("/queues/view?name=east.jobs", "Mirror of link east", not: "Purge queue");
+        await AssertPageAsync("/dead-letters/view?name=east.jobs", "Mirror of link east", not: "Redrive all");
 
         await Admin.OkAsync("POST links/east/pause");
-        await Admin.OkAsync("PATCH links/east", "{'user':'<b>copier','password':'hunter2'}");
-        await Admin.OkAsync("PATCH links/east", "{'bytesPerSecond':1000000}");
+        await Task.WhenAll(
+            Admin.OkAsync("PATCH links/east", "{'user':'<b>copier','password':'hunter2'}"),
+            Admin.OkAsync("PATCH links/east", "{'bytesPerSecond':1000000}"));
         var link = (await Admin.OkAsync("GET links/east")).Has("state", "paused").Has("definition/topics", "east.*")
             .Has("definition/user", "<b>copier").Has("definition/bytesPerSecond", "1000000");
         Assert.DoesNotContain("hunter2", link.Text);
@@ -51,6 +53,7 @@ public sealed class LinkTests(SecureCluster secure) : IAsyncLifetime
         await UntilAsync("links/east", "state", "promoted");
         await AssertPageAsync("/links/view?name=east", "Loss report", not: "Fail over link");
         await AssertPageAsync("/topics/view?name=east.jobs", "Produce record", not: "Mirror of link");
+        await AssertPageAsync("/dead-letters/view?name=east.jobs", "Redrive all", not: "Mirror of link");
         await Admin.OkAsync("POST topics/east.jobs/records", "{'records':[{'value':3}]}");
         await Admin.OkAsync("DELETE links/east");
         (await Admin.SendAsync("GET links/east")).IsProblem(404, "UnknownLink");

@@ -27,14 +27,21 @@ internal sealed class LinkService(ClientServices services)
         await CommitAsync(request, new CreateLinkCommand(new(linkId, definition) { Secrets = secrets }), timeoutMs);
     }
 
+    /// <param name="nextRevision">The revision that the change must create; 0 for any.</param>
     public async Task AlterAsync(
-        ServiceRequest request, long changeId, LinkDefinition definition, LinkSecrets secrets, int timeoutMs)
+        ServiceRequest request,
+        long changeId,
+        LinkDefinition definition,
+        LinkSecrets secrets,
+        int nextRevision,
+        int timeoutMs)
     {
         Authorize(request, definition.Name, "alter the link");
         RequireId(changeId);
         var link = Find(definition.Name);
         Admit(request, "alter", definition, secrets, keepsSecrets: true);
-        await CommitAsync(request, new AlterLinkCommand(link.Id, changeId, definition, secrets), timeoutMs);
+        var command = new AlterLinkCommand(link.Id, changeId, definition, secrets) { NextRevision = nextRevision };
+        await CommitAsync(request, command, timeoutMs);
     }
 
     /// <summary>Needs neither the source, the allow-list nor the secrets. Returns the metadata version.</summary>
@@ -79,7 +86,8 @@ internal sealed class LinkService(ClientServices services)
         }
 
         var link = Find(name);
-        return LinkReport.Fit(await services.Links.Engine.DescribeAsync(link, request.Caller.Closed));
+        var description = await services.Links.Engine.DescribeAsync(link, request.Caller.Closed);
+        return LinkReport.Fit(description with { Revision = link.Revision });
     }
 
     /// <param name="planned">Null to check the existing link <paramref name="name"/> with its stored secrets.</param>

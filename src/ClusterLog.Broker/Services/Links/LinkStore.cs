@@ -84,11 +84,11 @@ internal sealed class LinkStore(ClientServices services)
         LinkInfo link, IEnumerable<string> topics, CancellationToken cancellationToken = default) =>
         CommitAsync(new BeginFencingCommand(link.Id, [.. topics]), cancellationToken);
 
-    /// <param name="fenced">The position of every partition at its fence.</param>
+    /// <param name="fenced">The position of every partition at its fence, with the error of its queue progress.</param>
     public Task FinishPromotionAsync(
         LinkInfo link, string topic, IEnumerable<MirrorPartition> fenced, CancellationToken cancellationToken = default)
     {
-        var positions = fenced.Select(static one => one with { Error = "" });
+        var positions = fenced.Select(static one => one with { Error = PrintableText.Shorten(one.Error) });
         return CommitAsync(new FinishPromotionCommand(link.Id, topic, [.. positions]), cancellationToken);
     }
 

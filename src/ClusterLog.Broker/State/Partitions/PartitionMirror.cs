@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Protocol;
@@ -37,6 +38,27 @@ internal sealed class PartitionMirror(Partition partition)
     private Replica Replica => partition.Replica;
 
     private bool HasFenceInLog => Progress is { IsFenced: true } || _fencedIn == Replica.Term;
+
+    /// <summary>On a serving leader: null if the partition can become a mirror.</summary>
+    public BrokerException? RefuseClaim() => HasFenceInLog || Replica.Log.NextOffset > 0
+        ? new(ErrorCode.TopicAlreadyExists, "This cluster has a topic with this name that has been written to.")
+        : null;
+
+    /// <summary>
+    /// Prepares an unused partition to become a mirror. Producers are not refused, but the first one fences it, so no
+    /// copy can ever follow a produced record.
+    /// </summary>
+    public void Claim(Proposal proposal)
+    {
+        if (RefuseClaim() is { } refusal)
+        {
+            proposal.Fail(refusal.Code, refusal.Message);
+            return;
+        }
+
+        _copiedIn = Replica.Term;
+        Propose(proposal, new MirroredCommand(0, 0, MirrorCheckpoint.None).Encode());
+    }
 
     /// <summary>On a serving leader: appends what the log lacks, then trims and stores the checkpoint.</summary>
     /// <param name="proposal">Completes when all of that is committed.</param>
@@ -128,7 +150,7 @@ internal sealed class PartitionMirror(Partition partition)
         }
         else if (!HasFenceInLog && (Progress is not null || _copiedIn == Replica.Term))
         {
-            // A deposed leader, or a restored mirror whose link was left out.
+            // A deposed leader, a claimed partition, or a restored mirror whose link was left out.
             var fence = new UnattendedProposal { DeadlineMilliseconds = write.DeadlineMilliseconds };
             Fence(fence, MirrorCheckpoint.None);
             if (fence.IsAnswered)
@@ -142,7 +164,11 @@ internal sealed class PartitionMirror(Partition partition)
 
     public void Apply(MirroredCommand command)
     {
-        Progress ??= MirrorProgress.Initial with { Origin = Math.Min(command.StartOffset, partition.HighWatermark) };
+        if (Progress is null || Progress == MirrorProgress.Initial)
+        {
+            Progress = MirrorProgress.Initial with { Origin = Math.Min(command.StartOffset, partition.HighWatermark) };
+        }
+
         if (command.Checkpoint != MirrorCheckpoint.None)
         {
             Progress = Progress with { Offset = partition.HighWatermark, Checkpoint = command.Checkpoint };

@@ -92,15 +92,19 @@ internal static class LinkDefinitionCommands
                 throw new UsageException("Give what to change, such as --add-topic or --bandwidth.");
             }
 
-            var before = (await run.Client.Admin.Links.DescribeAsync(name, run.Cancel)).Definition;
-            var (after, secrets) = await options.ApplyAsync(run, before with
-            {
-                CopiesAcls = before.CopiesAcls || copiesAcls,
-                CopiesSchemas = before.CopiesSchemas || copiesSchemas,
-            });
-            after = after with { Topics = ChangeTopics(after.Topics, added, removed) };
-            await run.Client.Admin.Links.AlterAsync(after, secrets, run.Cancel);
+            var (change, secrets) = await options.ReadChangeAsync(run);
+            await run.Client.Admin.Links.UpdateAsync(name, Change, secrets, run.Cancel);
             return await LinkCommand.ReportAsync(run, "changed", name, $"Changed link {name}.");
+
+            LinkDefinition Change(LinkDefinition before)
+            {
+                var after = change(before with
+                {
+                    CopiesAcls = before.CopiesAcls || copiesAcls,
+                    CopiesSchemas = before.CopiesSchemas || copiesSchemas,
+                });
+                return after with { Topics = ChangeTopics(after.Topics, added, removed) };
+            }
         });
     }
 

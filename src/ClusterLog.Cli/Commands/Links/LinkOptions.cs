@@ -44,7 +44,7 @@ internal sealed class LinkOptions
         Array.Exists(_all, option => parse.GetResult(option) is { Implicit: false });
 
     /// <summary>Reads a whole definition.</summary>
-    public Task<(LinkDefinition Link, LinkSecrets Secrets)> ReadAsync(AccountRun run, string name)
+    public async Task<(LinkDefinition Link, LinkSecrets Secrets)> ReadAsync(AccountRun run, string name)
     {
         // An unset shell variable must not turn off TLS, a login or a filter.
         var empty = Array.Find(
@@ -56,16 +56,26 @@ internal sealed class LinkOptions
 
         var protocol = ReadProtocol(run.Parse)
             ?? throw new UsageException("Give the source with --kafka HOST:PORT or --clusterlog HOST:PORT.");
-        return run.Parse.GetValue(_topics) is [_, ..]
-            ? ApplyAsync(run, new(name, protocol, [], []))
-            : throw new UsageException("Give --topic with a name or a pattern, or --topic '*' for all topics.");
+        if (run.Parse.GetValue(_topics) is not [_, ..])
+        {
+            throw new UsageException("Give --topic with a name or a pattern, or --topic '*' for all topics.");
+        }
+
+        var (change, secrets) = await ReadChangeAsync(run);
+        return (change(new(name, protocol, [], [])), secrets);
     }
 
-    /// <summary>Changes what was given. An empty value clears a setting.</summary>
-    public Task<(LinkDefinition Link, LinkSecrets Secrets)> ApplyAsync(AccountRun run, LinkDefinition link)
+    /// <summary>Reads the files and prompts once. The function changes what was given; an empty value clears.</summary>
+    public async Task<(Func<LinkDefinition, LinkDefinition> Change, LinkSecrets Secrets)> ReadChangeAsync(
+        AccountRun run)
     {
-        var parse = run.Parse;
-        return _source.ApplyAsync(run, link with
+        var (change, secrets) = await _source.ReadChangeAsync(run);
+        return (link => change(Apply(run.Parse, link)), secrets);
+    }
+
+    private LinkDefinition Apply(ParseResult parse, LinkDefinition link)
+    {
+        return link with
         {
             Protocol = ReadProtocol(parse) ?? link.Protocol,
             Bootstrap = List(_kafka!) ?? List(_clusterLog!) ?? link.Bootstrap,
@@ -77,7 +87,7 @@ internal sealed class LinkOptions
             Replicas = parse.GetValue(_replicas) ?? link.Replicas,
             CopiesAcls = link.CopiesAcls && !parse.GetValue(_noAcls),
             CopiesSchemas = link.CopiesSchemas && !parse.GetValue(_noSchemas),
-        });
+        };
 
         string[]? List(Option<string[]> option) => parse.GetValue(option) is [_, ..] given
             ? [.. given.Where(static text => text.Length > 0).Distinct()]

@@ -65,29 +65,11 @@ internal sealed class SourceOptions(CliHost host)
         ];
     }
 
-    /// <summary>Applies the options that were given. Secrets that were not given are empty.</summary>
-    public async Task<(LinkDefinition Link, LinkSecrets Secrets)> ApplyAsync(AccountRun run, LinkDefinition link)
+    /// <summary>The function applies the options that were given. Secrets that were not given are empty.</summary>
+    public async Task<(Func<LinkDefinition, LinkDefinition> Change, LinkSecrets Secrets)> ReadChangeAsync(
+        AccountRun run)
     {
         var parse = run.Parse;
-        var (user, registry) = (parse.GetValue(_user), parse.GetValue(_registry));
-        link = link with
-        {
-            User = user ?? link.User,
-            Mechanism = parse.GetValue(_mechanism)?.ToUpperInvariant() ?? (user == "" ? "" : link.Mechanism),
-            RegistryUrl = registry ?? link.RegistryUrl,
-            RegistryUser = parse.GetValue(_registryUser) ?? (registry == "" ? "" : link.RegistryUser),
-        };
-        (link, var key) = ApplyTls(parse, link);
-        return (link, new()
-        {
-            ClientKey = key,
-            Password = await ReadPasswordAsync(run, _user, _password, PasswordVariable),
-            RegistryPassword = await ReadPasswordAsync(run, _registryUser, _registryPassword, RegistryPasswordVariable),
-        });
-    }
-
-    private (LinkDefinition Link, string Key) ApplyTls(ParseResult parse, LinkDefinition link)
-    {
         var files = new TlsFiles(PathOf(_ca), PathOf(_certificate), PathOf(_key), PathOf(_keyPassword));
         if (string.IsNullOrEmpty(files.CertificateFile) && (files.KeyFile ?? files.PasswordFile) is not null)
         {
@@ -95,29 +77,51 @@ internal sealed class SourceOptions(CliHost host)
         }
 
         var loaded = (files with { KeyStorage = X509KeyStorageFlags.Exportable }).Load();
-        var usesTls = parse.GetResult(_tls) is { Implicit: false }
-            ? parse.GetValue(_tls)
-            : link.UsesTls || loaded.Authorities is not null || loaded.Identity is not null;
-
-        // The certificates also serve an HTTPS registry.
-        var keepsStored = usesTls || link.RegistryUrl.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
         X509Certificate2[] chain = loaded.Identity is { } own
             ? [own.TargetCertificate, .. own.IntermediateCertificates]
             : [];
-        link = link with
+        var authorities = files.CaFile is null ? null : loaded.Authorities?.ExportCertificatePems() ?? "";
+        var identity = files.CertificateFile is null
+            ? null
+            : new X509Certificate2Collection(chain).ExportCertificatePems();
+        return (link => ApplyTls(parse, ApplyLogins(parse, link), authorities, identity), new()
         {
-            UsesTls = usesTls,
-            CaCertificates = files.CaFile is null && keepsStored
-                ? link.CaCertificates
-                : loaded.Authorities?.ExportCertificatePems() ?? "",
-            ClientCertificate = files.CertificateFile is null && keepsStored
-                ? link.ClientCertificate
-                : new X509Certificate2Collection(chain).ExportCertificatePems(),
-        };
-        return (link, chain is [var leaf, ..] ? ExportKey(leaf, files.KeyFile ?? files.CertificateFile) : "");
+            ClientKey = chain is [var leaf, ..] ? ExportKey(leaf, files.KeyFile ?? files.CertificateFile) : "",
+            Password = await ReadPasswordAsync(run, _user, _password, PasswordVariable),
+            RegistryPassword = await ReadPasswordAsync(run, _registryUser, _registryPassword, RegistryPasswordVariable),
+        });
 
         string? PathOf(Option<string?> option) =>
             parse.GetValue(option) is { Length: > 0 } path ? HomePath.Expand(path) : parse.GetValue(option);
+    }
+
+    private LinkDefinition ApplyLogins(ParseResult parse, LinkDefinition link)
+    {
+        var (user, registry) = (parse.GetValue(_user), parse.GetValue(_registry));
+        return link with
+        {
+            User = user ?? link.User,
+            Mechanism = parse.GetValue(_mechanism)?.ToUpperInvariant() ?? (user == "" ? "" : link.Mechanism),
+            RegistryUrl = registry ?? link.RegistryUrl,
+            RegistryUser = parse.GetValue(_registryUser) ?? (registry == "" ? "" : link.RegistryUser),
+        };
+    }
+
+    /// <summary>The certificates are PEM: null if their option was not given, and empty if it clears them.</summary>
+    private LinkDefinition ApplyTls(ParseResult parse, LinkDefinition link, string? authorities, string? identity)
+    {
+        var usesTls = parse.GetResult(_tls) is { Implicit: false }
+            ? parse.GetValue(_tls)
+            : link.UsesTls || authorities is [_, ..] || identity is [_, ..];
+
+        // The certificates also serve an HTTPS registry.
+        var keepsStored = usesTls || link.RegistryUrl.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
+        return link with
+        {
+            UsesTls = usesTls,
+            CaCertificates = authorities ?? (keepsStored ? link.CaCertificates : ""),
+            ClientCertificate = identity ?? (keepsStored ? link.ClientCertificate : ""),
+        };
     }
 
     private static string ExportKey(X509Certificate2 certificate, string? path)

@@ -9,7 +9,12 @@ namespace ClusterLog.Protocol.Messages;
 /// <param name="TimeoutMs">How long to wait for the commit.</param>
 [WireRequest<AlterLinkResponse>(207)]
 internal sealed partial record AlterLinkRequest(
-    long ChangeId, LinkDefinition Definition, LinkSecrets Secrets, int TimeoutMs);
+    long ChangeId, LinkDefinition Definition, LinkSecrets Secrets, int TimeoutMs)
+{
+    /// <summary>The described revision plus 1, or 0 for any. InvalidLinkState if another change came first.</summary>
+    [WireOptional]
+    public int NextRevision { get; init; }
+}
 
 /// <summary>The change is committed.</summary>
 [WireRecord]

@@ -51,8 +51,8 @@ public sealed class MetadataCommandFormatTests
             "24 AlterQueue",
             "25 AlterCredentials AlterQuota PinPartition",
             "28 AlterSchemaSettings DeleteSchemas RegisterSchema RestoreSchemas",
-            "29 AlterLink BeginFencing ConfigureMirror ControlLink CopyAcls CopyDefinitions CreateLink CreateMirror "
-            + "FinishPromotion GrowMirror RecordLinkSource StopMirror",
+            "29 AdoptTopic AlterLink BeginFencing ConfigureMirror ControlLink CopyAcls CopyDefinitions CreateLink "
+            + "CreateMirror FinishPromotion GrowMirror RecordLinkSource StopMirror",
         ];
         Assert.Equal(expected, gated);
     }

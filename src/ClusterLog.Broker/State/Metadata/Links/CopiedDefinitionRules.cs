@@ -7,7 +7,8 @@ namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>
 /// Applies a <see cref="CopyDefinitionsCommand"/>. Invariant: a link replaces or deletes a definition only while that
-/// has the value that the link gave it. Pure.
+/// has the value that the link gave it. It takes over a queue that was declared alike on both sites, with its entries
+/// and the equal routes to it. Pure.
 /// </summary>
 internal sealed class CopiedDefinitionRules
 {
@@ -25,6 +26,15 @@ internal sealed class CopiedDefinitionRules
 
     public static int CountPromoted(LinkInfo link) =>
         link.Mirrors.Values.Count(static mirror => mirror.State == MirrorState.Promoted);
+
+    /// <summary>Whether both sites have declared the same. Each names the dead-letter buffers of its queues.</summary>
+    public static bool IsAlike(SubscriptionInfo local, CopiedSubscription wanted)
+    {
+        var (here, there) = (local.Settings.DeadLetterTopic, wanted.Settings.DeadLetterTopic);
+        var hasBuffers = DeadLetterRoute.QueueOf(here) is { } queue && queue == DeadLetterRoute.QueueOf(there);
+        var settings = hasBuffers ? local.Settings with { DeadLetterTopic = there } : local.Settings;
+        return (local.Topic, settings) == (wanted.Topic, wanted.Settings);
+    }
 
     public static Applied Apply(MetadataSnapshot before, CopyDefinitionsCommand command)
     {
@@ -82,16 +92,18 @@ internal sealed class CopiedDefinitionRules
         var (key, local) = (DefinitionHash.OfName(wanted.Name), _snapshot.Subscriptions.GetValueOrDefault(wanted.Name));
         if (local is not null && !Owns(local))
         {
-            if (local.Topic != wanted.Topic || local.Settings != wanted.Settings)
+            if (!IsAlike(local, wanted))
             {
                 return Applied.Refuse(_snapshot, ErrorCode.SubscriptionAlreadyExists, Differs);
             }
 
-            // The link keeps its own subscription if the same change was made on both sides.
-            if (local.CreationId != wanted.CreationId || !_owned.ContainsKey(key))
+            // A pattern that was created here may also have progress in local topics.
+            if (local.Patterns is not null && (local.CreationId != wanted.CreationId || !_owned.ContainsKey(key)))
             {
                 return Unchanged();
             }
+
+            local = local with { CreationId = wanted.CreationId };
         }
 
         _owned[key] = DefinitionHash.OfValue(wanted);
@@ -135,7 +147,8 @@ internal sealed class CopiedDefinitionRules
 
     private static MetadataSnapshot Update(MetadataSnapshot before, CopiedSubscription wanted)
     {
-        var local = before.Subscriptions[wanted.Name] with { Settings = wanted.Settings };
+        var local = before.Subscriptions[wanted.Name];
+        local = local with { Settings = wanted.Settings, CreationId = wanted.CreationId };
         local = local.Patterns is null
             ? local with { Starts = wanted.Starts.GetValueOrDefault(wanted.Topic, []) }
             : local with { TopicStarts = wanted.Starts };
@@ -150,7 +163,7 @@ internal sealed class CopiedDefinitionRules
         }
 
         var (key, value) = (DefinitionHash.OfName(wanted.Key), DefinitionHash.OfValue(wanted));
-        if (_snapshot.Catalog.Find(wanted.Key) is { } local && !Owns(local))
+        if (_snapshot.Catalog.Find(wanted.Key) is { } local && !Owns(local) && !TakesOver(local, wanted))
         {
             if (DefinitionHash.OfValue(local) != value)
             {
@@ -173,6 +186,18 @@ internal sealed class CopiedDefinitionRules
         var version = entry with { Key = PolicyEntries.VersionKeyOf(entry.Key.Resource), Value = default };
         var isPolicy = entry.Key.Kind is PolicyEntries.Kind or PolicyEntries.OperatorKind;
         return CatalogRules.Change(_snapshot, isPolicy ? [change, CatalogChange.Put(version)] : [change]);
+    }
+
+    // The entries of a queue differ between sites, for example by an SQS queue's creation time.
+    private bool TakesOver(CatalogEntry local, CatalogEntry wanted)
+    {
+        var queue = QueueSelection.IsOfQueue(local.Key.Kind) ? local.Key.Resource
+            : DefinitionHash.OfValue(local) == DefinitionHash.OfValue(wanted) ? QueueSelection.QueueBehind(local)
+            : null;
+        return queue is not null
+            && !_owned.ContainsKey(DefinitionHash.OfName(local.Key))
+            && _snapshot.Subscriptions.GetValueOrDefault(queue) is { } subscription
+            && Owns(subscription);
     }
 
     private bool Owns(SubscriptionInfo local) => _owned.GetValueOrDefault(DefinitionHash.OfName(local.Name))

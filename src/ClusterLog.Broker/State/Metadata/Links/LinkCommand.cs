@@ -33,6 +33,10 @@ internal sealed partial record CreateLinkCommand(LinkInfo Link) : MetadataComman
 internal sealed partial record AlterLinkCommand(
     long LinkId, long ChangeId, LinkDefinition Definition, LinkSecrets Secrets) : LinkCommand
 {
+    /// <summary>The revision that the change must create; 0 for any.</summary>
+    [WireOptional]
+    public int NextRevision { get; init; }
+
     protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) => LinkRules.Alter(before, link, this);
 }
 
@@ -65,6 +69,20 @@ internal sealed partial record CreateMirrorCommand(
 {
     protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) =>
         MirrorRules.Create(before, link, this);
+}
+
+/// <summary>Makes a local topic a mirror. The proposer has claimed its partitions, which were unused.</summary>
+/// <param name="TopicId">The id of the local topic.</param>
+/// <param name="PartitionCount">How many partitions were claimed.</param>
+[Command(197, Level = FeatureLevel.Links, Feature = Feature)]
+internal sealed partial record AdoptTopicCommand(
+    long LinkId,
+    MirrorInfo Mirror,
+    Guid TopicId,
+    int PartitionCount,
+    [WireCodec(typeof(TopicConfigCodec))] TopicConfig Config) : LinkCommand
+{
+    protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) => MirrorRules.Adopt(before, link, this);
 }
 
 /// <summary>Adds partitions to a mirror, like <see cref="AddPartitionsCommand"/>.</summary>

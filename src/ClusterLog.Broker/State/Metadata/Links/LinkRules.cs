@@ -38,6 +38,11 @@ internal static class LinkRules
             return Done(before);
         }
 
+        if (command.NextRevision != 0 && command.NextRevision != link.Revision + 1)
+        {
+            return Refuse(before, ErrorCode.InvalidLinkState, $"Link '{link.Name}' was altered after it was read.");
+        }
+
         var definition = command.Definition;
         var secrets = LinkCredentials.Merge(link, definition, command.Secrets);
         var problem = definition.Name != link.Name || definition.Protocol != link.Definition.Protocol

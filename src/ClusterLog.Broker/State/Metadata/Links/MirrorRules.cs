@@ -17,25 +17,34 @@ internal static class MirrorRules
             return TopicRules.Create(before, topic);
         }
 
-        var problem = !link.AddsTopics && !topic.Config.IsRestoring ? "it is promoted or failed over as a whole"
-            : link.Mirrors.ContainsKey(topic.Name) ? "the topic was already promoted"
-            : link.Mirrors.Count >= LinkLimits.MirrorsMax ? $"a link can have at most {LinkLimits.MirrorsMax} topics"
-            : null;
-        if (problem is not null)
-        {
-            return Refuse(
-                before, ErrorCode.InvalidLinkState, $"Link '{link.Name}' cannot add topic '{topic.Name}': {problem}.");
-        }
-
-        var mirror = command.Mirror with { Topic = topic.Name };
-        if (link.IsEnding && !topic.Config.IsRestoring)
-        {
-            mirror = mirror with { State = MirrorState.Promoting, PromotionId = link.FirstPromoting!.PromotionId };
-        }
-
-        var created = TopicRules.Create(before, topic);
-        return created.Result.IsOk ? Done(LinkRules.With(created.Snapshot, link.With([mirror]))) : created;
+        return Add(before, link, command.Mirror with { Topic = topic.Name }, TopicRules.Create(before, topic));
     }
+
+    /// <summary>The topic keeps its id, its subscriptions and its local settings.</summary>
+    public static Applied Adopt(MetadataSnapshot before, LinkInfo link, AdoptTopicCommand command)
+    {
+        var topic = before.Topics.GetValueOrDefault(command.Mirror.Topic);
+        if (topic?.Id == command.TopicId && link.Mirrors.ContainsKey(topic.Name))
+        {
+            return Done(before);
+        }
+
+        if (topic?.Id != command.TopicId
+            || topic.Partitions.Length != command.PartitionCount
+            || !MayAdopt(before, topic))
+        {
+            return Refuse(before, ErrorCode.MetadataNotAvailable, $"Topic '{command.Mirror.Topic}' has just changed.");
+        }
+
+        var config = MirrorSettings.Merge(command.Config, topic.Config) with { MirrorLink = link.Name };
+        var changed = TopicConfigRules.Replace(before, topic, config, mayChangeDurability: true);
+        return Add(before, link, command.Mirror, changed);
+    }
+
+    /// <summary>Whether a topic can become a mirror, provided that it was never written to.</summary>
+    public static bool MayAdopt(MetadataSnapshot snapshot, TopicInfo topic) =>
+        topic is { IsInternal: false, Config: { IsMirror: false, IsRestoring: false } }
+        && !QueueRules.IsTemporary(snapshot, topic);
 
     /// <summary>Null if the link may still change the topic.</summary>
     public static Applied? RefuseUnlessOpen(MetadataSnapshot before, LinkInfo link, string topic) =>
@@ -108,4 +117,31 @@ internal static class MirrorRules
         before.Links.TryGetValue(topic.Config.MirrorLink, out var link)
             ? LinkRules.With(before, link with { Mirrors = link.Mirrors.Remove(topic.Name) })
             : before;
+
+    /// <param name="withTopic">The result of creating or changing the mirror's topic.</param>
+    private static Applied Add(MetadataSnapshot before, LinkInfo link, MirrorInfo mirror, Applied withTopic)
+    {
+        if (!withTopic.Result.IsOk)
+        {
+            return withTopic;
+        }
+
+        var (name, isRestoring) = (mirror.Topic, withTopic.Snapshot.Topics[mirror.Topic].Config.IsRestoring);
+        var problem = !link.AddsTopics && !isRestoring ? "it is promoted or failed over as a whole"
+            : link.Mirrors.ContainsKey(name) ? "the topic was already promoted"
+            : link.Mirrors.Count >= LinkLimits.MirrorsMax ? $"a link can have at most {LinkLimits.MirrorsMax} topics"
+            : null;
+        if (problem is not null)
+        {
+            return Refuse(
+                before, ErrorCode.InvalidLinkState, $"Link '{link.Name}' cannot add topic '{name}': {problem}.");
+        }
+
+        if (link.IsEnding && !isRestoring)
+        {
+            mirror = mirror with { State = MirrorState.Promoting, PromotionId = link.FirstPromoting!.PromotionId };
+        }
+
+        return Done(LinkRules.With(withTopic.Snapshot, link.With([mirror])));
+    }
 }

@@ -1,0 +1,33 @@
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Links.Local;
+
+/// <summary>What <see cref="LocalLeaders"/> asks of a leader.</summary>
+internal enum LeaderAction : byte
+{
+    RequireUnused,
+    Claim,
+    ListGroups,
+    ListTransactionalIds,
+}
+
+/// <summary>A request to the leader of one Raft group of this cluster.</summary>
+/// <param name="LinkId">0 for a link that is only planned, and where the action needs none.</param>
+[WireRecord]
+internal sealed partial record LeaderRequest(
+    GroupId Group, [WireField(Defined = true)] LeaderAction Action, long LinkId) : IPeerMessage<LeaderRequest>;
+
+[WireRecord]
+internal sealed partial record LeaderResponse(ErrorCode Error, string Message, IReadOnlyList<LocalName> Names)
+    : IPeerMessage<LeaderResponse>;
+
+/// <summary>A group or a transactional id in this cluster.</summary>
+/// <param name="IsCopied">Whether it has offsets that the link stored.</param>
+/// <param name="IsActive">
+/// For a group, whether it consumes a topic outside the link. For an id, whether its last transaction committed.
+/// </param>
+[WireRecord]
+internal readonly partial record struct LocalName(string Name, bool IsCopied, bool IsActive);

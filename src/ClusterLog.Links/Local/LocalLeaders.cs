@@ -1,0 +1,124 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Services;
+using ClusterLog.Broker.Services.Backups;
+using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Links.Local;
+
+/// <summary>
+/// Asks this cluster's leaders what local applications use, which the metadata does not show. A call throws a transient
+/// <see cref="BrokerException"/> if a leader does not answer. Thread safe.
+/// </summary>
+internal sealed class LocalLeaders(ClientServices services)
+{
+    private const int RequestsMax = 16;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>Fails with TopicAlreadyExists if the topic was ever written to.</summary>
+    public Task RequireUnusedAsync(TopicInfo topic, CancellationToken cancellationToken) =>
+        AskAllAsync(topic, LeaderAction.RequireUnused, linkId: 0, cancellationToken);
+
+    /// <inheritdoc cref="PartitionMirror.Claim"/>
+    public Task ClaimAsync(TopicInfo topic, CancellationToken cancellationToken) =>
+        AskAllAsync(topic, LeaderAction.Claim, linkId: 0, cancellationToken);
+
+    public Task<List<LocalName>> ListGroupsAsync(long linkId, CancellationToken cancellationToken) =>
+        AskAllAsync(FindInternal(InternalTopics.Groups), LeaderAction.ListGroups, linkId, cancellationToken);
+
+    public Task<List<LocalName>> ListTransactionalIdsAsync(CancellationToken cancellationToken) => AskAllAsync(
+        FindInternal(InternalTopics.Transactions), LeaderAction.ListTransactionalIds, linkId: 0, cancellationToken);
+
+    /// <summary>Answers another broker.</summary>
+    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(LeaderRequest request)
+    {
+        try
+        {
+            return PeerMessage.Encode(new LeaderResponse(ErrorCode.None, "", await ServeAsync(request)));
+        }
+        catch (BrokerException error)
+        {
+            return PeerMessage.Encode(new LeaderResponse(error.Code, error.Message, []));
+        }
+    }
+
+    private static LocalName Describe(ConsumerGroup group, MetadataSnapshot snapshot, LinkInfo? link)
+    {
+        var subscribed = group.Members.Values.SelectMany(static member => member.Info.Subscription.Topics);
+        return new(
+            group.Name,
+            group.Topics.Values.Any(topic => IsLinked(topic.Name) && topic.Partitions.Any(static one => one.IsCopied)),
+            group.Topics.Keys.Concat(subscribed).Any(topic => snapshot.Topics.ContainsKey(topic) && !IsLinked(topic)));
+
+        bool IsLinked(string topic) => link?.Mirrors.ContainsKey(topic) == true;
+    }
+
+    private TopicInfo? FindInternal(string name) =>
+        services.Metadata.Snapshot.Topics.GetValueOrDefault(name) is { IsInternal: true } topic ? topic : null;
+
+    private async Task<List<LocalName>> AskAllAsync(
+        TopicInfo? topic, LeaderAction action, long linkId, CancellationToken cancellationToken)
+    {
+        List<LocalName> names = [];
+        foreach (var part in (topic?.Partitions ?? []).Chunk(RequestsMax))
+        {
+            var answers = part.Select(one => AskAsync(one, new(one.Group, action, linkId), cancellationToken));
+            names.AddRange((await Task.WhenAll(answers)).SelectMany(static answer => answer));
+        }
+
+        return names;
+    }
+
+    private async Task<IReadOnlyList<LocalName>> AskAsync(
+        PartitionInfo partition, LeaderRequest request, CancellationToken cancellationToken)
+    {
+        var leader = services.Leaders.LeaderOf(partition.Group).Leader;
+        if (leader.IsNone || leader.Value == services.Options.BrokerId)
+        {
+            return await ServeAsync(request).WaitAsync(cancellationToken);
+        }
+
+        try
+        {
+            var question = PeerMessage.Encode(request, LinkHost.LeaderKind);
+            var answer = await services.Peers.RequestAsync(leader, question, Timeout, cancellationToken);
+            return PeerMessage.Decode<LeaderResponse>(answer) switch
+            {
+                { Error: ErrorCode.None } response => response.Names,
+                { } refusal => throw new BrokerException(refusal.Error, refusal.Message),
+                null => throw Unavailable(),
+            };
+        }
+        catch (PeerUnavailableException)
+        {
+            throw Unavailable();
+        }
+
+        BrokerException Unavailable() => new(ErrorCode.LeaderNotAvailable, $"The leader of {partition} is down.");
+    }
+
+    private Task<LocalName[]> ServeAsync(LeaderRequest request)
+    {
+        var snapshot = services.Metadata.Snapshot;
+        var partition = snapshot.ByGroup.GetValueOrDefault(request.Group)
+            ?? throw new BrokerException(ErrorCode.MetadataNotAvailable, "A topic was just created or deleted.");
+        var link = LinkRules.Find(snapshot, request.LinkId);
+        return request.Action switch
+        {
+            LeaderAction.RequireUnused => services.AskLeaderAsync<Partition, LocalName[]>(
+                partition, static one => one.Mirror.RefuseClaim() is { } refusal ? throw refusal : []),
+            LeaderAction.Claim => services.AskLeaderAsync<Partition, LocalName[]>(
+                partition, static _ => [], static (one, proposal) => one.Mirror.Claim(proposal)),
+            LeaderAction.ListGroups => services.AskLeaderAsync<GroupCoordinator, LocalName[]>(
+                partition, one => [.. one.Groups.Values.Select(group => Describe(group, snapshot, link))]),
+            _ => services.AskLeaderAsync<TransactionCoordinator, LocalName[]>(
+                partition,
+                static one => [.. one.Table.Ids.Values.Select(id => new LocalName(id.Id, false, id.Last.IsCommitted))]),
+        };
+    }
+}
