@@ -29,7 +29,7 @@ internal sealed class RunningLink : IAsyncDisposable
     public RunningLink(LinkInfo link, LinkEnvironment environment, StatusCollector status)
     {
         (_link, _environment, _status) = (link, environment, status);
-        if (environment.Store.SecretsOf(link) is { } secrets)
+        if (link.Secrets is { } secrets)
         {
             _context = new(link.Definition, secrets, environment.Services);
         }
@@ -85,7 +85,7 @@ internal sealed class RunningLink : IAsyncDisposable
     private bool IsCurrent() =>
         LinkEnvironment.Find(_environment.Snapshot, _link) is { } link
         && !HasEnded(link)
-        && (_context is not null || _environment.Store.SecretsOf(link) is null);
+        && (_context is not null || link.Secrets is null);
 
     private async Task ControlAsync(CancellationToken cancellationToken)
     {

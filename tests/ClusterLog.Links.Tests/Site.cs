@@ -1,4 +1,5 @@
 using System.Text;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
@@ -30,6 +31,12 @@ public class Site : KafkaCluster
     /// <summary>The newest metadata of any broker.</summary>
     internal MetadataSnapshot Snapshot =>
         Hosts.Select(static host => host.Metadata.Snapshot).MaxBy(static snapshot => snapshot.Version.Value)!;
+
+    public override async ValueTask InitializeAsync()
+    {
+        await base.InitializeAsync();
+        await Task.WhenAll(Hosts.Select(static host => host.WaitForFeatureLevelAsync(FeatureLevel.Links, Cancelled)));
+    }
 
     /// <summary>A link from this site, for the topics and for the groups whose names start with the prefix.</summary>
     public LinkDefinition LinkTo(LinkProtocol protocol, string prefix)

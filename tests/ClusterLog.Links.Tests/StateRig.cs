@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
@@ -46,7 +45,6 @@ internal sealed class StateRig(Site site) : ILinkSource
         var rig = new StateRig(target ?? sites.Target);
         var definition = sites.Source.LinkTo(LinkProtocol.Kafka, rig.Prefix) with { Name = rig.Name };
         var link = new LinkInfo(Random.Shared.NextInt64(1, long.MaxValue), definition) { IsPaused = true };
-        await KafkaCluster.UntilAsync(() => rig.Snapshot.FeatureLevel >= FeatureLevel.Links);
         await rig.Services.MetadataService.CommitAsync(new CreateLinkCommand(link), KafkaCluster.Patience, Cancelled);
         await new LinkStore(rig.Services).CreateMirrorAsync(rig.Link, rig.Topic, Guid.Empty, 1, new(), Cancelled);
         await rig.Services.MetadataService.WaitForLeadersAsync(rig.Topic, KafkaCluster.Patience, Cancelled);

@@ -1,3 +1,6 @@
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Kafka.Tests;
 using ClusterLog.Links.Tests;
 
 [assembly: AssemblyFixture(typeof(TwoSites))]
@@ -14,8 +17,19 @@ public sealed class TwoSites : IAsyncLifetime
 
     public Site Target { get; } = new();
 
-    public async ValueTask InitializeAsync() =>
+    public async ValueTask InitializeAsync()
+    {
         await Task.WhenAll(Source.InitializeAsync().AsTask(), Target.InitializeAsync().AsTask());
+
+        // The first group creates the coordinators. Reading offsets fails until all of them have a leader.
+        var topic = await Source.CreateTopicAsync();
+        await Source.CommitAsync(topic, topic, 0);
+        foreach (var group in Source.Snapshot.Topics[InternalTopics.Groups].Partitions.Select(static one => one.Group))
+        {
+            await KafkaCluster.UntilAsync(
+                () => Source.Services[1].Shards.AskAsync(group, shard => shard.Find(group)?.IsReadyToServe == true));
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {

@@ -21,6 +21,10 @@ internal readonly struct Authorizer(ServiceRequest request)
     /// <summary>For names that the caller did not send.</summary>
     public NameFilter Names => new(CanSee);
 
+    /// <summary>Whether a link's fetch may return the records that are past retention and kept for workers.</summary>
+    public bool CanReadExpired => Mode != AuthorizationMode.Enforce
+        || Allows(AclResourceType.Cluster, SecurityNames.Any, AclOperation.ClusterAction);
+
     private SecuritySnapshot Rules => request.Services.Metadata.Snapshot.Security;
 
     private string User => request.Caller.Principal.Name;

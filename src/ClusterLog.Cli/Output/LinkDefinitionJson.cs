@@ -16,7 +16,10 @@ internal sealed record LinkDefinitionJson(
     string User,
     string Mechanism,
     string RegistryUrl,
-    string RegistryUser)
+    string RegistryUser,
+    string TokenUrl,
+    string TokenScope,
+    string SaslExtensions)
 {
     public static LinkDefinitionJson From(LinkDefinition link) => new(
         link.Bootstrap,
@@ -32,5 +35,8 @@ internal sealed record LinkDefinitionJson(
         link.User,
         link.Mechanism,
         link.RegistryUrl,
-        link.RegistryUser);
+        link.RegistryUser,
+        link.TokenUrl,
+        link.TokenScope,
+        link.SaslExtensions);
 }

@@ -19,24 +19,19 @@ internal sealed record LinkJson(
     public static LinkJson From(LinkDescription link)
     {
         var mirrors = link.Mirrors.Select(MirrorJson.From).ToList();
-        var open = mirrors.Where((_, index) => link.Mirrors[index].State != MirrorState.Promoted).ToList();
         return new(
             link.Definition.Name,
             link.Definition.Protocol.ToString().ToLowerInvariant(),
             link.IsPaused,
-            Sum(open.ConvertAll(static mirror => mirror.LagRecords)),
-            Max(open.ConvertAll(static mirror => mirror.LagSeconds)),
+            link.LagRecords,
+            link.LagMs / 1000.0,
             mirrors,
             [.. link.Findings.Select(FindingJson.From)],
-            StateOf(link, open.Count),
+            StateOf(link, link.Mirrors.Count(static mirror => mirror.State != MirrorState.Promoted)),
             link.Error.Length > 0 ? link.Error : null,
             TimeOf(link.OffsetsReadAtMs),
             LinkDefinitionJson.From(link.Definition));
     }
-
-    public static long? Sum(List<long?> values) => values.Contains(null) ? null : values.Sum();
-
-    public static double? Max(List<double?> values) => values.Contains(null) ? null : values.Max() ?? 0;
 
     public static DateTimeOffset? TimeOf(long unixMs) =>
         unixMs > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(unixMs) : null;
@@ -70,8 +65,8 @@ internal sealed record MirrorJson(
             mirror.State.ToString().ToLowerInvariant(),
             mirror.StopReason == MirrorStopReason.None ? null : mirror.StopReason.ToString(),
             mirror.Message,
-            partitions.Count == 0 ? null : LinkJson.Sum(partitions.ConvertAll(static one => one.LagRecords)),
-            partitions.Count == 0 ? null : LinkJson.Max(partitions.ConvertAll(static one => one.LagSeconds)),
+            mirror.LagRecords,
+            mirror.LagMs / 1000.0,
             partitions,
             mirror.IsFailover);
     }

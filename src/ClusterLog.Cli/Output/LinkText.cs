@@ -98,6 +98,9 @@ internal static class LinkText
             + "missing too.\n";
     }
 
+    public static string OffsetsTime(LinkJson link) =>
+        $"Group offsets copied as of: {(link.OffsetsCopiedAt is { } time ? Time(time) : Unknown)}";
+
     public static string Lag(long? records, double? seconds) =>
         $"{(records is { } count ? HumanFormat.Count(count, "record") : "? records")}, {Seconds(seconds)}";
 
@@ -116,11 +119,7 @@ internal static class LinkText
             + (source.Replicas > 0 ? $"; {HumanFormat.Count(source.Replicas, "replica")}" : "")
             + (source.CopiesAcls ? "" : "; no ACLs")
             + (source.CopiesSchemas ? "" : "; no schemas");
-        if (link.State != "promoted")
-        {
-            yield return $"Group offsets copied as of: {(link.OffsetsCopiedAt is { } time ? Time(time) : Unknown)}";
-        }
-
+        yield return OffsetsTime(link);
         if (link.Error is not null)
         {
             yield return $"Error: {link.Error}";

@@ -42,7 +42,8 @@ internal static class BatchExporter
         else if (count == 0)
         {
             // Sarama continues one after an empty batch's first offset, and other clients after its last.
-            KafkaBatchHeader.Narrow(output.WrittenArray.AsSpan(start), header.LastOffset);
+            var wasCreatedEmpty = header.RecordCount == 0 && Partition.WasCreatedEmpty(stored.Span, header);
+            KafkaBatchHeader.Narrow(output.WrittenArray.AsSpan(start), header.LastOffset, wasCreatedEmpty);
         }
 
         KafkaBatchHeader.Seal(output.WrittenArray.AsSpan(start), count);

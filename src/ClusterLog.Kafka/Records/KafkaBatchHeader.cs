@@ -17,6 +17,15 @@ internal readonly record struct KafkaBatchHeader(
 {
     public const int Size = 61;
 
+    public const int SequenceAt = 53;
+
+    /// <summary>
+    /// Ours: the base sequence of an empty batch that stands for aborted records, a marker or a gap in a mirror, as do
+    /// the missing offsets before it. It tells a link that compaction removed nothing there. Clients ignore it, because
+    /// the batch has no producer.
+    /// </summary>
+    public const int CreatedEmptySequence = -2;
+
     private const sbyte Magic = 2;
     private const int LengthAt = 8;
     private const int EpochAt = 12;
@@ -75,9 +84,10 @@ internal readonly record struct KafkaBatchHeader(
         writer.Write(0);
     }
 
-    /// <summary>Makes a batch cover one offset.</summary>
-    public static void Narrow(Span<byte> batch, long offset)
+    /// <summary>Makes an empty batch cover one offset.</summary>
+    public static void Narrow(Span<byte> batch, long offset, bool wasCreatedEmpty)
     {
+        BinaryPrimitives.WriteInt32BigEndian(batch[SequenceAt..], wasCreatedEmpty ? CreatedEmptySequence : -1);
         BinaryPrimitives.WriteInt64BigEndian(batch, offset);
         BinaryPrimitives.WriteInt32BigEndian(batch[LastDeltaAt..], 0);
     }

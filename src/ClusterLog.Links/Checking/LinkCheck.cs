@@ -1,6 +1,5 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Links.Control;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
@@ -27,7 +26,7 @@ internal sealed class LinkCheck(SourceContext context, LinkInfo? existing, ILink
 
         var refusal = cluster.IsSelf ? SourceIdentity.IsSelf
             : existing is null ? null
-            : SourceIdentity.FindOtherCluster(existing, cluster);
+            : SourceIdentity.FindOtherCluster(existing, cluster.Id);
         if (refusal is not null)
         {
             return [new(FindingSeverity.Error, "source", "", refusal)];

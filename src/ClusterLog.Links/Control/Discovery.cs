@@ -95,7 +95,7 @@ internal sealed class Discovery(ControlledLink link, Action onCreated) : IDispos
     private async Task RequireSameClusterAsync(SourceCluster cluster, CancellationToken cancellationToken)
     {
         var view = link.Read();
-        if (SourceIdentity.FindOtherCluster(view.Link, cluster) is { } message)
+        if (SourceIdentity.FindOtherCluster(view.Link, cluster.Id) is { } message)
         {
             _latest = null;
             await ControlledLink.ForEachAsync(

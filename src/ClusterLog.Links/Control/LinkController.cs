@@ -39,13 +39,15 @@ internal sealed class LinkController : IDisposable
             token => _discovery.RunAsync(isFinal: false, token), () => _discovery.Interval, cancellationToken),
         _link.RepeatAsync(_progress.CollectAsync, () => _progress.Interval, cancellationToken),
         _link.RepeatAsync(_promotions.StepAsync, () => _progress.Interval / 2, cancellationToken),
+        _link.RepeatAsync(_rounds.StoreIfCutOffAsync, () => _link.Timings.Poll, cancellationToken),
         _rounds.RunAsync(cancellationToken),
         new Fences(_link, _progress, _rounds).RunAsync(cancellationToken));
 
     public ControllerReport Report()
     {
         var ofTopics = new FindingList(StateLane.FindingsPerSeverityMax);
-        if (_discovery.Latest is { } found)
+        var found = _discovery.Latest;
+        if (found is not null)
         {
             ofTopics.AddRange(found.Findings.Concat(found.Cluster.Findings));
         }
@@ -53,8 +55,9 @@ internal sealed class LinkController : IDisposable
         return new(
             [.. ofTopics.Complete(), .. _lanes.SelectMany(static lane => lane.Findings)],
             _promotions.Waits,
-            _lanes.Select(static lane => lane.Kind.OffsetsReadAtMs?.Invoke()).Max() ?? 0,
-            _discovery.Error);
+            _rounds.OffsetsReadAtMs,
+            _discovery.Error,
+            found?.Mirrored.Count ?? -1);
     }
 
     public void Dispose()

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using ClusterLog.Links.Rounds;
+using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
 
 namespace ClusterLog.Links.Control;
@@ -8,6 +9,11 @@ namespace ClusterLog.Links.Control;
 internal sealed class StateRounds(
     ControlledLink link, IReadOnlyList<StateLane> lanes, Discovery discovery, LinkProgress progress)
 {
+    private bool _wasCutOff;
+
+    /// <summary>When the installed group offsets were read at the source; 0 if this controller does not know.</summary>
+    public long OffsetsReadAtMs => lanes.Select(static lane => lane.Kind.OffsetsReadAtMs?.Invoke()).Max() ?? 0;
+
     public Task RunAsync(CancellationToken cancellationToken) => Task.WhenAll(lanes.Select(lane => link.RepeatAsync(
         token => lane.RunIfDueAsync(() => Prepare(lane, FrozenSet<string>.Empty), token),
         () => link.Timings.Poll,
@@ -26,6 +32,22 @@ internal sealed class StateRounds(
         from lane in lanes
         where lane.Kind.OffsetsReadAtMs is not null
         select lane.RunAsync(() => Prepare(lane, topics), cancellationToken));
+
+    /// <summary>Stores <see cref="OffsetsReadAtMs"/> in the metadata, where it outlasts this controller.</summary>
+    public Task StoreOffsetsTimeAsync(CancellationToken cancellationToken) =>
+        link.Store.RecordOffsetsTimeAsync(link.Read().Link, OffsetsReadAtMs, cancellationToken);
+
+    /// <summary>Stores it once when the copy halts, because a failover may follow. One call at a time.</summary>
+    public async Task StoreIfCutOffAsync(CancellationToken cancellationToken)
+    {
+        var isCutOff = discovery.Error.Length > 0 || link.Read().Link.IsPaused;
+        if (isCutOff && !_wasCutOff)
+        {
+            await StoreOffsetsTimeAsync(cancellationToken);
+        }
+
+        _wasCutOff = isCutOff;
+    }
 
     private CopyRound? Prepare(StateLane lane, IReadOnlySet<string> final)
     {

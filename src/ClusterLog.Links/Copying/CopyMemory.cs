@@ -4,7 +4,10 @@ using ClusterLog.Broker.Services;
 
 namespace ClusterLog.Links.Copying;
 
-/// <summary>Bounds the records that all links of one broker have fetched and not yet committed. Thread safe.</summary>
+/// <summary>
+/// Bounds the records that all links of one broker have fetched and not yet committed, except for those of stalled
+/// appends. Thread safe.
+/// </summary>
 internal sealed class CopyMemory(TimeProvider time)
 {
     /// <summary>The size of a fetch that expects no backlog.</summary>
@@ -26,7 +29,7 @@ internal sealed class CopyMemory(TimeProvider time)
 
     /// <summary>
     /// Whether a partition may fetch while its append is in progress. The rest of the budget is kept for the others,
-    /// so that a stalled partition does not hold them up.
+    /// so that a slow partition does not hold them up.
     /// </summary>
     public bool MayPrefetch => Held.Taken < HeldBytesMax / 2;
 

@@ -1,6 +1,8 @@
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Services;
+using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client.Connections;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
@@ -25,7 +27,11 @@ internal sealed class LinkCopier
     {
         _context = new(link, services, loggers.CreateLogger("ClusterLog.Links.Copier"));
         (_source, _fences) = (source, new(_context));
+        Append = new MirrorWriter(services).AppendAsync;
     }
+
+    /// <summary>Commits an append. Tests replace it.</summary>
+    public Func<PartitionInfo, MirrorAppend, Task<MirrorPosition>> Append { get; init; }
 
     /// <summary>The link's CaughtUpAtMs, from the controller.</summary>
     public long LinkCaughtUpAtMs
@@ -93,7 +99,7 @@ internal sealed class LinkCopier
         var (services, stopper) = (_context.Services, new TopicStopper(_context));
         var router = _source is null ? null : new SourceRouter(_context, _source, stopper);
         var poller = _source is null ? null : new SourceEndPoller(_context, _source);
-        var writes = new PartitionWrites(_context, router, stopper);
+        var writes = new PartitionWrites(_context, router, stopper, Append);
         if (router is not null)
         {
             var results = new FetchResults(_context, writes);

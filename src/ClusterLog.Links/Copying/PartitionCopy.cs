@@ -66,6 +66,9 @@ internal sealed class PartitionCopy(PartitionInfo info, MirrorInfo mirror)
     /// <summary>Whether it must not be fetched until its writes have ended.</summary>
     public bool IsHeld { get; set; }
 
+    /// <summary>Whether an append took too long, and none has committed since. Set only by its writing task.</summary>
+    public bool IsStalled { get; set; }
+
     public bool IsFenceRunning { get; set; }
 
     /// <summary>The lag when the fencing began. It does not grow afterwards.</summary>

@@ -1,6 +1,8 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Links;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 
@@ -11,10 +13,18 @@ namespace ClusterLog.Links.Copying;
 /// such work, and one write at a time. After any failure it drops what is fetched, and reads its position again.
 /// </summary>
 /// <param name="router">Null without a source.</param>
-internal sealed class PartitionWrites(CopyContext context, SourceRouter? router, TopicStopper stopper)
+/// <param name="write">Behaves as <see cref="MirrorWriter.AppendAsync"/>.</param>
+internal sealed class PartitionWrites(
+    CopyContext context,
+    SourceRouter? router,
+    TopicStopper stopper,
+    Func<PartitionInfo, MirrorAppend, Task<MirrorPosition>> write)
 {
     /// <summary>How often a partition that is not being copied stores the source's end.</summary>
     private const long SourceEndMs = 60_000;
+
+    /// <summary>How long an append may use the memory budget that all partitions share.</summary>
+    private static readonly TimeSpan StallTime = TimeSpan.FromSeconds(1);
 
     private readonly MirrorWriter _writer = new(context.Services);
 
@@ -104,7 +114,10 @@ internal sealed class PartitionWrites(CopyContext context, SourceRouter? router,
 
             copy.Queued = null;
             var append = new MirrorAppend(
-                progress.Committed.End, pending.Batches, progress.Next, copy.StartOffset, progress.Checkpoint);
+                progress.Committed.End, pending.Batches, progress.Next, copy.StartOffset, progress.Checkpoint)
+            {
+                AgesFromCopy = !SourceIdentity.IsApacheKafka(context.Link),
+            };
             return () => WriteAsync(copy, pending, append, cancellationToken);
         }
     }
@@ -173,39 +186,62 @@ internal sealed class PartitionWrites(CopyContext context, SourceRouter? router,
         PartitionCopy copy, PendingAppend pending, MirrorAppend append, CancellationToken cancellationToken)
     {
         var progress = copy.Progress!;
-        if (pending.Bytes > 0 && progress.Committed is { Checkpoint: { CaughtUpAtMs: <= 0 } stored } empty
+        if (pending.Bytes > 0 && progress.Committed is { Checkpoint: { CaughtUpAtMs: <= 0, SafeAtMs: <= 0 } } empty
             && empty.Start == empty.End)
         {
             // A crash can commit batches without the checkpoint after them, so the copy's start is stored first.
-            var first = append.Checkpoint!.Value with { Mark = stored.Mark, CaughtUpAtMs = 0 };
-            await _writer.AppendAsync(copy.Info, new(empty.End, [], empty.End, empty.Start, first))
-                .WaitAsync(cancellationToken);
+            var first = append.Checkpoint!.Value with { Mark = empty.Checkpoint.Mark, CaughtUpAtMs = 0 };
+            var starting = write(copy.Info, new(empty.End, [], empty.End, empty.Start, first));
+            if (await StallsAsync(copy, starting, cancellationToken))
+            {
+                pending.Release();
+                await starting.WaitAsync(cancellationToken);
+                return;
+            }
+
+            await starting;
         }
 
-        MirrorPosition position;
+        var appending = write(copy.Info, append);
         context.Memory.Held.Add(pending.Bytes);
-        try
-        {
-            var appending = _writer.AppendAsync(copy.Info, append);
-            pending.Release();
-            position = await appending.WaitAsync(cancellationToken);
-        }
-        finally
-        {
-            context.Memory.Held.Give(pending.Bytes);
-        }
-
+        pending.Release();
+        await StallsAsync(copy, appending, cancellationToken);
+        context.Memory.Held.Give(pending.Bytes);
+        var position = await appending.WaitAsync(cancellationToken);
         context.Services.Metrics.Links.Copied(context.Link.Name, pending.Records, pending.Bytes);
         lock (context.Gate)
         {
             progress.Commit(position);
             progress.LastTimestampMs = pending.Bytes > 0 ? pending.LastTimestampMs : progress.LastTimestampMs;
             copy.WriteRetry.Succeed();
+            copy.IsStalled = false;
             if (position.End != append.NextOffset || position.IsFenced)
             {
                 copy.Unload();
             }
         }
+    }
+
+    /// <summary>
+    /// Waits for a short time. If the append has not ended by then, drops what the partition has fetched meanwhile, and
+    /// keeps it out of the fetches. The append's own bytes are in the log, where producers' backpressure applies.
+    /// </summary>
+    private async Task<bool> StallsAsync(PartitionCopy copy, Task appending, CancellationToken cancellationToken)
+    {
+        await appending.WaitAsync(copy.IsStalled ? TimeSpan.Zero : StallTime, context.Services.Time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (appending.IsCompleted)
+        {
+            return false;
+        }
+
+        lock (context.Gate)
+        {
+            copy.IsStalled = true;
+            copy.Unload();
+        }
+
+        return true;
     }
 
     private void Retry(PartitionCopy copy, string error)

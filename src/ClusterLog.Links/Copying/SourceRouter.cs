@@ -1,5 +1,6 @@
 using ClusterLog.Client.Connections;
 using ClusterLog.Links.Sources;
+using ClusterLog.Protocol.Links;
 
 namespace ClusterLog.Links.Copying;
 
@@ -52,7 +53,7 @@ internal sealed class SourceRouter(CopyContext context, ILinkSource source, Topi
         _asked.Set();
         return await located.WaitAsync(cancellationToken) is { } routes
             && routes.Topics.ContainsKey(copy.Info.Topic)
-            && StopRules.CheckIdentity(context.Link, copy.Mirror, routes) is null;
+            && SourceIdentity.FindOtherIds(context.Link, copy.Mirror, routes) is null;
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -126,12 +127,12 @@ internal sealed class SourceRouter(CopyContext context, ILinkSource source, Topi
             return;
         }
 
-        if (StopRules.CheckIdentity(context.Link, copy.Mirror, routes) is { } stop)
+        if (SourceIdentity.FindOtherIds(context.Link, copy.Mirror, routes) is { } change)
         {
-            copy.FailAtSource(stop.Message, nowMs);
+            copy.FailAtSource(change, nowMs);
             if (nowMs - (copy.MismatchSinceMs ??= nowMs) >= MismatchMs)
             {
-                stopper.Stop(copy, stop, cancellationToken);
+                stopper.Stop(copy, new(MirrorStopReason.SourceRecreated, change), cancellationToken);
             }
 
             return;

@@ -22,26 +22,6 @@ internal static class StopRules
     public static CopyStop WrittenHere(PartitionInfo partition) => new(
         MirrorStopReason.WrittenHere, $"A client here wrote to {partition} while it became a mirror. {CopyAgain}");
 
-    /// <summary>Checks that the source's cluster and topic are still the ones that were copied.</summary>
-    public static CopyStop? CheckIdentity(LinkInfo link, MirrorInfo mirror, SourceRoutes routes)
-    {
-        if (link.SourceClusterId.Length > 0 && routes.ClusterId.Length > 0 && routes.ClusterId != link.SourceClusterId)
-        {
-            return new(
-                MirrorStopReason.SourceRecreated,
-                $"The source is now cluster {routes.ClusterId}, but {mirror.Topic} was copied from cluster "
-                + $"{link.SourceClusterId}. Correct the link's addresses and resume it, or fail over.");
-        }
-
-        var id = routes.Topics.GetValueOrDefault(mirror.Topic)?.TopicId ?? Guid.Empty;
-        return id == mirror.SourceTopicId || id == Guid.Empty || mirror.SourceTopicId == Guid.Empty
-            ? null
-            : new(
-                MirrorStopReason.SourceRecreated,
-                $"{mirror.Topic} was deleted and created again at the source: its id changed from "
-                + $"{mirror.SourceTopicId} to {id}. {CopyAgain}");
-    }
-
     /// <summary>Checks the result of a fetch from the partition's next offset.</summary>
     public static CopyStop? Check(PartitionCopy copy, CopyProgress progress, in FetchedPartition fetched, long nowMs)
     {

@@ -16,6 +16,7 @@ internal sealed class BrokerConnector(SourceContext context)
     private readonly SourceDialer _dialer = new(context);
     private readonly ScramPassword _sha256 = new(ScramMechanism.Sha256, context.Secrets.Password);
     private readonly ScramPassword _sha512 = new(ScramMechanism.Sha512, context.Secrets.Password);
+    private readonly AccessTokens _tokens = new(context);
     private volatile string? _lastAccepted;
 
     public SourceContext Context => context;
@@ -119,6 +120,16 @@ internal sealed class BrokerConnector(SourceContext context)
         if (mechanism == SaslMechanisms.Plain)
         {
             return (await StepAsync($"\0{user}\0{context.Secrets.Password}")).SessionLifetimeMs;
+        }
+
+        if (mechanism == SaslMechanisms.OAuthBearer)
+        {
+            // Kafka refuses a token with a challenge that explains why (RFC 7628, section 3.2.2).
+            var extensions = context.Definition.SaslExtensions.Split(',', StringSplitOptions.RemoveEmptyEntries);
+            var answer = await StepAsync(SaslText.FormatBearer(await _tokens.GetAsync(cancellationToken), extensions));
+            return answer.Token.Length == 0
+                ? answer.SessionLifetimeMs
+                : throw new KafkaErrorException(KafkaError.SaslAuthenticationFailed, SaslText.Decode(answer.Token));
         }
 
         var password = mechanism == SaslMechanisms.ScramSha256 ? _sha256 : _sha512;

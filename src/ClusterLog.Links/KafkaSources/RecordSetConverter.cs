@@ -104,8 +104,8 @@ internal sealed class RecordSetConverter(LimitOptions limits, BatchArena output)
             return progress;
         }
 
-        var hasGap = batch.BaseOffset > progress.Next;
-        if (!batch.IsControl && !(isAborted && batch.IsTransactional))
+        var hasGap = batch.BaseOffset > progress.Next && !batch.WasCreatedEmpty;
+        if (!batch.IsControl && !batch.WasCreatedEmpty && !(isAborted && batch.IsTransactional))
         {
             var count = batch.Count == 0 ? 0 : Store(batch, progress.Next);
             hasGap |= count <= batch.LastOffset - Math.Max(progress.Next, batch.BaseOffset);

@@ -45,7 +45,13 @@ internal readonly struct WireBatch(ReadOnlyMemory<byte> bytes)
 
     public int Count => BinaryPrimitives.ReadInt32BigEndian(bytes.Span[57..]);
 
+    /// <summary>See <see cref="KafkaBatchHeader.CreatedEmptySequence"/>.</summary>
+    public bool WasCreatedEmpty =>
+        (Count, ProducerId, BaseSequence) is (0, -1, KafkaBatchHeader.CreatedEmptySequence);
+
     public ReadOnlyMemory<byte> Records => bytes[KafkaBatchHeader.Size..];
+
+    private int BaseSequence => BinaryPrimitives.ReadInt32BigEndian(bytes.Span[KafkaBatchHeader.SequenceAt..]);
 
     private int Attributes => BinaryPrimitives.ReadInt16BigEndian(bytes.Span[CoveredFrom..]);
 

@@ -34,6 +34,10 @@ internal static class NativeResults
                 (FetchOutcome.OutOfRange, $"The source's {partition} starts at offset {start}, after {offset}."),
             ErrorCode.FrameTooLarge =>
                 (FetchOutcome.Invalid, $"The batch at offset {offset} of {partition} is too large for this cluster."),
+            ErrorCode.AccessDenied when end > 0 => (
+                FetchOutcome.Retry,
+                $"The source keeps delayed records of {partition} past their retention. To copy them, the link's user "
+                + "needs ClusterAction on the source's cluster."),
             ErrorCode.AccessDenied =>
                 (FetchOutcome.Retry, $"At the source, the link's user needs Read on topic '{partition.Topic}'."),
             _ => (FetchOutcome.Retry, $"Broker {broker} cannot serve {partition}: {ErrorCodes.Describe(error)}"),

@@ -212,7 +212,7 @@ internal sealed class NativeSource : ILinkSource
 
     // The link applies its filter again, so the source may return more.
     private static IReadOnlyList<string> Bounded(IReadOnlyList<string> patterns) =>
-        patterns.Count <= DescribeSourceRequest.PatternsMax ? patterns : ["*"];
+        patterns.Count <= LinkLimits.PatternsMax ? patterns : ["*"];
 
     private static bool IsCurrent(Dictionary<string, KnownMirror> mirrors, string topic, Guid id) =>
         !mirrors.TryGetValue(topic, out var mirror) || mirror.SourceId == id;

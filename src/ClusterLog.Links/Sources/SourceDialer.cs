@@ -8,7 +8,7 @@ using ClusterLog.Protocol.Transports;
 namespace ClusterLog.Links.Sources;
 
 /// <summary>
-/// Opens every connection of a link: to bootstrap addresses, advertised brokers and the schema registry. It dials only
+/// Opens every connection of a link: to brokers, the schema registry and the token endpoint. It dials only
 /// addresses in <c>Links.AllowedSources</c>, and adds the link's TLS. Thread safe.
 /// </summary>
 internal sealed class SourceDialer(SourceContext context)
@@ -54,7 +54,7 @@ internal sealed class SourceDialer(SourceContext context)
         string host, int port, Action<int>? onReceived, CancellationToken cancellationToken) =>
         OpenAsync(new(host, port, context.Definition.UsesTls, IsAdvertised(host, port)), onReceived, cancellationToken);
 
-    /// <summary>A handler for the schema registry. An https URL uses the link's CAs and client certificate.</summary>
+    /// <summary>A handler for the link's URLs. An https URL uses the link's CAs and client certificate.</summary>
     public SocketsHttpHandler CreateHttpHandler() => CheckedConnections.CreateHandler(async (request, token) =>
     {
         // The handler skips its own handshake if it gets an SslStream.

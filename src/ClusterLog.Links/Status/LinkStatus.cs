@@ -83,8 +83,11 @@ internal sealed class LinkStatus
         {
             IsPaused = link.IsPaused,
             IsEnding = link.IsEnding,
-            OffsetsReadAtMs = controller?.OffsetsReadAtMs ?? 0,
+            OffsetsReadAtMs = Math.Max(controller?.OffsetsReadAtMs ?? 0, link.OffsetsReadAtMs),
             Error = errors.FirstOrDefault(static error => error.Length > 0, ""),
+
+            // This broker's metadata can be older than the controller's.
+            IsDiscovered = controller is { Discovered: >= 0 and var count } && count <= link.Mirrors.Count,
         };
     }
 

@@ -84,9 +84,14 @@ internal readonly partial record struct PartitionRow(
     int ProgressError);
 
 /// <summary>What only a link's controller knows.</summary>
+/// <param name="Discovered">The number of mirrors that the last discovery confirmed; -1 before the first.</param>
 [WireRecord]
 internal sealed partial record ControllerReport(
-    IReadOnlyList<LinkFinding> Findings, IReadOnlyList<PromotionWait> Waits, long OffsetsReadAtMs, string Error);
+    IReadOnlyList<LinkFinding> Findings,
+    IReadOnlyList<PromotionWait> Waits,
+    long OffsetsReadAtMs,
+    string Error,
+    int Discovered);
 
 /// <summary>What the promotion of some topics waits for.</summary>
 [WireRecord]

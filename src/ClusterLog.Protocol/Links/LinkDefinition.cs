@@ -54,13 +54,13 @@ public sealed partial record LinkDefinition(
     [WireCodec(typeof(WireText), WireName = "bin")]
     public string ClientCertificate { get; init; } = "";
 
-    /// <summary>The user to log in as. Default: empty, for no SASL login.</summary>
+    /// <summary>The user to log in as, or the OAuth client id. Default: empty, for no SASL login.</summary>
     [WireField]
     public string User { get; init; } = "";
 
     /// <summary>
-    /// PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. Default: empty, for SCRAM-SHA-256. A link from Kafka then tries both
-    /// SCRAM variants, and PLAIN only over TLS.
+    /// PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, or for Kafka also OAUTHBEARER. Default: empty, for SCRAM-SHA-256. A link
+    /// from Kafka then tries both SCRAM variants, and PLAIN only over TLS.
     /// </summary>
     [WireField]
     public string Mechanism { get; init; } = "";
@@ -72,4 +72,20 @@ public sealed partial record LinkDefinition(
     /// <summary>The user for Basic authentication at <see cref="RegistryUrl"/>. Default: empty, for none.</summary>
     [WireField]
     public string RegistryUser { get; init; } = "";
+
+    /// <summary>For OAUTHBEARER: the token endpoint that takes the client id and secret.</summary>
+    [WireOptional]
+    public string TokenUrl { get; init; } = "";
+
+    /// <summary>For OAUTHBEARER: the scopes to request, separated by spaces. Default: empty, for none.</summary>
+    [WireOptional]
+    public string TokenScope { get; init; } = "";
+
+    /// <summary>For OAUTHBEARER: <c>name=value</c> pairs, separated by commas. Default: empty, for none.</summary>
+    [WireOptional]
+    public string SaslExtensions { get; init; } = "";
+
+    /// <summary>Whether a URL uses the certificates, even without <see cref="UsesTls"/>.</summary>
+    internal bool HasHttpsUrl => RegistryUrl.StartsWith("https:", StringComparison.OrdinalIgnoreCase)
+        || TokenUrl.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
 }

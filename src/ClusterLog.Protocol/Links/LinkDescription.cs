@@ -29,4 +29,25 @@ public sealed partial record LinkDescription(
     /// <summary>How often the link has been altered.</summary>
     [WireOptional]
     public int Revision { get; init; }
+
+    /// <summary>Whether the link has listed the source's topics, and has the mirrors that follow from that.</summary>
+    [WireOptional]
+    public bool IsDiscovered { get; init; }
+
+    /// <summary>
+    /// The sum over the topics that are not promoted. Null if that is unknown: while the link has no topics, has not
+    /// discovered them, or cannot read its source. So 0 means that the mirrors have all of the source's records.
+    /// </summary>
+    public long? LagRecords => HasEnded ? 0
+        : Mirrors.Count == 0 || !IsDiscovered || Error.Length > 0 ? null
+        : MirrorDescription.SumLag(Unpromoted, isFinal: false);
+
+    /// <summary>The maximum over the topics that are not promoted; null if that is unknown.</summary>
+    public long? LagMs => Mirrors.Count == 0 && !HasEnded ? null : MirrorDescription.MaxLag(Unpromoted);
+
+    private bool HasEnded => IsEnding && Mirrors.All(static mirror => mirror.State == MirrorState.Promoted);
+
+    private IEnumerable<MirrorPartition> Unpromoted => Mirrors
+        .Where(static mirror => mirror.State != MirrorState.Promoted)
+        .SelectMany(static mirror => mirror.Partitions);
 }

@@ -7,7 +7,7 @@ namespace ClusterLog.Protocol.Links;
 [WireRecord]
 public sealed partial record LinkSecrets
 {
-    /// <summary>The password of <see cref="LinkDefinition.User"/>.</summary>
+    /// <summary>The password of <see cref="LinkDefinition.User"/>, or the OAuth client secret.</summary>
     [WireField]
     public string Password { get; init; } = "";
 

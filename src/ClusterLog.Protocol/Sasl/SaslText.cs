@@ -44,7 +44,9 @@ internal static class SaslText
         return (user, password);
     }
 
-    public static string FormatBearer(string token) => $"{DefaultHeader}\u0001{BearerKey}{token}\u0001\u0001";
+    /// <param name="extensions">Each is <c>name=value</c>.</param>
+    public static string FormatBearer(string token, params string[] extensions) =>
+        string.Join('\u0001', (string[])[DefaultHeader, BearerKey + token, .. extensions, "", ""]);
 
     public static (string ActAs, string Token) ParseBearer(string message)
     {

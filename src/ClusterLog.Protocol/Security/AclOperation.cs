@@ -24,7 +24,7 @@ public enum AclOperation : byte
     /// <summary>View the resource and its state.</summary>
     Describe = 8,
 
-    /// <summary>Accepted for compatibility with Kafka.</summary>
+    /// <summary>On the cluster: copy, with a link, the records that are past retention and kept for workers.</summary>
     ClusterAction = 9,
 
     /// <summary>Read settings.</summary>

@@ -37,13 +37,9 @@ internal sealed class LinkStatus(LinkDescription link)
     /// <summary>Why the source could not be read.</summary>
     public string? Error => link.Error is "" ? null : link.Error;
 
-    /// <summary>The sum over the topics that are not promoted.</summary>
-    public long? LagRecords => Unpromoted.Aggregate((long?)0, static (sum, one) => sum + one.LagRecords);
+    public long? LagRecords => link.LagRecords;
 
-    /// <summary>The maximum over the topics that are not promoted.</summary>
-    public double? LagSeconds => Unpromoted.Any(static one => one.LagSeconds is null)
-        ? null
-        : Unpromoted.Max(static one => one.LagSeconds) ?? 0;
+    public double? LagSeconds => link.LagMs / 1000.0;
 
     public DateTimeOffset? OffsetsCopiedAt => MirrorPartitionStatus.TimeOf(link.OffsetsReadAtMs);
 

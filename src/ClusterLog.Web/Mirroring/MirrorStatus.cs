@@ -15,12 +15,9 @@ internal sealed class MirrorStatus(MirrorDescription mirror)
 
     public bool IsFailover => mirror.IsFailover;
 
-    public long? LagRecords => Partitions is []
-        ? null
-        : Partitions.Aggregate((long?)0, static (sum, one) => sum + one.LagRecords);
+    public long? LagRecords => mirror.LagRecords;
 
-    public double? LagSeconds =>
-        Partitions.Any(static one => one.LagSeconds is null) ? null : Partitions.Max(static one => one.LagSeconds);
+    public double? LagSeconds => mirror.LagMs / 1000.0;
 
     public IReadOnlyList<MirrorPartitionStatus> Partitions { get; } =
         [.. mirror.Partitions.Select(static one => new MirrorPartitionStatus(one))];

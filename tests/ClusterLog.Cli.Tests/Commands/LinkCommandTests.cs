@@ -1,6 +1,9 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Foundation.Tls;
 using ClusterLog.Cli.Tests.Support;
+using ClusterLog.Client.Testing;
 using ClusterLog.Protocol.Links;
 
 namespace ClusterLog.Cli.Tests.Commands;
@@ -16,8 +19,9 @@ public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<Linke
         await sites.RunAsync("link check move");
         var again = await sites.JsonAsync("link create move --clusterlog SOURCE --topic x --if-not-exists");
         Assert.Equal("none", (string?)again["action"]);
+        await sites.UntilAsync("move", static one => one.LagRecords == 0);
         var link = await sites.JsonAsync("link describe move");
-        Assert.Equal(("clusterlog", 0), ((string?)link["protocol"], (int?)link["lagRecords"]));
+        Assert.Equal("clusterlog", (string?)link["protocol"]);
         Assert.Equal("copying", (string?)link["mirrors"]![0]!["state"]);
         Assert.Equal(2, (int?)link["mirrors"]![0]!["partitions"]![0]!["sourceEndOffset"]);
         Assert.Matches(@"move +0 +2 +2 +0 ", (await sites.RunAsync("link describe move --partitions")).Output);
@@ -55,6 +59,7 @@ public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<Linke
     public async Task Failover_PausedLink_AsksAndReportsTheLoss()
     {
         await sites.MirrorAsync("lost");
+        await sites.UntilAsync("lost", static link => link.OffsetsReadAtMs > 0);
         await sites.RunAsync("link pause lost");
         var refused = await sites.RunAsync("link failover lost", ExitCode.Failed, answer: "n\n");
         Assert.Contains("MAY BE LOST AFTER", refused.Error, StringComparison.Ordinal);
@@ -62,6 +67,7 @@ public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<Linke
 
         var report = await sites.RunAsync("link failover lost", answer: "y\n");
         Assert.Matches(@"lost +0 +2 +0 +20\d\d-", report.Output);
+        Assert.Matches(@"Group offsets copied as of: 20\d\d-", report.Output);
     }
 
     [Fact]
@@ -130,6 +136,7 @@ public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<Linke
             "link create edit --clusterlog SOURCE --topic e1 --topic e2 --exclude-group g --no-acls --no-check "
             + "--source-user ann --source-password-file -",
             input: "secret\n");
+        Assert.Null((await sites.JsonAsync("link describe edit"))["lagRecords"]);
         await Task.WhenAll(
             sites.RunAsync("link alter edit --add-topic e3*"),
             sites.RunAsync("link alter edit --remove-topic e1"),
@@ -161,6 +168,53 @@ public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<Linke
         await sites.RunAsync("link pause tls");
         var link = (await sites.Client.Admin.Links.DescribeAsync("tls", Cancelled)).Definition;
         Assert.Equal((true, certificate.ExportCertificatePem()), (link.UsesTls, link.ClientCertificate));
+    }
+
+    [Fact]
+    public async Task Create_TokenUrl_ChoosesOAuthUntilItIsCleared()
+    {
+        await sites.RunAsync(
+            "link create oauth --kafka SOURCE --topic t --no-check --source-user app --source-password-file - "
+            + $"--source-token-url http://{sites.Source.Bootstrap[0]}/token --source-token-scope kafka "
+            + "--source-sasl-extensions a=b,c=d",
+            input: "secret\n");
+        await sites.RunAsync("link pause oauth");
+        await sites.RunAsync("link alter oauth --bandwidth 1KiB");
+        var link = (await sites.Client.Admin.Links.DescribeAsync("oauth", Cancelled)).Definition;
+        Assert.Equal(("OAUTHBEARER", "kafka", "a=b,c=d"), (link.Mechanism, link.TokenScope, link.SaslExtensions));
+
+        await sites.RunAsync("link alter oauth --source-token-url  --source-password-file -", input: "other\n");
+        link = (await sites.Client.Admin.Links.DescribeAsync("oauth", Cancelled)).Definition;
+        Assert.Equal("", link.Mechanism + link.TokenUrl + link.TokenScope + link.SaslExtensions);
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Check_SecuredSource_NeedsItsCaAndALogin()
+    {
+        using var ca = CertificateAuthority.OpenOrCreate(sites.Target.Folder, TimeProvider.System);
+        var password = Path.Combine(sites.Target.Folder, "source-password");
+        await File.WriteAllTextAsync(password, "a long test password", Cancelled);
+        await using var source = await TestCluster.StartAsync(new() { Configure = Secure }, Cancelled);
+        var (certificate, key) = ca.IssueClient("admin");
+        var check = $"link check --clusterlog {source.Bootstrap[0]} --topic *";
+        var (tls, login) = ($"--source-ca-file {ca.CaFile}", $"--source-user admin --source-password-file {password}");
+
+        await sites.RunAsync($"{check} {tls} {login}");
+        await sites.RunAsync($"{check} {tls} {login} --source-mechanism plain");
+        await sites.RunAsync($"{check} {tls} --source-cert-file {certificate} --source-key-file {key}");
+
+        await sites.RunAsync($"{check} {tls}", ExitCode.Failed);
+        var untrusted = await sites.RunAsync($"{check} --source-tls {login}", ExitCode.Failed);
+        Assert.Contains("certificate", untrusted.Output, StringComparison.Ordinal);
+
+        void Secure(BrokerOptions broker)
+        {
+            (broker.Tls.CertificateFile, broker.Tls.KeyFile) = ca.IssueBroker("broker", ["127.0.0.1"]);
+            (broker.Tls.CaFile, broker.Tls.ClientMode) = (ca.CaFile, TlsMode.Optional);
+            broker.Authentication.Mode = AuthenticationMode.Required;
+            broker.Authentication.AdminPasswordFile = password;
+        }
     }
 
     [Theory]

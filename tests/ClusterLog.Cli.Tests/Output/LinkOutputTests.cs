@@ -13,8 +13,9 @@ public sealed class LinkOutputTests
     [Fact]
     public void From_Lag_CountsUnpromotedTopicsAndIsUnknownIfOneIs()
     {
-        var known = LinkJson.From(new(Definition, [Behind, Behind, Unknown with { State = MirrorState.Promoted }], []));
-        var unknown = LinkJson.From(new(Definition, [Behind, Unknown], []));
+        var link = new LinkDescription(Definition, [Behind, Unknown], []) { IsDiscovered = true };
+        var promoted = Unknown with { State = MirrorState.Promoted };
+        var (known, unknown) = (LinkJson.From(link with { Mirrors = [Behind, Behind, promoted] }), LinkJson.From(link));
         Assert.Equal((6, 1.5), (known.LagRecords, known.LagSeconds));
         Assert.Equal((null, null), (unknown.LagRecords, unknown.LagSeconds));
     }

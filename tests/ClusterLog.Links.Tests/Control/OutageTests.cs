@@ -47,12 +47,20 @@ public sealed class OutageTests(TwoSites sites)
         await source.CommitAsync(link.Prefix, topic, 2);
         await link.StartAsync(topic);
         await UntilAsync(async () => await sites.Target.CommittedAsync(link.Prefix, topic) == 2);
+        await link.UntilAsync(static one => one is { LagRecords: 0, OffsetsReadAtMs: > 0 });
         var records = await source.DumpAsync(topic);
 
         await source.KillAsync(1);
         await link.UntilAsync(static one => one.Error.Length > 0);
-        var position = (await link.FailoverAsync()).Mirrors[0].Partitions[0];
+        Assert.Null((await link.Admin.DescribeAsync(link.Name, Cancelled)).LagRecords);
 
+        // Altering the link replaces its controller, as a new metadata leader would.
+        await UntilAsync(() => sites.Target.Snapshot.Links[link.Name].OffsetsReadAtMs > 0);
+        await link.Admin.AlterAsync(link.Definition with { CopiesAcls = false }, null, Cancelled);
+        var report = await link.FailoverAsync();
+
+        var position = report.Mirrors[0].Partitions[0];
+        Assert.NotEqual(0, report.OffsetsReadAtMs);
         Assert.True(position is { EndOffset: 3, LagRecords: 0, CaughtUpAtMs: > 0 }, $"{position}");
         Assert.Equal(records, await sites.Target.DumpAsync(topic));
         Assert.Equal(2, await sites.Target.CommittedAsync(link.Prefix, topic));

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client;
@@ -55,7 +54,9 @@ public sealed class PromotionTests(TwoSites sites)
         await UntilAsync(async () => await Target.CommittedAsync(group, topic) == 2);
 
         // The first site goes on for a while after the failover.
-        var fence = (await there.FailoverAsync()).Mirrors[0].Partitions[0].EndOffset;
+        var offsetsAtMs = (await there.UntilAsync(static one => one.OffsetsReadAtMs > 0)).OffsetsReadAtMs;
+        var report = await there.FailoverAsync();
+        var fence = report.Mirrors[0].Partitions[0].EndOffset;
         await Source.ProduceAsync(topic, records: 2);
         await Source.CommitAsync(group, topic, 5);
         await Target.ProduceAsync(topic, records: 4);
@@ -68,6 +69,7 @@ public sealed class PromotionTests(TwoSites sites)
         await back.StartAsync(topic);
         await back.PromoteAsync();
 
+        Assert.InRange(report.OffsetsReadAtMs, offsetsAtMs, long.MaxValue);
         Assert.Equal([3, 4], tail.Select(static record => record.Offset.Value));
         await back.AssertSameAsync(topic);
         Assert.Equal(4, await Source.CommittedAsync(group, topic));
@@ -80,7 +82,6 @@ public sealed class PromotionTests(TwoSites sites)
         await using var link = new TestLink(Source, Target, LinkProtocol.Kafka);
         var (services, topic) = (Target.Services[1], link.Prefix);
         var restored = new LinkInfo(Random.Shared.NextInt64(1, long.MaxValue), link.Definition) { Secrets = null };
-        await Target.Hosts[0].WaitForFeatureLevelAsync(FeatureLevel.Links, Cancelled);
         await services.MetadataService.CommitAsync(new CreateLinkCommand(restored), Patience, Cancelled);
         await new LinkStore(services).CreateMirrorAsync(restored, topic, Guid.Empty, 1, new(), Cancelled);
         await link.UntilAsync(static one => one.Error.Contains("credentials", StringComparison.Ordinal));

@@ -102,6 +102,22 @@ public sealed class LinkCopierTests(CopierSite site)
         Assert.Equal(stored, await link.ReadStoredAsync());
     }
 
+    [Theory]
+    [InlineData("5L6g3nShT-eMCtK--X86sw", false)]
+    [InlineData("3f9a0c51d27be846", true)]
+    public async Task RunAsync_History_AgesByTimestampOnlyFromApacheKafka(string clusterId, bool agesFromCopy)
+    {
+        await using var link = await ScriptedLink.CreateAsync(site, clusterId: clusterId);
+        var appended = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        link.BeforeAppend = (_, append) =>
+            Task.FromResult(append.Batches.Count > 0 && appended.TrySetResult(append.AgesFromCopy));
+        link.Log.Append(1);
+
+        await link.StartAsync();
+
+        Assert.Equal(agesFromCopy, await appended.Task.WaitAsync(Patience, Cancelled));
+    }
+
     [Fact]
     public async Task RunAsync_AckedTopic_TrimsOnlyOnceTheLinkHasCaughtUp()
     {

@@ -26,6 +26,9 @@ internal sealed class ScriptedLink(Site site, string topic, int partitions) : IA
 
     public LinkCopier[] Copiers { get; private set; } = [];
 
+    /// <summary>Runs before each append and may throw or hang.</summary>
+    public Func<PartitionInfo, MirrorAppend, Task>? BeforeAppend { get; set; }
+
     public ClientServices Services => site.Services[1];
 
     public LinkInfo Link => Services.Metadata.Snapshot.Links[_name];
@@ -33,13 +36,18 @@ internal sealed class ScriptedLink(Site site, string topic, int partitions) : IA
     public MirrorInfo Mirror => Link.Mirrors[topic];
 
     public static async Task<ScriptedLink> CreateAsync(
-        Site site, int partitions = 1, TopicConfig? config = null, string suffix = "", long limit = 0)
+        Site site,
+        int partitions = 1,
+        TopicConfig? config = null,
+        string suffix = "",
+        long limit = 0,
+        string clusterId = "scripted")
     {
         var created = new ScriptedLink(site, NewName() + suffix, partitions);
         var definition = new LinkDefinition(created._name, LinkProtocol.Kafka, ["127.0.0.1:1"], [created.Topic]);
         var link = new LinkInfo(Random.Shared.NextInt64(1, long.MaxValue), definition with { BytesPerSecond = limit })
         {
-            SourceClusterId = created.Source.ClusterId,
+            SourceClusterId = created.Source.ClusterId = clusterId,
         };
         await created.CommitAsync(new CreateLinkCommand(link));
         await new LinkStore(created.Services).CreateMirrorAsync(
@@ -54,7 +62,10 @@ internal sealed class ScriptedLink(Site site, string topic, int partitions) : IA
         _stopping = new();
         var (link, source) = (Link, hasSource ? Source : null);
         Copiers = [.. site.Services.OrderBy(one => one.Key)
-            .Select(one => new LinkCopier(link, source, one.Value, NullLoggerFactory.Instance))];
+            .Select(one => new LinkCopier(link, source, one.Value, NullLoggerFactory.Instance)
+            {
+                Append = (partition, append) => AppendAsync(one.Value, partition, append),
+            })];
         _running.AddRange(Copiers.Select(copier => copier.RunAsync(_stopping.Token)));
     }
 
@@ -100,6 +111,12 @@ internal sealed class ScriptedLink(Site site, string topic, int partitions) : IA
         }
 
         _stopping.Dispose();
+    }
+
+    private async Task<MirrorPosition> AppendAsync(ClientServices services, PartitionInfo info, MirrorAppend append)
+    {
+        await (BeforeAppend?.Invoke(info, append) ?? Task.CompletedTask);
+        return await new MirrorWriter(services).AppendAsync(info, append);
     }
 
     private Task<MetadataResult> CommitAsync(MetadataCommand command) =>

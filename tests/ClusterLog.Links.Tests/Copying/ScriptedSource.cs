@@ -24,6 +24,9 @@ internal sealed class ScriptedSource(string topic, int partitions) : ILinkSource
     /// <summary>Runs first in every call, and may throw or hang.</summary>
     public Func<CancellationToken, Task> BeforeCall { get; set; } = static _ => Task.CompletedTask;
 
+    /// <summary>Runs after a fetch has read records, and delays its answer.</summary>
+    public Func<Task> BeforeRecords { get; set; } = static () => Task.CompletedTask;
+
     public ConcurrentQueue<(IReadOnlyList<SourcePosition> Positions, int BytesMax)> Fetches { get; } = [];
 
     public int OpenFetches => Volatile.Read(ref _openFetches);
@@ -56,6 +59,7 @@ internal sealed class ScriptedSource(string topic, int partitions) : ILinkSource
             bytes += (int)results[^1].Batches.Sum(batch => batch.Length);
         }
 
+        await (bytes > 0 ? BeforeRecords() : Task.CompletedTask);
         Interlocked.Increment(ref _openFetches);
         return new(results, bytes, new Lease(this));
     }

@@ -111,6 +111,24 @@ public sealed class StopTests(CopierSite site)
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task RunAsync_RecordsDeletedAfterAPauseDroppedTheirFetch_Stops()
+    {
+        await using var link = await StartAsync();
+        link.Source.BeforeRecords = async () =>
+        {
+            await link.ControlAsync(LinkAction.Pause);
+            link.Log.Append(1, start: 5);
+        };
+
+        link.Log.Append(4);
+        await UntilAsync(() => link.Report()!.Position.SourceEndOffset == 7);
+        await link.ControlAsync(LinkAction.Resume);
+
+        Assert.Contains("offsets 2 to 4", await link.StoppedAsync(MirrorStopReason.RecordsDeleted));
+    }
+
+    [Fact]
     public async Task RunAsync_FinishedWorkDeleted_SkipsTheGap()
     {
         await using var link = await StartAsync(suffix: "-repartition");

@@ -54,6 +54,28 @@ public sealed class KafkaSourceTests(TwoSites sites)
     }
 
     [Fact]
+    public async Task Fetch_AbortedRecordsOfOurListener_AreNoCompactedGap()
+    {
+        var topic = await sites.Source.CreateTopicAsync();
+        await using var producer = sites.Source.Native.CreateTransactionalProducer(topic);
+        await using var transaction = await producer.BeginTransactionAsync(Cancelled);
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(async _ =>
+            await transaction.ProduceAsync(new(topic, "aborted"u8.ToArray()), Cancelled)));
+        await transaction.AbortAsync(Cancelled);
+        await using var source = Open(sites.Target, topic);
+        var route = (await source.LocateAsync([topic], Cancelled)).Topics[topic];
+        await using var reader = source.OpenReader(route.Leaders[0]);
+
+        await UntilAsync(async () =>
+        {
+            SourcePosition start = new(new(topic, 0), route.TopicId, 0, -1);
+            using var fetch = await reader.FetchAsync([start], 1 << 20, TimeSpan.Zero, Cancelled);
+            Assert.True(fetch.Partitions[0] is { Batches: [], HasCompactedGap: false });
+            return fetch.Partitions[0].NextOffset == 4;
+        });
+    }
+
+    [Fact]
     public async Task Describe_OfTheOwnCluster_SaysSo()
     {
         await using var source = Open(sites.Source, NewName());

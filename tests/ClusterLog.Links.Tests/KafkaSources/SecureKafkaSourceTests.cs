@@ -3,6 +3,7 @@ using ClusterLog.Links.Sources;
 using ClusterLog.Links.Tests.Native;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Security;
+using Microsoft.AspNetCore.Http;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
 
 namespace ClusterLog.Links.Tests.KafkaSources;
@@ -38,9 +39,52 @@ public sealed class SecureKafkaSourceTests(TwoSites sites, SecureSourceTests.Sec
             Assert.Equal(["setting", "acl"], findings.Select(finding => finding.Kind));
         }
 
-        await using var refused = Open(link, "wrong");
-        var error = await Assert.ThrowsAsync<SourceException>(() => refused.DescribeAsync(Cancelled));
-        Assert.Contains("refused the login", error.Message, StringComparison.Ordinal);
+        await AssertFailsAsync(link, "wrong", "refused the login");
+    }
+
+    [Fact]
+    public async Task Source_LogsInWithClientCredentials_AndExplainsFailures()
+    {
+        var (topic, issuer) = (await secure.CreateTopicAsync(), secure.Issuer);
+        AclEntry read = new($"User:oidc/{topic}", AclResourceType.Topic, topic, AclOperation.Read);
+        await secure.Native.Admin.Security.AddAclsAsync([read], Cancelled);
+        var basic = $"Basic {Convert.ToBase64String("app:a%3Ab"u8)}";
+        issuer.TokenEndpoint = async http =>
+        {
+            var form = await http.Request.ReadFormAsync();
+            var isKnown = http.Request.Headers.Authorization == basic && form["grant_type"] == "client_credentials";
+            http.Response.StatusCode = isKnown ? 200 : 401;
+            await http.Response.WriteAsync(!isKnown ? """{"error":"invalid_client"}""" : $"{form["scope"]}" switch
+            {
+                "kafka" => $$"""{"access_token":"{{issuer.Issue(topic)}}","expires_in":600}""",
+                "opaque" => """{"access_token":"opaque"}""",
+                _ => "<html>",
+            });
+        };
+        var link = secure.LinkTo(LinkProtocol.Kafka, topic) with
+        {
+            User = "app",
+            Mechanism = "OAUTHBEARER",
+            TokenUrl = $"{issuer.Url}/token",
+            TokenScope = "kafka",
+            SaslExtensions = "logicalCluster=lkc-1",
+            UsesTls = true,
+            CaCertificates = await File.ReadAllTextAsync(Path.Combine(secure.Folder, "ca.crt"), Cancelled),
+        };
+
+        await using var source = Open(link, "a:b");
+        Assert.Equal(topic, Assert.Single((await source.DescribeAsync(Cancelled)).Topics).Name);
+
+        await AssertFailsAsync(link, "wrong", "status 401 (invalid_client)");
+        await AssertFailsAsync(link with { TokenScope = "" }, "a:b", "no valid access_token");
+        await AssertFailsAsync(link with { TokenScope = "opaque" }, "a:b", "refused the login");
+    }
+
+    private async Task AssertFailsAsync(LinkDefinition link, string password, string expected)
+    {
+        await using var source = Open(link, password);
+        var error = await Assert.ThrowsAsync<SourceException>(() => source.DescribeAsync(Cancelled));
+        Assert.Contains(expected, error.Message, StringComparison.Ordinal);
     }
 
     private KafkaSource Open(LinkDefinition link, string password) =>

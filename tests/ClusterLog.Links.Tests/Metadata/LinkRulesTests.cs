@@ -124,6 +124,7 @@ public sealed class LinkRulesTests
             Definition with { CaCertificates = "other" },
             Definition with { Mechanism = "PLAIN" },
             Definition with { User = "bob" },
+            Definition with { Mechanism = "OAUTHBEARER", TokenUrl = "https://issuer/token" },
         ];
         Assert.All(revealing, one => _cluster.AssertRefused(Alter(1, one), ErrorCode.InvalidArgument, "the password"));
         var native = Definition with { Protocol = LinkProtocol.ClusterLog };

@@ -16,6 +16,7 @@ public sealed class LinkValidationTests
     [Fact]
     public void Validate_BadDefinitions_SaysWhatIsWrongWithoutRepeatingSecrets()
     {
+        var oauth = Link with { User = "app", Mechanism = "OAUTHBEARER", TokenUrl = "https://issuer/token" };
         (LinkDefinition Link, string Expected)[] cases =
         [
             (Link with { Name = "a b" }, "form of a topic name"),
@@ -33,6 +34,11 @@ public sealed class LinkValidationTests
             (Link with { User = "ann", Mechanism = "GSSAPI" }, "mechanism must be"),
             (Link with { Mechanism = "PLAIN" }, "needs a user"),
             (Link with { User = "ann" }, "password of user 'ann' is missing"),
+            (oauth with { Mechanism = "" }, "need the OAUTHBEARER mechanism"),
+            (oauth with { TokenUrl = "https://app:hunter2@issuer" }, "token URL without credentials"),
+            (oauth with { Protocol = LinkProtocol.ClusterLog }, "only for Kafka"),
+            (oauth with { SaslExtensions = "a=b,auth=c" }, "name=value"),
+            (oauth with { SaslExtensions = "a=b\u0001" }, "name=value"),
             (Link with { RegistryUrl = "http://ann:hunter2@r" }, "without credentials"),
             (Link with { RegistryUrl = "/registry" }, "http or https"),
             (Link with { RegistryUser = "ann" }, "needs a registry URL"),
@@ -63,12 +69,13 @@ public sealed class LinkValidationTests
 
     [Theory]
     [InlineData("a,::1", null)]
+    [InlineData("a,[::1]:2", "b:443 is not")]
     [InlineData("", "a:1 is not")]
     [InlineData("a:1", "[::1]:2 is not")]
     [InlineData("a:1,[::1]:2", "a:443 is not")]
     public void RequireAllowed_EveryAddress_MustBeListed(string allowed, string? expected)
     {
-        var link = Link with { RegistryUrl = "https://a/registry" };
+        var link = Link with { RegistryUrl = "https://a/registry", TokenUrl = "https://b/token" };
 
         var error = Record.Exception(() => LinkValidation.RequireAllowed(link, allowed));
 

@@ -96,22 +96,6 @@ public sealed class NativeSourceTests(TwoSites sites)
 
     private NativeSource Open(string topic) => sites.Target.Open(sites.Source.LinkTo(LinkProtocol.ClusterLog, topic));
 
-    private static async Task<IReadOnlyList<SourceOffset>> ReadOffsetsAsync(NativeSource source, string topic)
-    {
-        IReadOnlyList<SourceOffset>? offsets = null;
-        await UntilAsync(async () =>
-        {
-            try
-            {
-                offsets = await source.ReadOffsetsAsync(new HashSet<string> { topic }, [], Cancelled);
-            }
-            catch (SourceException)
-            {
-                // Some coordinators are still electing their leaders.
-            }
-
-            return offsets is not null;
-        });
-        return offsets!;
-    }
+    private static Task<IReadOnlyList<SourceOffset>> ReadOffsetsAsync(NativeSource source, string topic) =>
+        source.ReadOffsetsAsync(new HashSet<string> { topic }, [], Cancelled);
 }

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Tls;
 using ClusterLog.Broker.Services.Links;
+using ClusterLog.Broker.Tests.Services.Authentication;
 using ClusterLog.Client;
 using ClusterLog.Links.Native;
 using ClusterLog.Links.Sources;
@@ -39,6 +40,29 @@ public sealed class SecureSourceTests(TwoSites sites, SecureSourceTests.SecureSi
 
         await using var source = sites.Target.Open(link, secrets);
         Assert.Equal(name, Assert.Single((await source.DescribeAsync(Cancelled)).Topics).Name);
+        Assert.Equal("0=a", (await source.FetchAsync(name, 0)).Text());
+    }
+
+    [Fact]
+    public async Task DelayedRecord_PastRetention_NeedsClusterAction()
+    {
+        var (name, admin) = (await CreateUserAsync(AclOperation.Read), site.Native.Admin);
+        await admin.CreateSubscriptionAsync(name, name, cancellationToken: Cancelled);
+        await admin.AlterTopicAsync(name, new Dictionary<string, string> { ["retention.time"] = "1ms" }, Cancelled);
+        await using var producer = site.Native.CreateProducer();
+        var delayed = SourceProbe.Record(name, "a") with { DeliverAfter = TimeSpan.FromHours(1) };
+        await producer.ProduceAsync(delayed, Cancelled);
+        await UntilAsync(async () => (await site.ReadNativeAsync(name)).Length == 0);
+        await using var source = Open(LinkOf(name));
+        Assert.True(await source.FetchAsync(name, 1) is { Outcome: FetchOutcome.Read, Range.Start: 0 });
+
+        await using var reader = source.OpenReader(1);
+        using var denied = await reader.FetchAsync([new(new(name, 0), default, 0, -1)], 1000, TimeSpan.Zero, Cancelled);
+        Assert.True(denied.Partitions[0] is { Outcome: FetchOutcome.Retry, Batches: [] });
+        Assert.Contains("needs ClusterAction", denied.Partitions[0].Message, StringComparison.Ordinal);
+
+        AclEntry right = new($"User:{name}", AclResourceType.Cluster, SecurityNames.Any, AclOperation.ClusterAction);
+        await Security.AddAclsAsync([right], Cancelled);
         Assert.Equal("0=a", (await source.FetchAsync(name, 0)).Text());
     }
 
@@ -129,6 +153,20 @@ public sealed class SecureSourceTests(TwoSites sites, SecureSourceTests.SecureSi
 
     public sealed class SecureSite : Site
     {
+        internal LoopbackIssuer Issuer { get; } = new();
+
+        public override async ValueTask InitializeAsync()
+        {
+            await Issuer.StartAsync();
+            await base.InitializeAsync();
+        }
+
+        public override async ValueTask DisposeAsync()
+        {
+            await base.DisposeAsync();
+            await Issuer.DisposeAsync();
+        }
+
         internal override void Configure(BrokerOptions broker, ClusterLogClientOptions client)
         {
             base.Configure(broker, client);
@@ -137,6 +175,8 @@ public sealed class SecureSourceTests(TwoSites sites, SecureSourceTests.SecureSi
             (broker.Tls.CaFile, broker.Tls.ClientMode) = (ca.CaFile, TlsMode.Optional);
             File.WriteAllText(broker.Authentication.AdminPasswordFile = Path.Combine(Folder, "password"), Password);
             broker.Authentication.Mode = AuthenticationMode.Required;
+            broker.Authentication.Oidc.Issuer = Issuer.Url;
+            broker.Authentication.Oidc.Audience = LoopbackIssuer.Audience;
             broker.Authorization.Mode = AuthorizationMode.Enforce;
             client.Credentials = new() { User = "admin", Password = Password };
         }

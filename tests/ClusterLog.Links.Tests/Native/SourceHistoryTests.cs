@@ -2,6 +2,7 @@ using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Client;
+using ClusterLog.Links.KafkaSources;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
@@ -29,6 +30,14 @@ public sealed class SourceHistoryTests(TwoSites sites)
 
         var after = await source.FetchAsync(topic, before.NextOffset, before.Mark);
         Assert.Equal((FetchOutcome.Read, true, 2), (after.Outcome, after.HasCompactedGap, after.TombstoneHorizon));
+
+        // Over Kafka's protocol, the emptied batches must not look like aborted ones.
+        await using var kafka = new KafkaSource(
+            new(site.LinkTo(LinkProtocol.Kafka, topic), new(), sites.Target.Services[1]));
+        await kafka.LocateAsync([topic], Cancelled);
+        await using var reader = kafka.OpenReader(1);
+        using var fetch = await reader.FetchAsync([new(new(topic, 0), default, 0, -1)], 1000, TimeSpan.Zero, Cancelled);
+        Assert.True(fetch.Partitions[0].HasCompactedGap);
     }
 
     [Fact]

@@ -127,18 +127,35 @@ public sealed class MirrorTopicTests(MirrorSite site)
     }
 
     [Fact]
-    public async Task Promotion_KeepsOnlyRecentMessageIds()
+    public async Task Promotion_BackdatedHistoryOfASourceThatAgesFromTheAppend_KeepsAWholeRetentionPeriod()
+    {
+        var mirror = await site.CreateMirrorAsync(new() { RetentionMs = 10 * Hour });
+        var began = NowMs;
+        await mirror.AppendAsync(Range(0, 1, Batch(0, timestamp: began - (9 * Hour))) with { AgesFromCopy = true });
+
+        await mirror.PromoteAsync();
+
+        var mark = Assert.Single(await mirror.AskAsync(static partition => partition.Ages.Times!.Marks.ToList()));
+        Assert.InRange(mark.At, began, long.MaxValue);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Promotion_KeepsOnlyRecentMessageIds(bool agesFromCopy)
     {
         var mirror = await site.CreateMirrorAsync(new() { DeduplicationMs = Hour });
-        var old = Batch(0, timestamp: NowMs - (2 * Hour), messageId: "old");
-        await mirror.AppendAsync(Range(0, 2, old, Batch(1, messageId: "recent")));
+        var oldMs = NowMs - (2 * Hour);
+        var (old, recent) = (Batch(1, timestamp: oldMs, messageId: "old"), Batch(2, messageId: "recent"));
+        await mirror.AppendAsync(Range(0, 1, Batch(0, timestamp: oldMs)) with { AgesFromCopy = agesFromCopy });
+        await mirror.AppendAsync(Range(1, 3, old, recent) with { AgesFromCopy = agesFromCopy });
         await mirror.PromoteAsync();
         await using var producer = site.Native.CreateProducer();
 
         await producer.ProduceAsync(new(mirror.Topic, "a"u8.ToArray()) { MessageId = "recent" }, Cancelled);
         var again = await producer.ProduceAsync(new(mirror.Topic, "b"u8.ToArray()) { MessageId = "old" }, Cancelled);
 
-        Assert.Equal(2, again.Offset.Value);
-        Assert.Equal([0, 1, 2], await mirror.ReadOffsetsAsync());
+        Assert.Equal(3, again.Offset.Value);
+        Assert.Equal([0, 1, 2, 3], await mirror.ReadOffsetsAsync());
     }
 }

@@ -34,6 +34,40 @@ public sealed class LinkStatusTests
         static StatusResponse Response(long end) => StatusResponse.Of(new([Report(1, end)], 0, ""), controller: null);
     }
 
+    [Theory]
+    [InlineData(-1, false)]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    public void Describe_IsDiscovered_OnlyWithEveryMirrorThatTheControllerFound(int found, bool expected)
+    {
+        var link = new LinkInfo(1, new("l", LinkProtocol.Kafka, ["a:1"], ["*"]));
+        var status = new LinkStatus([(1, StatusResponse.Empty with { Controller = new([], [], 0, "", found) })]);
+
+        Assert.Equal(expected, status.Describe(link, MetadataSnapshot.Empty).IsDiscovered);
+    }
+
+    [Fact]
+    public void LagRecords_IsZeroOnlyIfTheSourceConfirmsIt()
+    {
+        var current = new MirrorDescription("a", MirrorState.Copying, [new(0, 5, 5, 1000, LagMs: 0)]);
+        var silent = current with { Partitions = [new(0, 5, 5, 1000, LagMs: 4000)] };
+        var behind = current with { Partitions = [new(0, 5, 8, 1000, LagMs: 10)] };
+        var link = new LinkDescription(new("l", LinkProtocol.Kafka, [], []), [current], []) { IsDiscovered = true };
+        LinkDescription[] unknown =
+        [
+            link with { Mirrors = [] },
+            link with { IsDiscovered = false },
+            link with { Error = "Refused." },
+            link with { Mirrors = [current, silent] },
+        ];
+        var ended = link with { IsEnding = true, Mirrors = [silent with { State = MirrorState.Promoted }] };
+
+        Assert.All(unknown, static one => Assert.Null(one.LagRecords));
+        Assert.Equal((0, 3), (link.LagRecords, (link with { Mirrors = [silent, behind] }).LagRecords));
+        Assert.Equal((null, 0), (silent.LagRecords, ended.Mirrors[0].LagRecords));
+        Assert.Equal(0, (ended with { IsDiscovered = false }).LagRecords);
+    }
+
     [Fact]
     public void Findings_BeyondTheLimit_AreCountedAndDoNotDisplaceErrors()
     {

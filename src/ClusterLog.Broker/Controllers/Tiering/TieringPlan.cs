@@ -57,8 +57,10 @@ internal sealed record TieringPlan(
         var allowed = Math.Min(manifest.NextOffset, partition.HasMessageIds ? partition.MessageIdsFrom : long.MaxValue);
         var objectBytes = Math.Max(replica.Services.Storage.Options.SegmentFlushBytes, ObjectBytesOf(config, manifest));
 
-        // A restore delivers the whole history at once, so the local retention says nothing about what fits the disk.
-        var localStart = config.IsRestoring ? allowed : Math.Min(wanted, allowed);
+        // A restore or a link delivers the whole history at once, so the local retention says nothing about what fits
+        // the disk.
+        var isImporting = config.IsRestoring || (config.IsMirror && partition.Mirror.IsInFirstCopy);
+        var localStart = isImporting ? allowed : Math.Min(wanted, allowed);
         return new(
             partition.Address, replica.Term, manifest, log.ColdView(), replica.Applied, from, localStart, objectBytes)
         {

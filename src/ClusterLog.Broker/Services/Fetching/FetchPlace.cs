@@ -43,6 +43,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     private bool _keepsMarkers;
     private bool _needsNative;
     private bool _isForLink;
+    private bool _mayReadExpired;
     private int _batchBytesMax;
 
     /// <summary>Whether its records are only on disk or in the object store, and not read yet.</summary>
@@ -66,6 +67,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     {
         (_wanted, _partition, _keepsMarkers) = (wanted, partition, request.ReadsMarkers);
         (_needsNative, _isForLink) = (request.NeedsNativeBatches, request.ReadsForLink);
+        _mayReadExpired = _isForLink && request.Access.CanReadExpired;
         _batchBytesMax = request.BatchBytesMax(bytesMax);
         if (partition is null)
         {
@@ -232,7 +234,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
         try
         {
             (_read, _history, _tombstoneHorizon) = _isForLink
-                ? _question.ReadForLink(shard, _wanted.Mark, _entries, _held)
+                ? _question.ReadForLink(shard, _wanted.Mark, _mayReadExpired, _entries, _held)
                 : (_question.ReadOn(shard, _entries, _held), default, 0);
         }
         catch (Exception exception)

@@ -13,14 +13,15 @@ internal sealed class LinkStore(ClientServices services)
 {
     private const int StopMessageLengthMax = 500;
 
-    /// <summary>Null if the link came from an unencrypted backup and has not been given its secrets again.</summary>
-#pragma warning disable CA1822 // Callers need not know where secrets are stored.
-    public LinkSecrets? SecretsOf(LinkInfo link) => link.Secrets;
-#pragma warning restore CA1822
-
     /// <summary>Refused if the link has mirrors from another cluster.</summary>
     public Task RecordSourceAsync(LinkInfo link, string clusterId, CancellationToken cancellationToken = default) =>
         CommitAsync(new RecordLinkSourceCommand(link.Id, PrintableText.Shorten(clusterId)), cancellationToken);
+
+    /// <summary>Proposes nothing unless the time is later than the stored one.</summary>
+    public Task RecordOffsetsTimeAsync(LinkInfo link, long readAtMs, CancellationToken cancellationToken = default) =>
+        readAtMs > link.OffsetsReadAtMs
+            ? CommitAsync(new RecordOffsetsTimeCommand(link.Id, readAtMs), cancellationToken)
+            : Task.CompletedTask;
 
     /// <summary>Does not wait for leaders. Fails with TopicAlreadyExists if the name is in use.</summary>
     public async Task CreateMirrorAsync(

@@ -24,6 +24,7 @@ internal static class LinkValidation
             ?? CheckFilter("topics", link.Topics, link.ExcludedTopics, IsTopicPattern)
             ?? CheckFilter("groups", link.Groups, link.ExcludedGroups, IsPrintable)
             ?? CheckLogin(link, secrets)
+            ?? CheckOAuth(link)
             ?? CheckRegistry(link, secrets)
             ?? CheckTls(link, secrets)
             ?? (missing is null ? null : $"{missing} is missing");
@@ -82,8 +83,9 @@ internal static class LinkValidation
 
     private static string? CheckLogin(LinkDefinition link, LinkSecrets secrets) => link switch
     {
-        { Mechanism: not ("" or SaslMechanisms.Plain or SaslMechanisms.ScramSha256 or SaslMechanisms.ScramSha512) } =>
-            "the mechanism must be PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512; "
+        _ when link.Mechanism is not ("" or SaslMechanisms.Plain or SaslMechanisms.OAuthBearer
+            or SaslMechanisms.ScramSha256 or SaslMechanisms.ScramSha512) =>
+            "the mechanism must be PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER; "
             + $"found '{PrintableText.Shorten(link.Mechanism)}'",
         { User: "" } => link.Mechanism.Length + secrets.Password.Length > 0
             ? "a mechanism or password needs a user"
@@ -93,14 +95,26 @@ internal static class LinkValidation
         _ => null,
     };
 
+    private static string? CheckOAuth(LinkDefinition link) => link switch
+    {
+        { Mechanism: not SaslMechanisms.OAuthBearer } => link is { TokenUrl: "", TokenScope: "", SaslExtensions: "" }
+            ? null
+            : "a token URL, a scope and SASL extensions need the OAUTHBEARER mechanism",
+        { Protocol: LinkProtocol.ClusterLog } => "OAUTHBEARER is only for Kafka's protocol",
+        _ when !IsHttpUrl(link.TokenUrl) =>
+            "OAUTHBEARER needs an http or https token URL without credentials or a query",
+        _ when link.TokenScope.Length > 0 && !IsPrintable(link.TokenScope) => "the scope contains control characters",
+        _ when link.SaslExtensions.Length > 0 && !link.SaslExtensions.Split(',').All(IsExtension) =>
+            "SASL extensions must be name=value pairs separated by commas; a name has only letters, and is not 'auth'",
+        _ => null,
+    };
+
     private static string? CheckRegistry(LinkDefinition link, LinkSecrets secrets) => link switch
     {
         { RegistryUser: "" } when secrets.RegistryPassword.Length > 0 => "a registry password needs a registry user",
         { RegistryUrl: "" } => link.RegistryUser.Length > 0 ? "a registry user needs a registry URL" : null,
         { Protocol: LinkProtocol.ClusterLog } => "a ClusterLog source serves its schemas without a registry URL",
-        _ when !IsPrintable(link.RegistryUrl)
-            || !Uri.TryCreate(link.RegistryUrl, UriKind.Absolute, out var url)
-            || url is not { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" } =>
+        _ when !IsHttpUrl(link.RegistryUrl) =>
             "the registry URL must be an http or https URL without credentials or a query",
         _ when link.RegistryUser.Any(static one => one == ':' || char.IsControl(one)) =>
             "the registry user cannot contain a colon or control characters",
@@ -109,8 +123,7 @@ internal static class LinkValidation
 
     private static string? CheckTls(LinkDefinition link, LinkSecrets secrets)
     {
-        var hasTls = link.UsesTls || link.RegistryUrl.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
-        if (!hasTls && link.CaCertificates.Length + link.ClientCertificate.Length > 0)
+        if (!link.UsesTls && !link.HasHttpsUrl && link.CaCertificates.Length + link.ClientCertificate.Length > 0)
         {
             return "certificates need TLS to be turned on";
         }
@@ -179,6 +192,16 @@ internal static class LinkValidation
         && port != 0
         && host.Length <= HostLengthMax
         && Uri.CheckHostName(host.Trim('[', ']')) != UriHostNameType.Unknown;
+
+    private static bool IsHttpUrl(string text) =>
+        IsPrintable(text)
+        && Uri.TryCreate(text, UriKind.Absolute, out var url)
+        && url is { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" };
+
+    private static bool IsExtension(string pair) =>
+        pair.Split('=', 2) is [not ("" or "auth") and var name, var value]
+        && name.All(char.IsAsciiLetter)
+        && IsPrintable(value);
 
     private static bool IsTopicPattern(string text) => TopicName.IsValid(text.Replace('*', 'x'));
 

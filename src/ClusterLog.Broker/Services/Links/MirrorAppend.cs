@@ -16,4 +16,8 @@ internal sealed record MirrorAppend(
     IReadOnlyList<ReadOnlySequence<byte>> Batches,
     long NextOffset,
     long StartOffset,
-    MirrorCheckpoint? Checkpoint);
+    MirrorCheckpoint? Checkpoint)
+{
+    /// <inheritdoc cref="CopiedRange.AgesFromCopy"/>
+    public bool AgesFromCopy { get; init; }
+}

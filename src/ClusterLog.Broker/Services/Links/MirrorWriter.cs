@@ -52,7 +52,10 @@ internal sealed class MirrorWriter(ClientServices services)
         {
             var records = CopyAndValidate(partition, append, copies);
             var checkpoint = append.Checkpoint ?? MirrorCheckpoint.None;
-            var range = new CopiedRange(append.From, copies, append.NextOffset, append.StartOffset, checkpoint);
+            var range = new CopiedRange(append.From, copies, append.NextOffset, append.StartOffset, checkpoint)
+            {
+                AgesFromCopy = append.AgesFromCopy,
+            };
             var position = await AskAsync(partition, (mirror, proposal) => Propose(mirror, proposal, range));
             services.Traffic.Of(partition.Topic).Produced(records, int.CreateSaturating(bytes));
             return position;
@@ -72,7 +75,7 @@ internal sealed class MirrorWriter(ClientServices services)
     {
         // History arrives faster than producers write, and may not fit the disk. Later, a store that is down must
         // not stop the copy.
-        if (range.Batches.Length > 0 && partition.Mirror.Position.Checkpoint.CaughtUpAtMs <= 0
+        if (range.Batches.Length > 0 && partition.Mirror.IsInFirstCopy
             && TieringPlan.RestoreBacklogOf(partition, isLast: false) is > 0 and var bytes)
         {
             proposal.Fail(

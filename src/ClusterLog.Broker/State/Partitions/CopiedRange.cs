@@ -11,6 +11,12 @@ namespace ClusterLog.Broker.State.Partitions;
 internal sealed record CopiedRange(
     long From, Memory<byte>[] Batches, long NextOffset, long StartOffset, MirrorCheckpoint Checkpoint)
 {
+    /// <summary>
+    /// Whether records of the first copy age from their copy, as later ones do, and not from their timestamps. It is
+    /// for a source whose retention counts from the append, since a timestamp can be much earlier than that.
+    /// </summary>
+    public bool AgesFromCopy { get; init; }
+
     /// <summary>An empty batch for the start of a gap. It covers at most <see cref="int.MaxValue"/> offsets.</summary>
     public static byte[] EmptyBatch(long first, long end, long timestamp) => TransactionMarker.Empty(new()
     {

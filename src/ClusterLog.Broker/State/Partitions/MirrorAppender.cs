@@ -6,23 +6,25 @@ namespace ClusterLog.Broker.State.Partitions;
 
 /// <summary>Proposes the batches of one <see cref="CopiedRange"/>, and empty batches for its gaps.</summary>
 /// <param name="proposal">Is failed if the log refuses an entry.</param>
-/// <param name="isHistory">
-/// Whether the mirror has never caught up. History ages by its timestamps, and later records from their copy.
-/// </param>
-internal struct MirrorAppender(Partition partition, Proposal proposal, bool isHistory)
+/// <param name="isHistory">Whether the mirror has never caught up.</param>
+/// <param name="newestMs">The highest timestamp of the earlier records, as far as it is known.</param>
+internal struct MirrorAppender(Partition partition, Proposal proposal, bool isHistory, long newestMs)
 {
-    private long _newestMs = partition.Ages.Times?.Marks is [.., var last] ? last.At : 0;
+    private long _newestMs = newestMs;
     private bool _hasRecords;
     private bool _hasExpiredIds;
     private bool _tracksEmpty;
 
-    /// <summary>The time from which the appended records age; 0 if there are none, or the clock is unchecked.</summary>
-    public readonly long AgesFromMs => !_hasRecords || Clock.Trust < ClockTrust.Bounded ? 0
-        : Math.Max(1, isHistory ? Math.Min(_newestMs, Clock.LatestMs) : Clock.LatestMs);
+    /// <summary>The highest timestamp so far.</summary>
+    public readonly long NewestMs => _newestMs;
 
     private readonly long End => partition.Replica.Log.NextOffset;
 
     private readonly ClusterClock Clock => partition.Replica.Services.Clock;
+
+    /// <summary>The time from which the appended records age; 0 if there are none, or the clock is unchecked.</summary>
+    public readonly long AgesFromMs(CopiedRange range) => !_hasRecords || Clock.Trust < ClockTrust.Bounded ? 0
+        : Math.Max(1, isHistory && !range.AgesFromCopy ? Math.Min(_newestMs, Clock.LatestMs) : Clock.LatestMs);
 
     /// <summary>The range must start at or before the log's end. What the log has of it is skipped.</summary>
     public bool TryAppend(CopiedRange range)

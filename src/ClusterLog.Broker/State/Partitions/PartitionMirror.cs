@@ -19,6 +19,9 @@ internal sealed class PartitionMirror(Partition partition)
     private Term? _copiedIn;
     private Term? _fencedIn;
 
+    // The highest timestamp that this replica has proposed, for history whose age marks are not timestamps.
+    private long _newestMs;
+
     /// <summary>Replicated; null before the first command.</summary>
     public MirrorProgress? Progress { get; set; }
 
@@ -34,6 +37,9 @@ internal sealed class PartitionMirror(Partition partition)
             return new(Math.Min(partition.StartOffset, end), end, isFenced, checkpoint with { Mark = mark });
         }
     }
+
+    /// <summary>Whether it is a mirror that has never caught up.</summary>
+    public bool IsInFirstCopy => partition.Address.Config.IsMirror && Position.Checkpoint.CaughtUpAtMs <= 0;
 
     private Replica Replica => partition.Replica;
 
@@ -77,11 +83,15 @@ internal sealed class PartitionMirror(Partition partition)
         }
 
         _copiedIn = Replica.Term;
-        var appender = new MirrorAppender(partition, proposal, isHistory: Position.Checkpoint.CaughtUpAtMs <= 0);
+        var markedMs = partition.Ages.Times?.Marks is [.., var last] ? last.At : 0;
+        var newestMs = IsInFirstCopy && range.AgesFromCopy ? _newestMs : markedMs;
+        var appender = new MirrorAppender(partition, proposal, isHistory: IsInFirstCopy, newestMs);
         if (!appender.TryAppend(range))
         {
             return;
         }
+
+        _newestMs = appender.NewestMs;
 
         // The checkpoint of a late or repeated call may describe an earlier end.
         var checkpoint = range.NextOffset == Replica.Log.NextOffset ? range.Checkpoint : MirrorCheckpoint.None;
@@ -93,7 +103,7 @@ internal sealed class PartitionMirror(Partition partition)
             return;
         }
 
-        Propose(proposal, new MirroredCommand(Math.Max(0, start), appender.AgesFromMs, checkpoint).Encode());
+        Propose(proposal, new MirroredCommand(Math.Max(0, start), appender.AgesFromMs(range), checkpoint).Encode());
     }
 
     /// <summary>On a serving leader: installs the source's queue state.</summary>

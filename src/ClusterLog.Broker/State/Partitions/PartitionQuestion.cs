@@ -87,12 +87,13 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
     }
 
     /// <summary>As <see cref="ReadOn"/>, for a link whose last read ended with this <see cref="HistoryMark"/>.</summary>
+    /// <param name="mayReadExpired">Whether the link may read the records that ordinary fetches no longer get.</param>
     /// <returns>
     /// Also the result of checking the mark, and the offset below which tombstones may have been removed (-1 if the
     /// topic was never compacted).
     /// </returns>
     public (PartitionRead Read, HistoryCheck History, long TombstoneHorizon) ReadForLink(
-        Shard shard, long mark, List<LogEntry> entries, PayloadHold held)
+        Shard shard, long mark, bool mayReadExpired, List<LogEntry> entries, PayloadHold held)
     {
         if (shard.Find(address.Group) is not { IsReadyToServe: true, Machine: Partition partition } replica)
         {
@@ -100,8 +101,14 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
         }
 
         var history = HistoryMark.Check(partition, offset, mark);
-        var read = history == HistoryCheck.Differs
-            ? PartitionRead.Failed(ErrorCode.OffsetOutOfRange, "", partition.HighWatermark, partition.FirstWorkOffset)
+
+        // Reporting these records as deleted instead would make the link skip the delayed work among them.
+        var isDenied = !mayReadExpired && offset >= partition.FirstWorkOffset && offset < partition.FirstOffset;
+        var refusal = history == HistoryCheck.Differs ? ErrorCode.OffsetOutOfRange
+            : isDenied ? ErrorCode.AccessDenied
+            : ErrorCode.None;
+        var read = refusal != ErrorCode.None
+            ? PartitionRead.Failed(refusal, "", partition.HighWatermark, partition.FirstWorkOffset)
             : ReadOn(shard, entries, held);
         var config = partition.Address.Config;
         var horizon = config.MayHaveCompacted

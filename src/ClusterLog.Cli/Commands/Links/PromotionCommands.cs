@@ -119,11 +119,12 @@ internal static class PromotionCommands
 
         var link = await promotion.FailoverAsync();
         var mirrors = promotion.Select(link).Where(static one => one.IsFailover).Select(MirrorJson.From).ToList();
+        var json = LinkJson.From(link);
         var text = mirrors.Count == 0
             ? "No topic was left to fail over.\n"
             : $"Failed over {HumanFormat.Count(mirrors.Count, "topic")}. Keep clients off the source.\n\n"
-                + LinkText.Loss(mirrors, console.Palette);
-        return await run.WriteAsync(LinkJson.From(link), text);
+                + $"{LinkText.Loss(mirrors, console.Palette)}{LinkText.OffsetsTime(json)}\n";
+        return await run.WriteAsync(json, text);
     }
 
     private static Task<bool> ConfirmAsync(AccountRun run, bool isConfirmed, string action, string question) =>

@@ -45,6 +45,16 @@ internal sealed class SourceOptions(CliHost host)
         "NAME",
         "PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. Default: what the source offers, and PLAIN only over TLS");
 
+    private readonly Option<string?> _tokenUrl = Text(
+        "--source-token-url",
+        "URL",
+        "Log in to Kafka with OAUTHBEARER. The user and password are the client id and secret");
+
+    private readonly Option<string?> _tokenScope = Text("--source-token-scope", "SCOPE", "Request this OAuth scope");
+
+    private readonly Option<string?> _extensions =
+        Text("--source-sasl-extensions", "NAME=VALUE,...", "Send these extensions with the token");
+
     private readonly Option<string?> _registry = Text("--source-registry", "URL", "A Kafka source's schema registry");
 
     private readonly Option<string?> _registryUser =
@@ -60,8 +70,8 @@ internal sealed class SourceOptions(CliHost host)
         _mechanism.CompletionSources.Add(SaslMechanisms.Plain, SaslMechanisms.ScramSha256, SaslMechanisms.ScramSha512);
         return
         [
-            _tls, _ca, _certificate, _key, _keyPassword, _user, _password, _mechanism, _registry, _registryUser,
-            _registryPassword,
+            _tls, _ca, _certificate, _key, _keyPassword, _user, _password, _mechanism, _tokenUrl, _tokenScope,
+            _extensions, _registry, _registryUser, _registryPassword,
         ];
     }
 
@@ -98,10 +108,20 @@ internal sealed class SourceOptions(CliHost host)
     private LinkDefinition ApplyLogins(ParseResult parse, LinkDefinition link)
     {
         var (user, registry) = (parse.GetValue(_user), parse.GetValue(_registry));
+        var mechanism = parse.GetValue(_mechanism)?.ToUpperInvariant() ?? parse.GetValue(_tokenUrl) switch
+        {
+            { Length: > 0 } => SaslMechanisms.OAuthBearer,
+            "" when link.TokenUrl.Length > 0 => "",
+            _ => user == "" ? "" : link.Mechanism,
+        };
+        var keepsOAuth = mechanism == SaslMechanisms.OAuthBearer;
         return link with
         {
             User = user ?? link.User,
-            Mechanism = parse.GetValue(_mechanism)?.ToUpperInvariant() ?? (user == "" ? "" : link.Mechanism),
+            Mechanism = mechanism,
+            TokenUrl = parse.GetValue(_tokenUrl) ?? (keepsOAuth ? link.TokenUrl : ""),
+            TokenScope = parse.GetValue(_tokenScope) ?? (keepsOAuth ? link.TokenScope : ""),
+            SaslExtensions = parse.GetValue(_extensions) ?? (keepsOAuth ? link.SaslExtensions : ""),
             RegistryUrl = registry ?? link.RegistryUrl,
             RegistryUser = parse.GetValue(_registryUser) ?? (registry == "" ? "" : link.RegistryUser),
         };
@@ -114,8 +134,7 @@ internal sealed class SourceOptions(CliHost host)
             ? parse.GetValue(_tls)
             : link.UsesTls || authorities is [_, ..] || identity is [_, ..];
 
-        // The certificates also serve an HTTPS registry.
-        var keepsStored = usesTls || link.RegistryUrl.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
+        var keepsStored = usesTls || link.HasHttpsUrl;
         return link with
         {
             UsesTls = usesTls,

@@ -10,11 +10,7 @@ namespace ClusterLog.Protocol.Messages;
 /// <param name="WithSettings">Whether to return the topics' settings.</param>
 [WireRequest<DescribeSourceResponse>(214)]
 internal sealed partial record DescribeSourceRequest(
-    IReadOnlyList<string> Patterns, IReadOnlyList<string> Names, IReadOnlyList<string> Groups, bool WithSettings)
-{
-    /// <summary>The most patterns in one list.</summary>
-    public const int PatternsMax = 1_000;
-}
+    IReadOnlyList<string> Patterns, IReadOnlyList<string> Names, IReadOnlyList<string> Groups, bool WithSettings);
 
 /// <summary>The cluster as a link sees it.</summary>
 /// <param name="FirstClusterId">The id before any recovery from a lost majority.</param>

@@ -3,7 +3,10 @@ using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
 
-/// <summary>A fetch for a link. It checks the log's history, and includes records kept only for workers.</summary>
+/// <summary>
+/// A fetch for a link. It checks the log's history. Records that are past retention and kept for workers need
+/// ClusterAction on the cluster; without it, their offsets get AccessDenied with the partition's range.
+/// </summary>
 /// <param name="MaxWaitMs">How long to wait if no partition has records.</param>
 /// <param name="MaxBytes">The limit on bytes of batches. The first batch is returned even if it is larger.</param>
 /// <param name="Topics">A topic may be repeated, but not a partition.</param>

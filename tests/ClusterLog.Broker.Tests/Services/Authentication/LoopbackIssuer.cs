@@ -28,7 +28,7 @@ internal sealed class LoopbackIssuer : IAsyncDisposable
             }
         }));
         _app = builder.Build();
-        _app.Run(AnswerAsync);
+        _app.Run(context => context.Request.Path == "/token" ? TokenEndpoint(context) : AnswerAsync(context));
     }
 
     public string Url => _app.Urls.Single();
@@ -42,6 +42,9 @@ internal sealed class LoopbackIssuer : IAsyncDisposable
     public string? Name { get; set; }
 
     public string? RequiredAuthorization { get; set; }
+
+    /// <summary>Answers requests for <c>/token</c>.</summary>
+    public RequestDelegate TokenEndpoint { get; set; } = static _ => Task.CompletedTask;
 
     public bool IsDown { get; set; }
 

@@ -52,7 +52,7 @@ public sealed class MetadataCommandFormatTests
             "25 AlterCredentials AlterQuota PinPartition",
             "28 AlterSchemaSettings DeleteSchemas RegisterSchema RestoreSchemas",
             "29 AdoptTopic AlterLink BeginFencing ConfigureMirror ControlLink CopyAcls CopyDefinitions CreateLink "
-            + "CreateMirror FinishPromotion GrowMirror RecordLinkSource StopMirror",
+            + "CreateMirror FinishPromotion GrowMirror RecordLinkSource RecordOffsetsTime StopMirror",
         ];
         Assert.Equal(expected, gated);
     }

@@ -6,7 +6,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// <summary>The addresses that a valid link definition names.</summary>
 internal static class LinkAddresses
 {
-    /// <summary>Those of the bootstrap brokers, then that of the registry.</summary>
+    /// <summary>Those of the bootstrap brokers, then those of the URLs.</summary>
     public static IEnumerable<(string Host, int Port)> Of(LinkDefinition link)
     {
         foreach (var address in link.Bootstrap)
@@ -17,9 +17,12 @@ internal static class LinkAddresses
             }
         }
 
-        if (Uri.TryCreate(link.RegistryUrl, UriKind.Absolute, out var url))
+        foreach (var text in new[] { link.RegistryUrl, link.TokenUrl })
         {
-            yield return (url.IdnHost, url.Port);
+            if (Uri.TryCreate(text, UriKind.Absolute, out var url))
+            {
+                yield return (url.IdnHost, url.Port);
+            }
         }
     }
 

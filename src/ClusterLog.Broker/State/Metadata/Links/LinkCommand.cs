@@ -59,6 +59,14 @@ internal sealed partial record RecordLinkSourceCommand(long LinkId, string Clust
         LinkRules.RecordSource(before, link, ClusterId);
 }
 
+/// <summary>Raises <see cref="LinkInfo.OffsetsReadAtMs"/>.</summary>
+[Command(194, Level = FeatureLevel.Links, Feature = Feature)]
+internal sealed partial record RecordOffsetsTimeCommand(long LinkId, long ReadAtMs) : LinkCommand
+{
+    protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) =>
+        Applied.Done(LinkRules.With(before, link with { OffsetsReadAtMs = Math.Max(link.OffsetsReadAtMs, ReadAtMs) }));
+}
+
 /// <summary>Creates a topic and its <see cref="MirrorInfo"/>, or neither.</summary>
 [Command(180, Level = FeatureLevel.Links, Feature = Feature)]
 internal sealed partial record CreateMirrorCommand(

@@ -38,14 +38,17 @@ internal static class LinkCredentials
         var isSameSource = after.Bootstrap.All(before.Bootstrap.Contains);
         var isSameRegistry = after.RegistryUrl == before.RegistryUrl;
         var isSameTrust = after.CaCertificates == before.CaCertificates;
+        var isSameIssuer = after.TokenUrl == before.TokenUrl && (isSameTrust || after.TokenUrl.Length == 0);
         var isAsProtected = !before.UsesTls || (after.UsesTls && isSameTrust);
 
         // Without a named mechanism, PLAIN is used over TLS if the source asks for it.
         var revealsPassword = after.Mechanism != before.Mechanism
             && (after.Mechanism == SaslMechanisms.Plain || (after.Mechanism.Length == 0 && after.UsesTls));
-        var keepsPassword = isSameSource && isAsProtected && !revealsPassword && after.User == before.User;
+        var keepsPassword =
+            isSameSource && isSameIssuer && isAsProtected && !revealsPassword && after.User == before.User;
         var keepsKey = isSameSource && isSameTrust && after.ClientCertificate == before.ClientCertificate
-            && (isSameRegistry || after.RegistryUrl.Length == 0);
+            && (isSameRegistry || after.RegistryUrl.Length == 0)
+            && (isSameIssuer || after.TokenUrl.Length == 0);
         var keepsRegistryPassword = isSameRegistry && isSameTrust && after.RegistryUser == before.RegistryUser;
         return new()
         {

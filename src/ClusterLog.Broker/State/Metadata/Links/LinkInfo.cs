@@ -52,6 +52,13 @@ internal sealed partial record LinkInfo(long Id, LinkDefinition Definition)
     public ImmutableSortedDictionary<long, long> Definitions { get; init; } =
         ImmutableSortedDictionary<long, long>.Empty;
 
+    /// <summary>
+    /// When the copied group offsets were read at the source, in Unix milliseconds. It is stored only at a pause, at a
+    /// failure of the source and at a fence, so a running controller may know a later time.
+    /// </summary>
+    [WireOptional]
+    public long OffsetsReadAtMs { get; init; }
+
     /// <summary>The mirrors that still refuse producers. Each has a topic.</summary>
     public IEnumerable<MirrorInfo> Unpromoted =>
         Mirrors.Values.Where(static mirror => mirror.State != MirrorState.Promoted);

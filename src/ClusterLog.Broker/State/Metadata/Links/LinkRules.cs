@@ -90,5 +90,6 @@ internal static class LinkRules
     private static long SizeOf(LinkDefinition link) =>
         link.Bootstrap.Concat(link.Topics).Concat(link.ExcludedTopics).Concat(link.Groups).Concat(link.ExcludedGroups)
             .Concat([link.CaCertificates, link.ClientCertificate, link.User, link.RegistryUrl, link.RegistryUser])
+            .Concat([link.TokenUrl, link.TokenScope, link.SaslExtensions])
             .Sum(static text => (long)text.Length);
 }
