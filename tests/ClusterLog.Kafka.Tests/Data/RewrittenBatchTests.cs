@@ -22,6 +22,7 @@ public sealed class RewrittenBatchTests(RewrittenBatchTests.CompactingBroker clu
 
     [Theory]
     [MemberData(nameof(Codecs))]
+    [Trait("Category", "Sweep")]
     public async Task Compaction_ThatRemovesRecords_KeepsTheCodec(CompressionType codec)
     {
         var topic = NewName();
