@@ -37,6 +37,12 @@ internal class LinkFields
 
     public string? Mechanism { get; init; }
 
+    public string? TokenUrl { get; init; }
+
+    public string? TokenScope { get; init; }
+
+    public string? SaslExtensions { get; init; }
+
     public string? RegistryUrl { get; init; }
 
     public string? RegistryUser { get; init; }
@@ -59,6 +65,9 @@ internal class LinkFields
         ClientCertificate = ClientCertificate ?? link.ClientCertificate,
         User = User ?? link.User,
         Mechanism = Mechanism ?? link.Mechanism,
+        TokenUrl = TokenUrl ?? link.TokenUrl,
+        TokenScope = TokenScope ?? link.TokenScope,
+        SaslExtensions = SaslExtensions ?? link.SaslExtensions,
         RegistryUrl = RegistryUrl ?? link.RegistryUrl,
         RegistryUser = RegistryUser ?? link.RegistryUser,
     };
