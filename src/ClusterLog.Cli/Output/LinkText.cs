@@ -151,6 +151,7 @@ internal static class LinkText
 
     private static string NoteOf(MirrorJson mirror) => mirror switch
     {
+        { StopReason: { } reason, IsFailover: true } => $"failed over after {reason}",
         { StopReason: { } reason } => $"{reason}: {mirror.Message}",
         { Message.Length: > 0 } => mirror.Message,
         { IsFailover: true } => "failed over",

@@ -35,9 +35,11 @@ internal sealed class LinkCheck(SourceContext context, LinkInfo? existing, ILink
         var target = new TargetCheck(context, existing, cluster);
         var local = await RunStepAsync("topic", "local topics", target.CheckLocalTopicsAsync, cancellationToken);
         var probe = new ReadProbe(source, context.Services.Time, target.Copied);
+        var late = new LateRecords(source, existing, cluster);
         var steps = await Task.WhenAll(
         [
             RunStepAsync("source", "topics' records", probe.RunAsync, cancellationToken),
+            RunStepAsync("source", "promoted topics' ends", late.CheckAsync, cancellationToken),
             RunStepAsync(
                 "source",
                 "source's users and transactions",

@@ -81,7 +81,9 @@ internal sealed class BrokerDirectory(BrokerConnector connector) : IAsyncDisposa
         var version = await channel.VersionOfAsync<MetadataRequest>(cancellationToken);
         if (version < MetadataVersionMin)
         {
-            throw new SourceException($"{channel.Address} is too old: a link needs Kafka 2.1 or later.");
+            throw new SourceException(version < 0
+                ? $"{channel.Address} serves no topic metadata. Use a broker's address, not a controller's."
+                : $"{channel.Address} is too old: a link needs Kafka 2.1 or later.");
         }
 
         var response = await channel.AskAsync<MetadataResponse>(

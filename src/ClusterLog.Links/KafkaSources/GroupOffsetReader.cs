@@ -24,6 +24,7 @@ internal sealed class GroupOffsetReader(SourceContext context, BrokerDirectory b
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly LinkFilter _filter = LinkFilter.GroupsOf(context.Definition);
+    private readonly GroupVisibility _visibility = new(context, brokers);
 
     // A group whose coordinator moves while the brokers are asked may be in none of their lists.
     private volatile string[] _lastSeen = [];
@@ -55,8 +56,9 @@ internal sealed class GroupOffsetReader(SourceContext context, BrokerDirectory b
                 cancellationToken);
         }
 
+        var hidden = await _visibility.CheckAsync(cancellationToken);
         _lastSeen = [.. round.Offsets.Select(static offset => offset.Group).Distinct()];
-        foreach (var finding in round.Findings.OrderBy(static one => one.Name, StringComparer.Ordinal))
+        foreach (var finding in round.Findings.Concat(hidden).OrderBy(static one => one.Name, StringComparer.Ordinal))
         {
             findings.Add(finding);
         }

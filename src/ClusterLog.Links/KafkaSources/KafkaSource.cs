@@ -95,7 +95,8 @@ internal sealed class KafkaSource : ILinkSource
             static topic => Enumerable.Range(0, topic.Partitions),
             static (topic, partition) => new TopicPartition(topic.Name, partition));
         SourceInspection.AddRanges(cluster, await ReadRangesAsync([.. partitions], cancellationToken), findings);
-        await SourceInspection.AddAccountsAsync(_brokers, findings, cancellationToken);
+        var local = _context.Services.Metadata.Snapshot.Security.Users;
+        await SourceInspection.AddAccountsAsync(_brokers, local.ContainsKey, findings, cancellationToken);
         SourceInspection.AddProducers(findings);
     }
 

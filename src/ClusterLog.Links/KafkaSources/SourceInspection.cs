@@ -36,11 +36,15 @@ internal static class SourceInspection
     }
 
     public static async Task AddAccountsAsync(
-        BrokerDirectory brokers, ICollection<LinkFinding> findings, CancellationToken cancellationToken)
+        BrokerDirectory brokers,
+        Func<string, bool> existsHere,
+        ICollection<LinkFinding> findings,
+        CancellationToken cancellationToken)
     {
+        // Null also means all users, but Kafka 4.3 never answers it if it denies the request.
         var users = await AskAsync<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(
-            new(Users: null), static one => one.ThrottleMs);
-        foreach (var user in users?.Users ?? [])
+            new(Users: []), static one => one.ThrottleMs);
+        foreach (var user in (users?.Users ?? []).Where(user => !existsHere(user.Name)))
         {
             const string Message = "Kafka does not export passwords. Create this user here before its clients move.";
             findings.Add(new(FindingSeverity.Warning, "user", KafkaErrorText.Printable(user.Name), Message));

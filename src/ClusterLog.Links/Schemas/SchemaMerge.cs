@@ -152,7 +152,8 @@ internal sealed class SchemaMerge(RegistryScan scan, MetadataSnapshot snapshot, 
 
         if (scanned.Problem is null && taken is not null && taken != version.Id)
         {
-            scanned.Problem = $"That version is schema {taken} here. Only its id resolves, as a soft-deleted version.";
+            scanned.Problem = $"That version is schema {taken} here. Only its id resolves, as a soft-deleted version. "
+                + "To follow the source, delete the subject here permanently.";
         }
     }
 

@@ -43,12 +43,14 @@ public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<Linke
         await sites.RunAsync("produce held-local", input: "a\n");
         await sites.RunAsync("topic create held-local -b SOURCE");
         await sites.MirrorAsync("held");
+        await sites.UntilAsync("held", static link => link.Findings.Any(static one => one.Name == "held-local"));
         using var stop = new CancellationTokenSource();
         var promotion = sites.RunAsync("link promote held --yes", ExitCode.Interrupted, stop: stop.Token);
         await sites.UntilAsync("held", static link => link.Mirrors is [{ State: MirrorState.Promoting }]);
         await stop.CancelAsync();
 
         Assert.Contains("The promotion was cancelled", (await promotion).Error, StringComparison.Ordinal);
+        Assert.StartsWith("error: topic held-local: ", (await promotion).Error, StringComparison.Ordinal);
         var link = await sites.Client.Admin.Links.DescribeAsync("held", Cancelled);
         Assert.Equal((MirrorState.Copying, false), (link.Mirrors[0].State, link.IsEnding));
         var check = await sites.RunAsync("link check held", ExitCode.Failed);

@@ -29,6 +29,15 @@ public sealed class LinkOutputTests
     }
 
     [Fact]
+    public void Topics_StoppedAndThenFailedOver_AdviseNothing()
+    {
+        var mirror = Unknown with { StopReason = MirrorStopReason.SourceDeleted, Message = "Resume it." };
+        var failedOver = mirror with { State = MirrorState.Promoted, IsFailover = true };
+        var text = LinkText.Topics([MirrorJson.From(mirror), MirrorJson.From(failedOver)], Palette.Plain);
+        Assert.Matches(@"SourceDeleted: Resume it\.\n.* failed over after SourceDeleted\n", text);
+    }
+
+    [Fact]
     public void Describe_ControlCharacters_AreEscaped()
     {
         const string Text = "x\e[2J";

@@ -32,6 +32,26 @@ public sealed class LinkCheckTests(TwoSites sites)
     }
 
     [Theory]
+    [InlineData(LinkProtocol.ClusterLog, FindingSeverity.Error)]
+    [InlineData(LinkProtocol.Kafka, FindingSeverity.Error)]
+    [InlineData(LinkProtocol.Kafka, FindingSeverity.Warning)]
+    public async Task Check_SourceWrittenAfterTheFence_NamesTheOffsets(LinkProtocol protocol, FindingSeverity severity)
+    {
+        await using var link = new TestLink(sites.Source, sites.Target, protocol);
+        var (late, quiet) = (await link.AddTopicAsync("late"), await link.AddTopicAsync("quiet"));
+        await link.StartAsync(late, quiet);
+        await (severity == FindingSeverity.Error ? link.PromoteAsync() : link.FailoverAsync());
+        await sites.Source.ProduceAsync(late, records: 2);
+        await sites.Target.ProduceAsync(late, records: 5);
+
+        var findings = await link.Admin.CheckAsync(link.Name, Cancelled);
+
+        var finding = Assert.Single(findings, static one => one is { Kind: "topic", Name.Length: > 0 });
+        Assert.Equal((severity, late), (finding.Severity, finding.Name));
+        Assert.StartsWith("The source has offsets 3 to 4 of partition 0,", finding.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(LinkProtocol.ClusterLog)]
     [InlineData(LinkProtocol.Kafka)]
     public async Task Check_SourceRefusesConnections_IsAFinding(LinkProtocol protocol)

@@ -40,6 +40,18 @@ public sealed class SecureKafkaSourceTests(TwoSites sites, SecureSourceTests.Sec
         }
 
         await AssertFailsAsync(link, "wrong", "refused the login");
+        Assert.Equal(["*", $"{topic}*"], await FindHiddenGroupsAsync());
+        AclEntry describe = new($"User:{topic}", AclResourceType.Group, SecurityNames.Any, AclOperation.Describe);
+        await security.AddAclsAsync([describe], Cancelled);
+        Assert.Empty(await FindHiddenGroupsAsync());
+
+        async Task<IEnumerable<string>> FindHiddenGroupsAsync()
+        {
+            await using var source = Open(link with { Groups = ["*", $"{topic}*"] }, Password);
+            List<LinkFinding> findings = [];
+            await source.ReadOffsetsAsync(new HashSet<string> { topic }, findings, Cancelled);
+            return findings.Select(finding => finding.Name);
+        }
     }
 
     [Fact]

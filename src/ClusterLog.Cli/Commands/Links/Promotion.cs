@@ -28,8 +28,11 @@ internal sealed class Promotion(AccountRun run, string name, string[] topics) : 
     public List<MirrorDescription> Select(LinkDescription link) =>
         [.. link.Mirrors.Where(mirror => _named.Count == 0 || _named.Contains(mirror.Topic))];
 
+    public Task<LinkDescription> DescribeLinkAsync(CancellationToken cancellationToken) =>
+        Links.DescribeAsync(name, cancellationToken);
+
     public async Task<List<MirrorDescription>> DescribeAsync(CancellationToken cancellationToken) =>
-        Select(await Links.DescribeAsync(name, cancellationToken));
+        Select(await DescribeLinkAsync(cancellationToken));
 
     /// <summary>Returns null after Ctrl-C or the timeout. No promotion is left to fire unattended.</summary>
     public async Task<LinkDescription?> PromoteAsync(TimeSpan? timeout)
@@ -128,8 +131,8 @@ internal sealed class Promotion(AccountRun run, string name, string[] topics) : 
             var fenced = mirrors.Count(static one => one.State is MirrorState.Fencing or MirrorState.Promoted);
             return fenced == 0
                 ? "The promotion was cancelled, and the topics are still mirrors."
-                : $"No promotion waits, but the promotion of {HumanFormat.Count(fenced, "topic")} can no longer be "
-                    + $"cancelled. See `clusterlog link describe {name}`.";
+                : $"No promotion waits. Still mirrors: {HumanFormat.Count(mirrors.Count - fenced, "topic")}. Promoted "
+                    + $"or being fenced: {HumanFormat.Count(fenced, "topic")}. See `clusterlog link describe {name}`.";
         }
         catch (ClusterLogException error)
         {

@@ -54,7 +54,11 @@ internal static class PromotionCommands
     private static async Task<int> PromoteAsync(Promotion promotion, bool isConfirmed)
     {
         var (run, console) = (promotion.Run, promotion.Run.Context.Console);
-        var before = await promotion.DescribeAsync(run.Cancel);
+        var current = await promotion.DescribeLinkAsync(run.Cancel);
+        var before = promotion.Select(current);
+        var losses = current.Findings.Where(static one =>
+            one is { Severity: FindingSeverity.Error } or { Severity: FindingSeverity.Warning, Kind: "group" });
+        await console.Error.WriteAsync(LinkText.Findings(losses.Select(FindingJson.From), console.ErrorPalette));
         if (!isConfirmed && console.IsInputTerminal)
         {
             await console.Error.WriteAsync(LinkText.Topics(before.Select(MirrorJson.From), console.ErrorPalette));

@@ -21,9 +21,12 @@ internal static class LinkText
         [.. link.Mirrors.Where(static one => one.State == MirrorState.Stopped).Select(static one => one.Topic)];
 
     /// <summary>Why a topic stopped, what its promotion waits for, or the first error of its partitions.</summary>
-    public static string? Detail(MirrorStatus mirror) => mirror.Message.Length > 0
-        ? mirror.Message
-        : mirror.Partitions.FirstOrDefault(static one => one.Error is not null)?.Error;
+    public static string? Detail(MirrorStatus mirror) => mirror switch
+    {
+        { IsFailover: true, StopReason: { } reason } => $"Failed over after {reason}.",
+        { Message.Length: > 0 } => mirror.Message,
+        _ => mirror.Partitions.FirstOrDefault(static one => one.Error is not null)?.Error,
+    };
 
     public static string State(MirrorStatus mirror) =>
         mirror is { State: MirrorState.Promoted, IsFailover: true } ? "Failed over" : $"{mirror.State}";
