@@ -23,7 +23,7 @@ internal static class LinkParts
         List<StateKind> kinds =
         [
             new("group", "group offsets", offsets) { OffsetsReadAtMs = () => offsets.OffsetsReadAtMs },
-            new("acl", "ACLs", new AclCopier(context, source)),
+            new("acl", "ACLs", new AclCopier(context, source)) { FollowsOthers = true },
             new("schema", "schemas", new SchemaCopier(context, source)),
         ];
         if (source is NativeSource native)

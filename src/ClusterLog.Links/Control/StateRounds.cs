@@ -22,9 +22,15 @@ internal sealed class StateRounds(
     /// <summary>Copies all state of topics at zero lag. Returns null, or why it is not complete.</summary>
     public async Task<string?> RunFinalAsync(IReadOnlySet<string> topics, CancellationToken cancellationToken)
     {
-        var errors = await Task.WhenAll(
-            lanes.Select(lane => lane.RunAsync(() => Prepare(lane, topics), cancellationToken)));
-        return Array.Find(errors, static error => error is not null);
+        return await RunAllAsync(lanes.Where(static lane => !lane.Kind.FollowsOthers))
+            ?? await RunAllAsync(lanes.Where(static lane => lane.Kind.FollowsOthers));
+
+        async Task<string?> RunAllAsync(IEnumerable<StateLane> stage)
+        {
+            var errors = await Task.WhenAll(
+                stage.Select(lane => lane.RunAsync(() => Prepare(lane, topics), cancellationToken)));
+            return Array.Find(errors, static error => error is not null);
+        }
     }
 
     /// <summary>Copies the offsets that groups committed while the topics were being fenced.</summary>

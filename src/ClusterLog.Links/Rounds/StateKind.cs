@@ -8,5 +8,8 @@ internal sealed record StateKind(string Kind, string Subject, IStateCopier Copie
     /// <summary>Only for the copier of group offsets: when the installed ones were read at the source.</summary>
     public Func<long>? OffsetsReadAtMs { get; init; }
 
+    /// <summary>Whether it depends on what the others have copied, so that its final round comes last.</summary>
+    public bool FollowsOthers { get; init; }
+
     public void Dispose() => (Copier as IDisposable)?.Dispose();
 }
