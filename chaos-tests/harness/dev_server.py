@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 import cluster as harness
 
-KAFKA, AMQP, SCHEMA_REGISTRY = 3, 4, 6
+KAFKA, AMQP, AWS, SCHEMA_REGISTRY, REDIS, PUBSUB = 3, 4, 5, 6, 7, 8
 
 
 @dataclasses.dataclass(frozen=True)

@@ -25,11 +25,17 @@ public sealed class ClusterLogResource : ExecutableResource, IResourceWithConnec
     /// <summary>The endpoint for RabbitMQ clients.</summary>
     public EndpointReference AmqpEndpoint => new(this, Ports.Amqp.Name);
 
-    /// <summary>The service URL for SQS and SNS clients.</summary>
+    /// <summary>The service URL for SQS, SNS and Kinesis clients.</summary>
     public EndpointReference AwsEndpoint => new(this, Ports.Aws.Name);
 
     /// <summary>The <c>schema.registry.url</c> for Confluent's serializers.</summary>
     public EndpointReference SchemaRegistryEndpoint => new(this, Ports.SchemaRegistry.Name);
+
+    /// <summary>The address for Redis clients.</summary>
+    public EndpointReference RedisEndpoint => new(this, Ports.Redis.Name);
+
+    /// <summary>The host and port for Google Pub/Sub clients' <c>PUBSUB_EMULATOR_HOST</c>.</summary>
+    public EndpointReference PubSubEndpoint => new(this, Ports.PubSub.Name);
 
     /// <summary>The brokers' addresses, as <c>host:port,host:port,host:port</c>.</summary>
     public ReferenceExpression ConnectionStringExpression => Published?.ConnectionStringExpression

@@ -24,9 +24,11 @@ internal static class Ports
     public static readonly Listener Amqp = new("amqp", "amqp", 4);
     public static readonly Listener Aws = new("aws", "http", 5);
     public static readonly Listener SchemaRegistry = new("schema-registry", "http", 6);
+    public static readonly Listener Redis = new("redis", "redis", 7);
+    public static readonly Listener PubSub = new("pubsub", "tcp", 8);
 
     public static readonly Listener[] All =
-        [.. Brokers, Http, Kafka, Amqp, Aws, SchemaRegistry, new("management", "http", 9)];
+        [.. Brokers, Http, Kafka, Amqp, Aws, SchemaRegistry, Redis, PubSub, new("management", "http", 9)];
 
     /// <summary>Starts at a random block, so that app hosts that start together are unlikely to collide.</summary>
     /// <param name="taken">The bases of clusters that do not listen yet.</param>

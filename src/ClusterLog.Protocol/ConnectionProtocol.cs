@@ -15,9 +15,15 @@ public enum ConnectionProtocol
     /// <summary>AMQP 0-9-1.</summary>
     Amqp = 3,
 
-    /// <summary>SQS and SNS.</summary>
+    /// <summary>SQS, SNS and Kinesis.</summary>
     Aws = 4,
 
     /// <summary>The HTTP API, RabbitMQ's management API, or the schema registry's REST API.</summary>
     Http = 5,
+
+    /// <summary>The Redis protocol (RESP).</summary>
+    Redis = 6,
+
+    /// <summary>Google Pub/Sub's gRPC API.</summary>
+    PubSub = 7,
 }

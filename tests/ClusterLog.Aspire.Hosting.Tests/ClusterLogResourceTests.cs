@@ -22,7 +22,7 @@ public sealed class ClusterLogResourceTests : IDisposable
         var endpoints = resource.Annotations.OfType<EndpointAnnotation>().ToArray();
         Assert.Equal(
             "tcp:9400 tcp-2:9410 tcp-3:9420 http:9402 kafka:9403 amqp:9404 aws:9405 "
-                + "schema-registry:9406 management:9409",
+                + "schema-registry:9406 redis:9407 pubsub:9408 management:9409",
             string.Join(' ', endpoints.Select(endpoint => $"{endpoint.Name}:{endpoint.Port}")));
         Assert.DoesNotContain(endpoints, endpoint => endpoint.IsProxied);
         var version = typeof(DevServer).Assembly.GetName().Version!.ToString(3);

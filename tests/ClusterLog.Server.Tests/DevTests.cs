@@ -55,8 +55,10 @@ public sealed class DevTests : IDisposable
         Assert.Equal(
             [
                 line, $"Console: http://127.0.0.1:{ports + 2}/ (HTTP API at /api/v1/topics)", $"Kafka: bootstrap.servers=127.0.0.1:{ports + 3}",
-                $"AMQP: amqp://127.0.0.1:{ports + 4}", $"SQS and SNS: http://127.0.0.1:{ports + 5}",
+                $"AMQP: amqp://127.0.0.1:{ports + 4}", $"Kinesis, SQS and SNS: http://127.0.0.1:{ports + 5}",
                 $"Schema registry: http://127.0.0.1:{ports + 6}",
+                $"Redis: redis://127.0.0.1:{ports + 7}",
+                $"Google Pub/Sub: PUBSUB_EMULATOR_HOST=127.0.0.1:{ports + 8}",
                 $"RabbitMQ management API: http://127.0.0.1:{ports + 9}",
             ],
             dev.Output);

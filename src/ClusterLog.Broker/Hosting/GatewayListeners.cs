@@ -1,7 +1,6 @@
 using System.Net;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting.Http;
-using ClusterLog.Protocol;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
@@ -15,27 +14,19 @@ internal sealed class GatewayListeners(BrokerParts parts)
     /// <summary>A message of 1 MiB can grow sixfold when JSON escapes it.</summary>
     private const int AwsBodyBytesMax = 7 << 20;
 
-    /// <summary>The frame connection.close with reply code 403.</summary>
-    private static readonly byte[] AmqpTlsRequired =
-        [1, 0, 0, 0, 0, 0, 50, 0, 10, 0, 50, 1, 147, 39, .. "ACCESS_REFUSED - this port requires TLS"u8, 0, 0, 0, 0, 0xCE];
-
     private readonly BrokerOptions _options = parts.Options;
-    private readonly IPEndPoint[] _amqp = [.. parts.Options.Amqp.Addresses.Select(static one => one.ToEndPoint())];
-    private readonly IPEndPoint[] _aws = [.. parts.Options.Aws.Addresses.Select(static one => one.ToEndPoint())];
-    private readonly IPEndPoint[] _management =
-        [.. parts.Options.Amqp.Management.Addresses.Select(static one => one.ToEndPoint())];
+    private readonly Dictionary<GatewayListener, IPEndPoint[]> _listeners = GatewayListener.All(parts.Options)
+        .Where(static one => one.IsOn)
+        .ToDictionary(static one => one, static one => one.Options.Addresses.Select(at => at.ToEndPoint()).ToArray());
 
-    private readonly IPEndPoint[] _registry =
-        [.. parts.Options.SchemaRegistry.Addresses.Select(static one => one.ToEndPoint())];
-
-    public EndPoint[] EndPoints => [.. _amqp, .. _management, .. _aws, .. _registry];
+    public EndPoint[] EndPoints => [.. _listeners.Values.SelectMany(static addresses => addresses)];
 
     public void Configure(KestrelServerOptions kestrel)
     {
-        Listen(kestrel, "Amqp", _options.Amqp, _amqp, AmqpTlsRequired, _ => _options.Gateways.AmqpHandler!(kestrel.ApplicationServices));
-        Listen(kestrel, "Amqp.Management", _options.Amqp.Management, _management, null, Mark(_options.Amqp.Management));
-        Listen(kestrel, "Aws", _options.Aws, _aws, null, Mark(_options.Aws));
-        Listen(kestrel, "SchemaRegistry", _options.SchemaRegistry, _registry, null, Mark(_options.SchemaRegistry));
+        foreach (var listener in _listeners.Keys)
+        {
+            Listen(kestrel, listener);
+        }
     }
 
     /// <summary>
@@ -44,14 +35,15 @@ internal sealed class GatewayListeners(BrokerParts parts)
     /// </summary>
     public void Map(WebApplication application)
     {
-        if (_aws.Length == 0 && _management.Length == 0 && _registry.Length == 0)
+        var handlers = _listeners.Keys
+            .Select(static one => one.Options)
+            .Where(static one => one.RequestHandler is not null)
+            .ToDictionary(static one => one, one => one.RequestHandler!(application.Services));
+        if (handlers.Count == 0)
         {
             return;
         }
 
-        var aws = _options.Gateways.AwsHandler?.Invoke(application.Services);
-        var management = _options.Gateways.ManagementHandler?.Invoke(application.Services);
-        var registry = _options.Gateways.SchemaRegistryHandler?.Invoke(application.Services);
         application.Use(next => context =>
         {
             if (context.Features.Get<GatewayListenerOptions>() is not { } listener)
@@ -59,61 +51,61 @@ internal sealed class GatewayListeners(BrokerParts parts)
                 return next(context);
             }
 
-            if (listener == _options.Amqp.Management)
+            if (listener == _options.Aws)
             {
-                return management!(context);
+                var body = context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>();
+                body.MaxRequestBodySize = AwsBodyBytesMax;
             }
 
-            if (listener == _options.SchemaRegistry)
-            {
-                return registry!(context);
-            }
-
-            context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = AwsBodyBytesMax;
-            return aws!(context);
+            return handlers[listener](context);
         });
         application.UseRouting();
     }
 
-    private static Func<ConnectionDelegate, ConnectionDelegate> Mark(GatewayListenerOptions listener) =>
-        http => connection =>
-        {
-            connection.Features.Set(listener);
-            return http(connection);
-        };
-
-    private void Listen(
-        KestrelServerOptions kestrel,
-        string section,
-        GatewayListenerOptions listener,
-        IPEndPoint[] endPoints,
-        byte[]? tlsRequired,
-        Func<ConnectionDelegate, ConnectionDelegate> serve)
+    private static ConnectionDelegate Mark(GatewayListenerOptions listener, ConnectionDelegate http) => connection =>
     {
-        var name = listener == _options.Amqp.Management ? "RabbitMQ management"
-            : listener == _options.SchemaRegistry ? "schema registry"
-            : section.ToUpperInvariant();
-        var protocol = listener == _options.Amqp ? ConnectionProtocol.Amqp
-            : listener == _options.Aws ? ConnectionProtocol.Aws
-            : ConnectionProtocol.Http;
-        var limit = HttpListenerSetup.Limit(
-            name, $"{section}.ConnectionsMax", () => listener.ConnectionsMax, parts.ClientConnections.Refusals);
-        Array.ForEach(endPoints, endPoint => kestrel.Listen(endPoint, listen =>
-        {
-            listen.Protocols = HttpProtocols.Http1;
-            listen.Use(limit);
-            if (_options.Tls.ClientMode != TlsMode.Off)
-            {
-                listen.Use(next => async connection => await (await TryPaceAsync(connection) ? next(connection) : Task.CompletedTask));
-                var (tls, timeout) = (_options.Tls, _options.Limits.HandshakeTimeout);
-                var hasLogin = (listener == _options.Amqp && tls.Login.Amqp)
-                    || (listener == _options.SchemaRegistry && tls.Login.SchemaRegistry);
-                HttpsSetup.Configure(listen, parts.Certificates!, tls.ClientMode, timeout, hasLogin, tlsRequired);
-            }
+        connection.Features.Set(listener);
+        return http(connection);
+    };
 
-            ConnectionTracking.Use(listen, parts.Clients.Connections, protocol);
-            listen.Use(serve);
-        }));
+    private void Listen(KestrelServerOptions kestrel, GatewayListener listener)
+    {
+        var options = listener.Options;
+        var limit = HttpListenerSetup.Limit(
+            listener.Name,
+            $"{listener.Section}.ConnectionsMax",
+            () => options.ConnectionsMax,
+            parts.ClientConnections.Refusals);
+        foreach (var endPoint in _listeners[listener])
+        {
+            kestrel.Listen(endPoint, listen =>
+            {
+                listen.Protocols = listener.Http;
+                listen.Use(limit);
+                UseTls(listen, listener);
+                ConnectionTracking.Use(listen, parts.Clients.Connections, listener.Protocol);
+                listen.Use(http => options.ConnectionHandler?.Invoke(kestrel.ApplicationServices)
+                    ?? Mark(options, http));
+            });
+        }
+    }
+
+    private void UseTls(ListenOptions listen, GatewayListener listener)
+    {
+        if (_options.Tls.ClientMode == TlsMode.Off)
+        {
+            return;
+        }
+
+        listen.Use(next => async connection =>
+            await (await TryPaceAsync(connection) ? next(connection) : Task.CompletedTask));
+        HttpsSetup.Configure(
+            listen,
+            parts.Certificates!,
+            _options.Tls.ClientMode,
+            _options.Limits.HandshakeTimeout,
+            listener.HasCertificateLogin,
+            listener.TlsRequired);
     }
 
     /// <summary>False if the client leaves, or its handshake's time is up before its turn.</summary>

@@ -24,6 +24,8 @@ internal static class GatewayRules
         BaseUrl("Aws.PublicUrl", o => o.Aws.PublicUrl),
         BaseUrl("Aws.SigningCertUrl", o => o.Aws.SigningCertUrl),
         .. Listener("SchemaRegistry", o => o.SchemaRegistry),
+        .. Listener("Redis", o => o.Redis),
+        .. Listener("PubSub", o => o.PubSub),
         new("Push.AllowedDestinations", o => $"\"{o.Push.AllowedDestinations}\"", _ => DestinationList.Expected,
             o => DestinationList.Parse(o.Push.AllowedDestinations) is not null),
         new("Links.AllowedSources", o => $"\"{o.Links.AllowedSources}\"", _ => DestinationList.Expected,

@@ -29,8 +29,6 @@ internal static class StartFailure
     private static string Addresses(BrokerOptions options) =>
         $"clients {options.ClientListen}, peers {options.PeerListen}, HTTP {options.HttpListen}"
         + (options.Kafka.Listen is { } kafka ? $", Kafka {kafka}" : "")
-        + (options.Amqp.Listen is { } amqp ? $", AMQP {amqp}" : "")
-        + (options.Amqp.Management.Listen is { } management ? $", RabbitMQ management {management}" : "")
-        + (options.Aws.Listen is { } aws ? $", SQS and SNS {aws}" : "")
-        + (options.SchemaRegistry.Listen is { } registry ? $", schema registry {registry}" : "");
+        + string.Concat(
+            GatewayListener.All(options).Where(one => one.IsOn).Select(one => $", {one.Name} {one.Options.Listen}"));
 }

@@ -21,9 +21,9 @@ internal sealed class DevCommand
     private const string Examples =
         """
         Client ports are 9400, 9410 and 9420. The web console, HTTP API, health checks and metrics are at 9402, 9412
-        and 9422. The first broker serves Kafka at 9403, AMQP at 9404, SQS and SNS at 9405, the schema registry at 9406
-        and RabbitMQ's management API at 9409, and also at 9092, 5672, 9324, 8081 and 15672 if they are free. Data is
-        kept across restarts.
+        and 9422. The first broker serves Kafka at 9403, AMQP at 9404, SQS, SNS and Kinesis at 9405, the schema registry
+        at 9406, Redis at 9407, Google Pub/Sub at 9408 and RabbitMQ's management API at 9409, and also at 9092, 5672,
+        9324, 8081, 6379, 8085 and 15672 if they are free. Data is kept across restarts.
 
         Examples:
           clusterlog-server dev
@@ -45,8 +45,9 @@ internal sealed class DevCommand
     private readonly Option<string> _port = new("--port-base")
     {
         Description =
-            "Client port of the first broker. Its peer port is +1, HTTP +2, Kafka +3, AMQP +4, SQS and SNS +5, "
-            + "the schema registry +6 and RabbitMQ's management API +9; the other brokers are at +10 and +20.",
+            "Client port of the first broker. Its peer port is +1, HTTP +2, Kafka +3, AMQP +4, AWS +5, "
+            + "the schema registry +6, Redis +7, Google Pub/Sub +8 and RabbitMQ's management API +9; "
+            + "the other brokers are at +10 and +20.",
         HelpName = "PORT",
         DefaultValueFactory = _ => DevCluster.PortBaseDefault.ToString(CultureInfo.InvariantCulture),
     };

@@ -1,6 +1,6 @@
 namespace ClusterLog.Server.Configuration;
 
-/// <summary>The settings of the AMQP and AWS gateways and of push subscriptions.</summary>
+/// <summary>The settings of the gateways and of push subscriptions.</summary>
 internal static class GatewaySettingTable
 {
     public static IEnumerable<Setting> All() =>
@@ -27,9 +27,10 @@ internal static class GatewaySettingTable
             "Closes a channel that leaves a delivery unacknowledged for this long, unless its queue or consumer sets a "
             + "timeout. 0 is no limit. RabbitMQ's consumer_timeout is 30 min.",
             o => o.Amqp.ConsumerTimeout, (o, v) => o.Amqp.ConsumerTimeout = v),
-        Setting.Address("Aws.Listen", "--aws-listen", "Listen address for SQS and SNS clients. Set it on every broker.",
+        Setting.Address("Aws.Listen", "--aws-listen",
+            "Listen address for SQS, SNS and Kinesis clients. Set it on every broker.",
             o => o.Aws.Listen, (o, v) => o.Aws.Listen = v) with { DefaultText = "no listener" },
-        Setting.Number("Aws.ConnectionsMax", null, "Maximum SQS and SNS connections. Further ones are closed.",
+        Setting.Number("Aws.ConnectionsMax", null, "Maximum SQS, SNS and Kinesis connections. Further ones are closed.",
             o => o.Aws.ConnectionsMax, (o, v) => o.Aws.ConnectionsMax = v),
         Setting.Text("Aws.Region", null, "The region in ARNs for unsigned requests.", o => o.Aws.Region, (o, v) => o.Aws.Region = v),
         Setting.Text("Aws.AccountId", null, "The account in ARNs and queue URLs.", o => o.Aws.AccountId, (o, v) => o.Aws.AccountId = v),
@@ -44,6 +45,14 @@ internal static class GatewaySettingTable
         Setting.Number("SchemaRegistry.ConnectionsMax", null,
             "Maximum connections to the schema registry's REST API. Further ones are closed.",
             o => o.SchemaRegistry.ConnectionsMax, (o, v) => o.SchemaRegistry.ConnectionsMax = v),
+        Setting.Address("Redis.Listen", "--redis-listen", "Listen address for Redis clients. They expect port 6379.",
+            o => o.Redis.Listen, (o, v) => o.Redis.Listen = v) with { DefaultText = "no listener" },
+        Setting.Number("Redis.ConnectionsMax", null, "Maximum Redis connections. Further ones are closed.",
+            o => o.Redis.ConnectionsMax, (o, v) => o.Redis.ConnectionsMax = v),
+        Setting.Address("PubSub.Listen", "--pubsub-listen", "Listen address for Google Pub/Sub clients (gRPC).",
+            o => o.PubSub.Listen, (o, v) => o.PubSub.Listen = v) with { DefaultText = "no listener" },
+        Setting.Number("PubSub.ConnectionsMax", null, "Maximum Google Pub/Sub connections. Further ones are closed.",
+            o => o.PubSub.ConnectionsMax, (o, v) => o.PubSub.ConnectionsMax = v),
         Setting.Number("Gateways.ClientsMax", null,
             "Maximum pairs of user and address that the gateways and push serve at once.",
             o => o.Gateways.ClientsMax, (o, v) => o.Gateways.ClientsMax = v),

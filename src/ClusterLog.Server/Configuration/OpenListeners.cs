@@ -23,8 +23,9 @@ internal static class OpenListeners
         ];
         ListenAddress?[] others =
         [
-            options.Kafka.Listen, options.Amqp.Listen, options.Amqp.Management.Listen, options.Aws.Listen,
-            options.SchemaRegistry.Listen, .. options.External.Enabled.Select(static one => one.Listen),
+            options.Kafka.Listen,
+            .. GatewayListener.All(options).Select(static one => one.Options.Listen),
+            .. options.External.Enabled.Select(static one => one.Listen),
         ];
         foreach (var address in others.OfType<ListenAddress>())
         {

@@ -12,8 +12,10 @@ internal sealed record DevListener(string Name, int PortOffset, int UsualPort, (
     [
         new("Kafka", 3, 9092, ("bootstrap.servers=", "bootstrap.servers="), static broker => broker.Kafka),
         new("AMQP", 4, 5672, ("amqp://", "amqps://"), static broker => broker.Amqp),
-        new("SQS and SNS", 5, 9324, ("http://", "https://"), static broker => broker.Aws),
+        new("Kinesis, SQS and SNS", 5, 9324, ("http://", "https://"), static broker => broker.Aws),
         new("Schema registry", 6, 8081, ("http://", "https://"), static broker => broker.SchemaRegistry),
+        new("Redis", 7, 6379, ("redis://", "rediss://"), static broker => broker.Redis),
+        new("Google Pub/Sub", 8, 8085, ("PUBSUB_EMULATOR_HOST=", "https://"), static broker => broker.PubSub),
         new("RabbitMQ management API", 9, 15672, ("http://", "https://"), static broker => broker.Amqp.Management),
     ];
 

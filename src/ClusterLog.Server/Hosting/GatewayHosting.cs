@@ -14,8 +14,7 @@ internal static class GatewayHosting
     public static void AddTo(BrokerOptions options)
     {
         var hasAmqp = (options.Amqp.Listen ?? options.Amqp.Management.Listen) is not null;
-        var hasHttp = (options.Aws.Listen ?? options.SchemaRegistry.Listen) is not null;
-        if (hasAmqp || hasHttp || options.Push.AllowedDestinations.Length > 0)
+        if (GatewayListener.All(options).Any(static one => one.IsOn) || options.Push.AllowedDestinations.Length > 0)
         {
             options.AddHttpServices += services => GatewaySetup.AddServices(
                 services.AddSingleton<ILocalBroker, LocalBroker>(),
@@ -35,7 +34,7 @@ internal static class GatewayHosting
                         ? (long)options.Amqp.ConsumerTimeout.TotalMilliseconds
                         : null,
                 });
-            options.Gateways.AmqpHandler = static services => AmqpSetup.CreateHandler(services);
+            options.Amqp.ConnectionHandler = static services => AmqpSetup.CreateHandler(services);
         }
 
         ManagementHosting.AddTo(options);
@@ -43,7 +42,7 @@ internal static class GatewayHosting
         {
             options.AddHttpServices += services =>
                 RegistrySetup.AddServices(services, new(WebHosting.AllowedHostsOf(options, registry)));
-            options.Gateways.SchemaRegistryHandler = static services => RegistrySetup.CreateHandler(services);
+            options.SchemaRegistry.RequestHandler = static services => RegistrySetup.CreateHandler(services);
         }
 
         if (options.Aws is { Listen: not null } aws)
@@ -54,8 +53,11 @@ internal static class GatewayHosting
                 {
                     SigningCertUrl = aws.SigningCertUrl.Length > 0 ? aws.SigningCertUrl.TrimEnd('/') : null,
                 });
-            options.Gateways.AwsHandler = static services => AwsSetup.CreateHandler(services);
+            options.Aws.RequestHandler = static services => AwsSetup.CreateHandler(services);
         }
+
+        RedisHosting.AddTo(options);
+        PubSubHosting.AddTo(options);
     }
 
     public static GatewayOptions ToGatewayOptions(BrokerOptions options) => new()

@@ -24,7 +24,7 @@ internal static class ManagementHosting
             WebHosting.AllowedHostsOf(options, listen),
             ListenersOf(options),
             () => FindFullDisks(provider.GetRequiredService<GatewayAccess>().Services)));
-        options.Gateways.ManagementHandler = static services => ManagementSetup.CreateHandler(services);
+        options.Amqp.Management.RequestHandler = static services => ManagementSetup.CreateHandler(services);
     }
 
     private static (string Protocol, string Host, int Port)[] ListenersOf(BrokerOptions options)

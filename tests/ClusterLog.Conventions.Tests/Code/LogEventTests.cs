@@ -22,6 +22,8 @@ public class LogEventTests
         ["ClusterLog.Backup"] = (9300, 9399),
         ["ClusterLog.SchemaRegistry"] = (9400, 9499),
         ["ClusterLog.Links"] = (9500, 9599),
+        ["ClusterLog.Redis"] = (9600, 9649),
+        ["ClusterLog.PubSub"] = (9650, 9699),
     };
 
     private static readonly LogEvent[] Events = SourceFile.All.SelectMany(Find).ToArray();

@@ -77,6 +77,8 @@ internal sealed class GatewayCluster : IAsyncDisposable
             },
             Aws = { Listen = new(Host, cluster.ReservePort()) },
             SchemaRegistry = { Listen = new(Host, cluster.ReservePort()) },
+            Redis = { Listen = new(Host, cluster.ReservePort()) },
+            PubSub = { Listen = new(Host, cluster.ReservePort()) },
         });
         if (isSecure)
         {
@@ -153,7 +155,7 @@ internal sealed class GatewayCluster : IAsyncDisposable
     /// <summary>Creates a queue whose topic is a mirror of the link <c>site-a</c>, which need not exist.</summary>
     public async Task CreateMirrorQueueAsync(string name)
     {
-        await Brokers[0].WaitForFeatureLevelAsync(FeatureLevel.Links, Cancellation);
+        await Brokers[0].WaitForFeatureLevelAsync(FeatureLevel.Streams, Cancellation);
         await CreateQueueAsync(name, new() { MirrorLink = "site-a" });
     }
 

@@ -55,6 +55,8 @@ public sealed class ExternalSettingsTests
     [InlineData("Amqp")]
     [InlineData("Aws")]
     [InlineData("SchemaRegistry")]
+    [InlineData("Redis")]
+    [InlineData("PubSub")]
     public void Load_AddressOfAnotherProtocol_NamesBothSettings(string other)
     {
         var errors = string.Join('\n', Load("Client", "127.0.0.1:9500", "a{id}:1", sharedWith: other).Errors);

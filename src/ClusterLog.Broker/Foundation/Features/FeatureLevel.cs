@@ -146,6 +146,9 @@ internal static class FeatureLevel
     /// <summary>Enables links to other clusters, and their mirror topics.</summary>
     public const int Links = 29;
 
+    /// <summary>Enables record ids, hidden records, pending records with named consumers, and channels.</summary>
+    public const int Streams = 30;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, Links);
+    public static FeatureLevels Spoken { get; } = new(First, Streams);
 }

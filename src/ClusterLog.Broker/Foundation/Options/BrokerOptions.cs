@@ -126,6 +126,10 @@ internal sealed class BrokerOptions
 
     public GatewayListenerOptions SchemaRegistry { get; } = new();
 
+    public GatewayListenerOptions Redis { get; } = new() { ConnectionsMax = 10_000 };
+
+    public GatewayListenerOptions PubSub { get; } = new();
+
     public GatewaySettings Gateways { get; } = new();
 
     public PushSettings Push { get; } = new();

@@ -14,8 +14,10 @@ internal static class ListenerList
         ("external Kafka clients", options.External.Kafka.Listen),
         ("AMQP clients", options.Amqp.Listen),
         ("RabbitMQ management clients", options.Amqp.Management.Listen),
-        ("SQS and SNS clients", options.Aws.Listen),
+        ("SQS, SNS and Kinesis clients", options.Aws.Listen),
         ("schema registry clients", options.SchemaRegistry.Listen),
+        ("Redis clients", options.Redis.Listen),
+        ("Google Pub/Sub clients", options.PubSub.Listen),
     ];
 
     /// <summary>The rule that an optional listener does not share its address.</summary>

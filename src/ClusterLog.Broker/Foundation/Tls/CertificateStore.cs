@@ -197,8 +197,7 @@ internal sealed class CertificateStore : IAsyncDisposable
         }
 
         var hasGateways = _options.Web.Mode != WebMode.Off
-            || (_options.Amqp.Listen ?? _options.Amqp.Management.Listen ?? _options.Aws.Listen) is not null
-            || _options.SchemaRegistry.Listen is not null
+            || GatewayListener.All(_options).Any(static one => one.IsOn)
             || _options.Push.AllowedDestinations.Length > 0 || _options.Backup.Location.Length > 0;
         var hasOtherBrokers = _options.Cluster.Count > 1 || _options.Join.Count > 0;
         if (trust.HasServerCa || (hasGateways && hasOtherBrokers))

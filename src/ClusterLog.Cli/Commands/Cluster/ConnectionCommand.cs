@@ -20,6 +20,8 @@ internal static class ConnectionCommand
         Amqp = ConnectionProtocol.Amqp,
         Aws = ConnectionProtocol.Aws,
         Http = ConnectionProtocol.Http,
+        Redis = ConnectionProtocol.Redis,
+        Pubsub = ConnectionProtocol.PubSub,
     }
 
     public static Command Create(CliHost host) => new CliCommand(
@@ -34,7 +36,8 @@ internal static class ConnectionCommand
 
     private static CliCommand CreateList(CliHost host)
     {
-        var protocol = Options.Choice("--protocol", "Only this protocol; aws is SQS and SNS", ProtocolChoice.All);
+        var protocol = Options.Choice(
+            "--protocol", "Only this protocol; aws is SQS, SNS and Kinesis", ProtocolChoice.All);
         var user = Options.Text("--of-user", "USER", "Only this user's connections");
         var broker = Options.Integer("--broker", "Only this broker's connections", min: 1);
         var topic = TopicArgument.Option(host, isRequired: false);

@@ -10,8 +10,9 @@ internal static class ConnectionText
     public static string Protocol(ConnectionDescription one) => one.Protocol switch
     {
         ConnectionProtocol.Amqp => "AMQP",
-        ConnectionProtocol.Aws => "SQS/SNS",
+        ConnectionProtocol.Aws => "AWS",
         ConnectionProtocol.Http => "HTTP",
+        ConnectionProtocol.PubSub => "Pub/Sub",
         var other => $"{other}",
     };
 

@@ -1,0 +1,18 @@
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.PubSub;
+
+namespace ClusterLog.Server.Hosting;
+
+/// <summary>Adds the Google Pub/Sub gateway. Only lambdas name its assembly, so it does not load when off.</summary>
+internal static class PubSubHosting
+{
+    public static void AddTo(BrokerOptions options)
+    {
+        if (options.PubSub.Listen is null)
+        {
+            return;
+        }
+
+        options.PubSub.RequestHandler = static _ => PubSubSetup.CreateHandler();
+    }
+}

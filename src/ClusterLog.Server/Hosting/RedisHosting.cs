@@ -1,0 +1,18 @@
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Redis;
+
+namespace ClusterLog.Server.Hosting;
+
+/// <summary>Adds the Redis gateway. Only lambdas name its assembly, so it does not load when off.</summary>
+internal static class RedisHosting
+{
+    public static void AddTo(BrokerOptions options)
+    {
+        if (options.Redis.Listen is null)
+        {
+            return;
+        }
+
+        options.Redis.ConnectionHandler = static _ => RedisSetup.CreateHandler();
+    }
+}
