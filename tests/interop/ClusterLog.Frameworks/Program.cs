@@ -9,9 +9,14 @@ if (args is not [var address, var kafka, var registry, var native]
     return 2;
 }
 
-(string Name, Func<Uri, Task> Run)[] applications =
+// Their clients time out after 10 s or less. The others' start-up, with its JIT and runtime compilation, can keep this
+// process busy for that long, so these run first, one at a time.
+(string Name, Func<Uri, Task> Run)[] sequential =
 [
     ("EasyNetQ: publish, topics, RPC, scheduling and the error queue", EasyNetQApplication.RunAsync),
+];
+(string Name, Func<Uri, Task> Run)[] concurrent =
+[
     ("MassTransit: requests, scheduling, delayed redelivery and faults", MassTransitApplication.RunAsync),
     ("Rebus: send, publish, retries and the error queue", RebusApplication.RunAsync),
     ("Wolverine: publish, requests, retries and dead letters", WolverineApplication.RunAsync),
@@ -19,7 +24,16 @@ if (args is not [var address, var kafka, var registry, var native]
     ("Confluent's Avro and JSON serializers", _ => SchemaApplication.RunAsync(kafka, registry)),
     ("The same in the native client", _ => NativeSchemaApplication.RunAsync(native, kafka, registry)),
 ];
-var passed = await Task.WhenAll(applications.Select(async application =>
+var passed = new List<bool>();
+foreach (var application in sequential)
+{
+    passed.Add(await TryRunAsync(application));
+}
+
+passed.AddRange(await Task.WhenAll(concurrent.Select(TryRunAsync)));
+return passed.All(static one => one) ? 0 : 1;
+
+async Task<bool> TryRunAsync((string Name, Func<Uri, Task> Run) application)
 {
     try
     {
@@ -32,5 +46,4 @@ var passed = await Task.WhenAll(applications.Select(async application =>
         Console.WriteLine($"FAILED: {application.Name}: {error}");
         return false;
     }
-}));
-return passed.All(static one => one) ? 0 : 1;
+}
