@@ -13,6 +13,8 @@ internal static class RedisHosting
             return;
         }
 
-        options.Redis.ConnectionHandler = static _ => RedisSetup.CreateHandler();
+        options.AddHttpServices +=
+            services => RedisSetup.AddServices(services, new(options.Limits.BytesBufferedMax / 4));
+        options.Redis.ConnectionHandler = static services => RedisSetup.CreateHandler(services);
     }
 }

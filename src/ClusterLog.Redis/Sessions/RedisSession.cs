@@ -1,0 +1,182 @@
+using System.Collections.Concurrent;
+using System.Net;
+using ClusterLog.Gateways.Sessions;
+using ClusterLog.Protocol.Tracking;
+using ClusterLog.Redis.Wire;
+
+namespace ClusterLog.Redis.Sessions;
+
+/// <summary>
+/// One connection, as its commands see it. They run one at a time. Other threads may call <see cref="Push"/> and
+/// <see cref="Close"/>, and read the properties.
+/// </summary>
+internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
+{
+    /// <summary>A reply that is sent in parts waits while more than this is unsent.</summary>
+    private const int PartBytesMax = 1 << 20;
+
+    private readonly Lock _gate = new();
+    private readonly CancellationTokenSource _closing = new();
+    private readonly CancellationTokenSource _abandoned;
+    private readonly ConcurrentDictionary<Type, IConnectionState> _states = new(concurrencyLevel: 1, capacity: 2);
+    private Task _cancelled = Task.CompletedTask;
+
+    /// <param name="gateway">What the connections share.</param>
+    /// <param name="ends">The socket's addresses.</param>
+    /// <param name="uses">The connection's uses in the broker's registry.</param>
+    /// <param name="disconnected">Cancelled when the socket has closed, which may be before its input is read.</param>
+    public RedisSession(
+        RedisGateway gateway, (IPEndPoint Peer, IPEndPoint Local) ends, RecentUses? uses, CancellationToken disconnected)
+    {
+        (Gateway, Ends, Uses, Id) = (gateway, ends, uses, gateway.NextId());
+        (Login, Outbox) = (new(gateway, ends.Peer.Address), new(gateway.Budget));
+        ConnectedAt = ActiveAt = gateway.Time.GetTimestamp();
+        _abandoned = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token, disconnected);
+        gateway.Sessions[Id] = this;
+    }
+
+    public RedisGateway Gateway { get; }
+
+    public long Id { get; }
+
+    public (IPEndPoint Peer, IPEndPoint Local) Ends { get; }
+
+    public RecentUses? Uses { get; }
+
+    public Login Login { get; }
+
+    /// <summary>The user's client. Only commands with <see cref="CommandTraits.BeforeLogin"/> run without one.</summary>
+    public ClientLease Lease => Login.Lease!;
+
+    /// <summary>The current command's reply. It moves to the outbox when the handler returns.</summary>
+    public RespWriter Reply { get; } = new();
+
+    public Outbox Outbox { get; }
+
+    public bool IsResp3 => Reply.IsResp3;
+
+    /// <summary>Whether a part of the current reply has left, so that an error can no longer replace it.</summary>
+    public bool IsInsideReply { get; private set; }
+
+    /// <summary>The replies that are owed, in order.</summary>
+    public List<IDeferredReply> Deferred { get; } = [];
+
+    /// <summary>The numbers of its subscriptions. With any, a RESP2 connection may send only a few commands.</summary>
+    public (int Channels, int Patterns, int Shards) Subscriptions { get; set; }
+
+    public bool IsSubscribedInResp2 => !IsResp3 && Subscriptions != default;
+
+    public string Name { get; set; } = "";
+
+    public (string Name, string Version) Library { get; set; } = ("", "");
+
+    public long ConnectedAt { get; }
+
+    /// <summary>The timestamp of the last input.</summary>
+    public long ActiveAt { get; set; }
+
+    public Command? LastCommand { get; set; }
+
+    /// <summary>Set by QUIT: the connection closes after the reply.</summary>
+    public bool IsQuitting { get; set; }
+
+    /// <summary>Cancelled when the broker closes the connection. A client's disconnect lets its writes finish.</summary>
+    public CancellationToken Closing => _closing.Token;
+
+    /// <summary>Cancelled by <see cref="Closing"/> and by a disconnect. Reads use it.</summary>
+    public CancellationToken Abandoned => _abandoned.Token;
+
+    public string? CloseReason { get; private set; }
+
+    public ClientIdentity? Identity =>
+        Login.Lease is { } lease ? new(lease.User, Name, $"{Library.Name} {Library.Version}".Trim()) : null;
+
+    public IEnumerable<ResourceUse> OpenUses => _states.SelectMany(static state => state.Value.OpenUses);
+
+    /// <summary>What a family of commands keeps for this connection, created on first use.</summary>
+    public T GetState<T>(Func<RedisSession, T> create)
+        where T : class, IConnectionState => FindState<T>() ?? (T)(_states[typeof(T)] = create(this));
+
+    public T? FindState<T>()
+        where T : class, IConnectionState => _states.TryGetValue(typeof(T), out var state) ? (T)state : null;
+
+    /// <summary>Disposes all states.</summary>
+    public async ValueTask ClearStatesAsync()
+    {
+        foreach (var (type, state) in _states)
+        {
+            _states.TryRemove(type, out _);
+            await state.DisposeAsync();
+        }
+
+        Subscriptions = default;
+    }
+
+    /// <summary>Owes the current command's reply. See <see cref="CommandTraits.Deferred"/>.</summary>
+    public void Defer(IDeferredReply reply) => Deferred.Add(reply);
+
+    /// <summary>
+    /// Sends an encoded message after the replies of all finished commands, and never inside a reply. It does not
+    /// block. A client that is too far behind is closed instead, and the result is false.
+    /// </summary>
+    public bool Push(ReadOnlySpan<byte> message)
+    {
+        var limit = Gateway.Budget.IsShort ? PartBytesMax : Gateway.Options.PushBytesMax;
+        if (Outbox.Length > limit || CloseReason is not null)
+        {
+            Close($"the subscriber has more than {limit} bytes of unread messages");
+            return false;
+        }
+
+        Outbox.Push(message);
+        return true;
+    }
+
+    /// <summary>Moves <see cref="Reply"/> to the outbox, so that later pushes follow it.</summary>
+    public void EndReply()
+    {
+        Outbox.Add(Reply.Written);
+        Reply.Truncate(0);
+        IsInsideReply = false;
+    }
+
+    /// <summary>Sends the start of a long reply, and waits for the client. A later error closes the connection.</summary>
+    public ValueTask SendPartAsync()
+    {
+        if (Reply.Length < MemoryBudget.AllowanceBytes)
+        {
+            return default;
+        }
+
+        Outbox.Add(Reply.Written, isPartial: true);
+        Reply.Truncate(0);
+        IsInsideReply = true;
+        return Outbox.DrainAsync(Gateway.Budget.IsShort ? MemoryBudget.AllowanceBytes : PartBytesMax, Closing);
+    }
+
+    /// <summary>Begins to close the connection. The first reason counts.</summary>
+    public void Close(string reason)
+    {
+        lock (_gate)
+        {
+            if (CloseReason is null)
+            {
+                CloseReason = reason;
+                _cancelled = _closing.CancelAsync();
+            }
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Close("the connection has ended");
+        Gateway.Sessions.TryRemove(Id, out _);
+        await _cancelled;
+        await ClearStatesAsync();
+        Login.Dispose();
+        Outbox.Dispose();
+        Reply.Dispose();
+        _abandoned.Dispose();
+        _closing.Dispose();
+    }
+}

@@ -1,0 +1,143 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using ClusterLog.Client.Connections;
+
+namespace ClusterLog.Redis.Wire;
+
+/// <summary>A connection's unsent replies and pushes, in order. They count against the budget. Thread safe.</summary>
+internal sealed class Outbox(MemoryBudget budget) : IDisposable
+{
+    private const int WriteBytesMax = 64 << 10;
+
+    private static readonly PipeOptions Unbounded =
+        new(pauseWriterThreshold: 0, resumeWriterThreshold: 0, useSynchronizationContext: false);
+
+    private readonly Lock _gate = new();
+    private readonly Pipe _pipe = new(Unbounded);
+    private readonly AsyncSignal _sent = new();
+
+    /// <summary>Pushes that arrived while a reply was sent in parts.</summary>
+    private readonly RespWriter _held = new();
+    private bool _isInsideReply;
+    private bool _isComplete;
+    private long _length;
+    private long _sentBytes;
+
+    /// <summary>The bytes that the socket has not taken yet.</summary>
+    public long Length => Volatile.Read(ref _length);
+
+    public long SentBytes => Volatile.Read(ref _sentBytes);
+
+    /// <summary>Adds replies. Nothing is sent before <see cref="Flush"/>.</summary>
+    /// <param name="bytes">The encoded replies.</param>
+    /// <param name="isPartial">Whether the last reply continues in the next call.</param>
+    public void Add(ReadOnlySpan<byte> bytes, bool isPartial = false)
+    {
+        lock (_gate)
+        {
+            if (_isComplete)
+            {
+                return;
+            }
+
+            Count(bytes.Length);
+            _pipe.Writer.Write(bytes);
+            _isInsideReply = isPartial;
+            if (!isPartial && _held.Length > 0)
+            {
+                _pipe.Writer.Write(_held.Written);
+                _held.Truncate(0);
+            }
+        }
+    }
+
+    /// <summary>Sends a whole message between two replies.</summary>
+    public void Push(ReadOnlySpan<byte> message)
+    {
+        lock (_gate)
+        {
+            if (_isInsideReply && !_isComplete)
+            {
+                Count(message.Length);
+                _held.Raw(message);
+                return;
+            }
+
+            Add(message);
+            Flush();
+        }
+    }
+
+    public void Flush()
+    {
+        lock (_gate)
+        {
+            if (!_isComplete && _pipe.Writer.UnflushedBytes > 0)
+            {
+                // Without a pause threshold, a flush completes at once.
+                _ = _pipe.Writer.FlushAsync().AsTask();
+            }
+        }
+    }
+
+    /// <summary>Flushes, and waits until no more than so many bytes are unsent. One caller at a time.</summary>
+    public async ValueTask DrainAsync(long bytes, CancellationToken cancellationToken)
+    {
+        Flush();
+        while (Length - _held.Length > bytes)
+        {
+            await _sent.WaitAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>Ends <see cref="RunAsync"/> once everything is sent. Later additions are dropped.</summary>
+    public void Complete()
+    {
+        lock (_gate)
+        {
+            _isComplete = true;
+            _pipe.Writer.Complete();
+        }
+    }
+
+    /// <summary>Copies to the socket until the outbox is complete or the client has gone.</summary>
+    public async Task RunAsync(PipeWriter socket, CancellationToken cancellationToken)
+    {
+        for (var isEnd = false; !isEnd;)
+        {
+            var read = await _pipe.Reader.ReadAsync(cancellationToken);
+            var part = read.Buffer.Slice(0, Math.Min(read.Buffer.Length, WriteBytesMax));
+            var length = part.Length;
+            isEnd = read.IsCompleted && length == read.Buffer.Length;
+            foreach (var segment in part)
+            {
+                socket.Write(segment.Span);
+            }
+
+            _pipe.Reader.AdvanceTo(part.End);
+            isEnd |= (await socket.FlushAsync(cancellationToken)).IsCompleted;
+            Count(-length);
+            Interlocked.Add(ref _sentBytes, length);
+            _sent.Set();
+        }
+    }
+
+    /// <summary>Drops what is unsent, and all later additions. Not while <see cref="RunAsync"/> runs.</summary>
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            Complete();
+            _pipe.Reader.Complete();
+            _held.Dispose();
+            Count(-Length);
+            _sent.Set();
+        }
+    }
+
+    private void Count(long bytes)
+    {
+        Interlocked.Add(ref _length, bytes);
+        budget.Add(bytes);
+    }
+}
