@@ -95,23 +95,14 @@ internal sealed class RedisConnection(IDuplexPipe transport, RedisSession sessio
         while (!session.IsQuitting)
         {
             session.Closing.ThrowIfCancellationRequested();
-            var unsentMax = IsTrusted && !_gateway.Budget.IsShort ? Options.UnsentBytesMax : MemoryBudget.AllowanceBytes;
+            var hasRoom = IsTrusted && !_gateway.Budget.IsShort;
+            var unsentMax = hasRoom ? Options.UnsentBytesMax : MemoryBudget.AllowanceBytes;
             if (session.Outbox.Length > unsentMax)
             {
                 await session.Outbox.DrainAsync(unsentMax, session.Closing);
             }
 
-            ParseResult result;
-            try
-            {
-                result = parser.Read(ref input, CommandBytesMax);
-            }
-            catch (RedisException error)
-            {
-                await _dispatcher.RefuseAsync(error);
-                break;
-            }
-
+            var result = parser.Read(ref input, CommandBytesMax);
             if (result == ParseResult.NeedsInput)
             {
                 break;
@@ -121,6 +112,7 @@ internal sealed class RedisConnection(IDuplexPipe transport, RedisSession sessio
             {
                 ParseResult.Command => _dispatcher.RunAsync(parser.Arguments),
                 ParseResult.Skipped => _dispatcher.RefuseAsync(SkipReason()),
+                ParseResult.Malformed => _dispatcher.RefuseAsync(RedisException.Protocol(parser.Problem!)),
                 _ => WaitForMemoryAsync(parser),
             });
             _memoryWait = result == ParseResult.NeedsMemory ? _memoryWait : default;

@@ -26,7 +26,10 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
     /// <param name="uses">The connection's uses in the broker's registry.</param>
     /// <param name="disconnected">Cancelled when the socket has closed, which may be before its input is read.</param>
     public RedisSession(
-        RedisGateway gateway, (IPEndPoint Peer, IPEndPoint Local) ends, RecentUses? uses, CancellationToken disconnected)
+        RedisGateway gateway,
+        (IPEndPoint Peer, IPEndPoint Local) ends,
+        RecentUses? uses,
+        CancellationToken disconnected)
     {
         (Gateway, Ends, Uses, Id) = (gateway, ends, uses, gateway.NextId());
         (Login, Outbox) = (new(gateway, ends.Peer.Address), new(gateway.Budget));
@@ -45,7 +48,7 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
 
     public Login Login { get; }
 
-    /// <summary>The user's client. Only commands with <see cref="CommandTraits.BeforeLogin"/> run without one.</summary>
+    /// <summary>The user's client. Commands with <see cref="CommandTraits.BeforeLogin"/> may have none.</summary>
     public ClientLease Lease => Login.Lease!;
 
     /// <summary>The current command's reply. It moves to the outbox when the handler returns.</summary>
@@ -80,7 +83,7 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
     /// <summary>Set by QUIT: the connection closes after the reply.</summary>
     public bool IsQuitting { get; set; }
 
-    /// <summary>Cancelled when the broker closes the connection. A client's disconnect lets its writes finish.</summary>
+    /// <summary>Cancelled when the broker closes the connection. After a disconnect, writes still finish.</summary>
     public CancellationToken Closing => _closing.Token;
 
     /// <summary>Cancelled by <see cref="Closing"/> and by a disconnect. Reads use it.</summary>
@@ -140,7 +143,7 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
         IsInsideReply = false;
     }
 
-    /// <summary>Sends the start of a long reply, and waits for the client. A later error closes the connection.</summary>
+    /// <summary>Sends a part of a long reply and waits for the client. A later error closes the connection.</summary>
     public ValueTask SendPartAsync()
     {
         if (Reply.Length < MemoryBudget.AllowanceBytes)

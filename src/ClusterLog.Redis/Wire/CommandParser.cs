@@ -8,7 +8,6 @@ namespace ClusterLog.Redis.Wire;
 /// *2\r\n $4\r\n XLEN\r\n $6\r\n orders\r\n
 /// XLEN orders\r\n
 /// </code>
-/// Malformed input throws a fatal <see cref="RedisException"/>.
 /// </summary>
 internal sealed class CommandParser(MemoryBudget budget) : IDisposable
 {
@@ -20,6 +19,9 @@ internal sealed class CommandParser(MemoryBudget budget) : IDisposable
 
     private const int HeaderBytesMax = 24;
 
+    /// <summary>Redis ignores an array without a positive length.</summary>
+    private static readonly (long, long) WordCounts = (long.MinValue, int.MaxValue);
+
     private readonly ArgumentBuffer _words = new(budget);
     private long _wordsLeft;
 
@@ -29,6 +31,9 @@ internal sealed class CommandParser(MemoryBudget budget) : IDisposable
 
     /// <summary>Valid after <see cref="ParseResult.Command"/>, until the next read.</summary>
     public Arguments Arguments => _words.Arguments;
+
+    /// <summary>The reason for <see cref="ParseResult.Malformed"/>.</summary>
+    public string? Problem { get; private set; }
 
     public bool HoldsMemory => _words.Reserved > 0;
 
@@ -40,7 +45,7 @@ internal sealed class CommandParser(MemoryBudget budget) : IDisposable
         var reader = new SequenceReader<byte>(input);
         var result = ReadCommand(ref reader, commandBytesMax);
         input = input.Slice(reader.Position);
-        return result;
+        return Problem is null ? result : ParseResult.Malformed;
     }
 
     /// <summary>Discards the current command, up to its end.</summary>
@@ -60,12 +65,10 @@ internal sealed class CommandParser(MemoryBudget budget) : IDisposable
             _isSkipping = false;
             if (reader.IsNext((byte)'*'))
             {
-                if (!TryReadHeader(ref reader, "invalid multibulk length", out var count))
+                if (!TryReadHeader(ref reader, WordCounts, "invalid multibulk length", out _wordsLeft))
                 {
                     return ParseResult.NeedsInput;
                 }
-
-                _wordsLeft = count <= int.MaxValue ? count : throw RedisException.Protocol("invalid multibulk length");
             }
             else if (!TryReadInline(ref reader))
             {
@@ -97,18 +100,14 @@ internal sealed class CommandParser(MemoryBudget budget) : IDisposable
     {
         if (reader.TryPeek(out var type) && type != '$')
         {
-            throw RedisException.Protocol($"expected '$', got '{(char)type}'");
+            Problem = $"expected '$', got '{(char)type}'";
+            return ParseResult.Malformed;
         }
 
         var start = reader.Consumed;
-        if (!TryReadHeader(ref reader, "invalid bulk length", out var length))
+        if (!TryReadHeader(ref reader, (0, WordBytesMax), "invalid bulk length", out var length))
         {
             return ParseResult.NeedsInput;
-        }
-
-        if (length is < 0 or > WordBytesMax)
-        {
-            throw RedisException.Protocol("invalid bulk length");
         }
 
         if (_isSkipping || _words.SizeWith(length) > commandBytesMax)
@@ -142,7 +141,7 @@ internal sealed class CommandParser(MemoryBudget budget) : IDisposable
 
         if (!reader.IsNext("\r\n"u8, advancePast: true))
         {
-            throw RedisException.Protocol("a bulk string is longer than its length");
+            return Fail("a bulk string is longer than its length");
         }
 
         if (!_isSkipping)
@@ -155,7 +154,8 @@ internal sealed class CommandParser(MemoryBudget budget) : IDisposable
     }
 
     /// <summary>Reads a type byte, a number and the line end.</summary>
-    private static bool TryReadHeader(ref SequenceReader<byte> reader, string problem, out long number)
+    private bool TryReadHeader(
+        ref SequenceReader<byte> reader, (long Min, long Max) range, string problem, out long number)
     {
         Span<byte> copy = stackalloc byte[(int)Math.Min(HeaderBytesMax, reader.Remaining)];
         reader.TryCopyTo(copy);
@@ -166,9 +166,9 @@ internal sealed class CommandParser(MemoryBudget budget) : IDisposable
             return false;
         }
 
-        if (end < 0 || !Arguments.TryParse(copy[1..end], out number))
+        if (end < 0 || !Arguments.TryParse(copy[1..end], out number) || number < range.Min || number > range.Max)
         {
-            throw RedisException.Protocol(problem);
+            return Fail(problem);
         }
 
         reader.Advance(end + 2);
@@ -180,14 +180,17 @@ internal sealed class CommandParser(MemoryBudget budget) : IDisposable
         var isComplete = reader.TryReadTo(out ReadOnlySequence<byte> line, (byte)'\n');
         if ((isComplete ? line.Length : reader.Remaining) > LineBytesMax)
         {
-            throw RedisException.Protocol("too big inline request");
+            return Fail("too big inline request");
         }
 
-        if (isComplete)
-        {
-            InlineCommand.Split(line.IsSingleSegment ? line.FirstSpan : line.ToArray(), _words);
-        }
+        return isComplete
+            && (InlineCommand.TrySplit(line.IsSingleSegment ? line.FirstSpan : line.ToArray(), _words)
+                || Fail("unbalanced quotes in request"));
+    }
 
-        return isComplete;
+    private bool Fail(string problem)
+    {
+        Problem = problem;
+        return false;
     }
 }

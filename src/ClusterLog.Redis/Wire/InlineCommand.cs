@@ -7,25 +7,30 @@ internal static class InlineCommand
 {
     private static ReadOnlySpan<byte> Spaces => " \t\r\v\f"u8;
 
-    public static void Split(ReadOnlySpan<byte> line, ArgumentBuffer words)
+    /// <summary>False if the quotes are unbalanced.</summary>
+    public static bool TrySplit(ReadOnlySpan<byte> line, ArgumentBuffer words)
     {
         for (line = line.TrimStart(Spaces); !line.IsEmpty; line = line.TrimStart(Spaces))
         {
             var end = line.IndexOfAny(" \t\r\"'"u8) is >= 0 and var found ? found : line.Length;
             words.Append(line[..end]);
             line = line[end..];
-            if (line is [(byte)'"' or (byte)'\'', ..])
+            if (line is [(byte)'"' or (byte)'\'', ..] && !TryReadQuoted(ref line, words))
             {
-                line = ReadQuoted(line[1..], line[0], words);
+                return false;
             }
 
             words.EndWord();
         }
+
+        return true;
     }
 
-    /// <summary>Returns what follows the closing quote.</summary>
-    private static ReadOnlySpan<byte> ReadQuoted(ReadOnlySpan<byte> text, byte quote, ArgumentBuffer words)
+    /// <summary>Advances from an opening quote past the closing one, which must end the word.</summary>
+    private static bool TryReadQuoted(ref ReadOnlySpan<byte> text, ArgumentBuffer words)
     {
+        var quote = text[0];
+        text = text[1..];
         while (!text.IsEmpty && text[0] != quote)
         {
             var (value, length) = text switch
@@ -38,9 +43,13 @@ internal static class InlineCommand
             text = text[length..];
         }
 
-        return text.IsEmpty || (text.Length > 1 && !Spaces.Contains(text[1]))
-            ? throw RedisException.Protocol("unbalanced quotes in request")
-            : text[1..];
+        if (text.IsEmpty)
+        {
+            return false;
+        }
+
+        text = text[1..];
+        return text.IsEmpty || Spaces.Contains(text[0]);
     }
 
     private static (byte Value, int Length) Unescape(ReadOnlySpan<byte> text)

@@ -14,4 +14,7 @@ internal enum ParseResult
 
     /// <summary>A command has ended that was too large, or was skipped. Its words are not available.</summary>
     Skipped,
+
+    /// <summary>The input is not RESP. The connection cannot continue.</summary>
+    Malformed,
 }

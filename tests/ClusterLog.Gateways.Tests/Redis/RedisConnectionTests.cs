@@ -1,0 +1,84 @@
+using System.Text;
+using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Gateways.Tests.Contract;
+using ClusterLog.Gateways.Tests.Quotas;
+using ClusterLog.Redis.Wire;
+
+namespace ClusterLog.Gateways.Tests.Redis;
+
+public sealed class RedisConnectionTests(SecureCluster secure) : IAsyncLifetime
+{
+    private ContractUser _user = null!;
+
+    public async ValueTask InitializeAsync() => _user = await ContractUser.CreateAsync(secure);
+
+    public ValueTask DisposeAsync() => _user.DisposeAsync();
+
+    [Fact]
+    public async Task Commands_BeforeAndAfterTheLogin_AnswerInOrder()
+    {
+        using var redis = await RespClient.ConnectAsync(_user, logsIn: false);
+
+        Assert.Collection(
+            await redis.PipeAsync(
+                "PING", "HELLO 4", $"ECHO {new string('a', 70_000)}", $"AUTH {_user.Name} wrong",
+                $"HELLO 3 AUTH {_user.Name} password SETNAME app", "CLIENT GETNAME", "GET a", "CLIENT", "CLIENT X",
+                "CONFIG GET data*", "SELECT 1", "RESET", "PING", "QUIT"),
+            Starts("-NOAUTH"), Starts("-NOPROTO"), Starts("-NOAUTH"), Starts("-WRONGPASS"),
+            Starts("%[server redis version 7.0.15 proto :3"), Starts("app"), Starts("-ERR unknown command 'GET'"),
+            Starts("-ERR wrong number of arguments for 'client'"), Starts("-ERR unknown subcommand 'X'"),
+            Starts("%[databases 1]"), Starts("-ERR DB index"), Starts("+RESET"), Starts("-NOAUTH"), Starts("+OK"));
+        Assert.Equal("closed", await redis.ReadAsync());
+    }
+
+    [Theory]
+    [InlineData("POST / HTTP/1.1\r\nPING\r\n")]
+    [InlineData("*1\r\n:1\r\nPING\r\n")]
+    public async Task Input_OfAnotherProtocol_EndsTheConnectionWithAnError(string input)
+    {
+        using var redis = await RespClient.ConnectAsync(_user);
+        await redis.SendAsync(input);
+
+        Assert.StartsWith("-ERR Protocol error", await redis.ReadAsync());
+        Assert.Equal("closed", await redis.ReadAsync());
+    }
+
+    [Fact]
+    public async Task Login_AtTheConnectionQuota_IsRefusedUntilOneQuits()
+    {
+        await _user.SetQuotaAsync(new(Connections: 1));
+        using var first = await RespClient.ConnectAsync(_user);
+        using var second = await RespClient.ConnectAsync(_user, logsIn: false);
+
+        Assert.StartsWith("-ERR max number of clients", await second.RunAsync($"AUTH {_user.Name} password"));
+        Assert.Equal(["+OK", "+OK"], await first.PipeAsync($"AUTH {_user.Name} password", "QUIT"));
+        Assert.Equal("closed", await first.ReadAsync());
+        using var third = await RespClient.ConnectAsync(_user);
+    }
+
+    [Fact]
+    public async Task Connection_OfADeletedUser_IsClosed()
+    {
+        using var redis = await RespClient.ConnectAsync(_user);
+        await secure.Admin.Security.DeleteUserAsync(_user.Name, _user.Token);
+
+        Assert.Equal("closed", await redis.ReadAsync());
+    }
+
+    [Fact]
+    public async Task Push_DuringAReplyInParts_FollowsIt()
+    {
+        var (budget, socket) = (new MemoryBudget(1), new System.IO.Pipelines.Pipe());
+        using var outbox = new Outbox(budget);
+        outbox.Add("a"u8, isPartial: true);
+        outbox.Push("!"u8);
+        outbox.Add("b"u8);
+        outbox.Complete();
+        await outbox.RunAsync(socket.Writer, _user.Token);
+
+        Assert.Equal("ab!", Encoding.ASCII.GetString((await socket.Reader.ReadAsync(_user.Token)).Buffer));
+        Assert.Equal(0, budget.Used);
+    }
+
+    private static Action<string> Starts(string start) => reply => Assert.StartsWith(start, reply);
+}
