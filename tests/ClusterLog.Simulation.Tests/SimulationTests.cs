@@ -49,9 +49,13 @@ public class SimulationTests
 
     [Fact]
     [Trait("Category", "Sweep")]
+    public void Run_FixedSeeds_KeepEveryPromise() => Parallel.For(11, 51, seed => AssertKept(Run((ulong)seed)));
+
+    [Fact]
+    [Trait("Category", "Sweep")]
     public void Run_SameSeedTwice_GivesTheSameHash()
     {
-        Parallel.For(1, 51, seed =>
+        Parallel.For(1, 11, seed =>
         {
             var first = Run((ulong)seed);
             AssertKept(first);

@@ -9,8 +9,9 @@ import { expect } from '@playwright/test';
 
 const PORT_BASE = Number(process.env.PORT_BASE ?? 19400);
 const IDS = [1, 2, 3];
-const built = (project, file) =>
-  join(import.meta.dirname, '../../../src', project, 'bin', process.env.CONFIGURATION ?? 'Debug', 'net10.0', file);
+const output = (project) =>
+  join(import.meta.dirname, '../../../src', project, 'bin', process.env.CONFIGURATION ?? 'Debug', 'net10.0');
+const built = (project, file) => join(process.env.CLUSTERLOG_TOOLS ?? output(project), file);
 const SERVER = built('ClusterLog.Server', 'clusterlog-server.dll');
 const CLI = built('ClusterLog.Cli', 'clusterlog.dll');
 
