@@ -37,6 +37,7 @@ ENV PATH=/opt/clusterlog:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin
     CLUSTERLOG__DataDirectory=/var/lib/clusterlog
 # For Kafka clients, set CLUSTERLOG__Kafka__Listen=0.0.0.0:9403 and CLUSTERLOG__Kafka__Advertised, and publish that port.
 # For the schema registry, set CLUSTERLOG__SchemaRegistry__Listen=0.0.0.0:9406.
+# For Redis and Google Pub/Sub, set CLUSTERLOG__Redis__Listen=0.0.0.0:9407 and CLUSTERLOG__PubSub__Listen=0.0.0.0:9408.
 EXPOSE 9400 9401 9402
 VOLUME /var/lib/clusterlog
 STOPSIGNAL SIGTERM

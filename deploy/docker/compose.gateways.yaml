@@ -1,4 +1,5 @@
-# Adds AMQP, RabbitMQ's management API, and SQS and SNS to compose.yaml, with the client port's TLS and logins:
+# Adds AMQP, RabbitMQ's management API, and SQS, SNS and Kinesis to compose.yaml, with the client port's TLS
+# and logins:
 #
 #   docker compose -f deploy/docker/compose.yaml -f deploy/docker/compose.gateways.yaml up --build --wait
 #

@@ -50,6 +50,8 @@ listeners:
   # RabbitMQ's management API. NServiceBus expects servicePort 15671 with TLS.
   management: {enabled: false, port: 9409, servicePort: 15672, nodePortBase: 31600, setting: Amqp.Management.}
   schema-registry: {enabled: false, port: 9406, servicePort: 8081, nodePortBase: 31900, setting: SchemaRegistry.}
+  redis: {enabled: false, port: 9407, servicePort: 6379, nodePortBase: 32200, setting: Redis.}
+  pubsub: {enabled: false, port: 9408, servicePort: 8085, nodePortBase: 32500, setting: PubSub.}
 
 # One Service per broker, for clients outside Kubernetes. {id} in host and annotations is the broker id.
 external:

@@ -1,4 +1,4 @@
-# ../development with the listeners for AMQP, RabbitMQ's management API, SQS and SNS, and the schema registry.
+# ../development with the listeners of all gateways.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 
@@ -9,3 +9,5 @@ components:
   - ../gateways
   - ../management
   - ../schema-registry
+  - ../redis
+  - ../pubsub

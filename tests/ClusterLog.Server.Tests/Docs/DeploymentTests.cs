@@ -17,6 +17,8 @@ public sealed partial class DeploymentTests
         var used = Files("docker/Dockerfile", "docker/compose.yaml", "docker/compose.kafka.yaml", "kubernetes/base/settings.env",
                 "docker/compose.gateways.yaml", "kubernetes/gateways/kustomization.yaml",
                 "docker/compose.schema-registry.yaml", "kubernetes/schema-registry/kustomization.yaml",
+                "docker/compose.redis.yaml", "kubernetes/redis/kustomization.yaml",
+                "docker/compose.pubsub.yaml", "kubernetes/pubsub/kustomization.yaml",
                 "kubernetes/base/statefulset.yaml", "kubernetes/development/kustomization.yaml", "kubernetes/kafka/kustomization.yaml")
             .SelectMany(text => Variable().Matches(text).Select(match => match.Value))
             .ToHashSet();
