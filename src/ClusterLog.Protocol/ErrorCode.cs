@@ -383,4 +383,8 @@ public enum ErrorCode : short
     /// <summary>An address of the link's source is not on the brokers' allow-list.</summary>
     /// <remarks>Add it to Links.AllowedSources on every broker.</remarks>
     SourceNotAllowed = 204,
+
+    /// <summary>The subscription's named consumers hold as many pending records as the partition allows.</summary>
+    /// <remarks>Acknowledge some of them, or delete the consumers that hold them.</remarks>
+    TooManyPending = 208,
 }

@@ -61,6 +61,7 @@ public static class ErrorCodes
             [ErrorCode.SubscriptionAlreadyExists] = (false, "the subscription already exists"),
             [ErrorCode.TooManySubscriptions] = (false, "the topic has reached its subscription limit"),
             [ErrorCode.LeaseLost] = (false, "the record was leased again or is already settled"),
+            [ErrorCode.TooManyPending] = (false, "the subscription has reached its limit of pending records"),
             [ErrorCode.QueueFull] = (true, "the queue is full"),
             [ErrorCode.TopicIdMismatch] = (true, "the broker knows the topic under another id"),
             [ErrorCode.TopicRecreated] = (false, "the topic was deleted and created again"),

@@ -21,6 +21,7 @@ internal sealed class ApiTable
 {
     public ApiTable(ClientServices services)
     {
+        var receives = new ReceiveService(services);
         ApiRoute[] routes =
         [
             ApiRoute.Inline<HandshakeRequest>(new HandshakeHandler(services).Handle),
@@ -32,7 +33,8 @@ internal sealed class ApiTable
             .. Subscriptions(new(services), new(services)),
             .. CatalogRoutes.Of(new(services), new(services), new(services)),
             .. LetterRoutes.Of(new(services)),
-            .. Queues(new(services), new(services), new(services), new(services), new(services)),
+            .. Queues(receives, new(services), new(services), new(services), new(services)),
+            .. PendingRoutes.Of(new(services, receives), new(services)),
             .. Topics(new(services), new(services)),
             .. PreviewRoutes.Of(new(services)),
             .. Moves(new(services)),

@@ -54,6 +54,9 @@ public sealed partial class Admin
     /// <summary>Creates, counts, purges and deletes queues, including temporary ones.</summary>
     public QueueAdmin Queues { get; }
 
+    /// <summary>Lists and manages named consumers and their pending records.</summary>
+    public PendingAdmin Pending => new(_access);
+
     /// <summary>Lists and aborts transactions.</summary>
     public TransactionAdmin Transactions { get; }
 

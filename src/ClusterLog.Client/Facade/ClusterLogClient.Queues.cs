@@ -48,4 +48,12 @@ public sealed partial class ClusterLogClient
     /// <param name="options">The worker's options; those for handlers are ignored.</param>
     public Worker OpenWorker(string subscription, WorkerOptions? options = null) =>
         Worker.Open(_access, subscription, options, aheadPerWorker: 0);
+
+    /// <summary>
+    /// Gets a consumer whose records stay pending under its name until they are acknowledged or claimed, as in a Redis
+    /// consumer group. It is cheap, connects on first use, and needs no disposal.
+    /// </summary>
+    /// <param name="subscription">The subscription's name.</param>
+    /// <param name="name">The consumer's name, of 1 to 256 bytes. Use the same name after a restart.</param>
+    public NamedConsumer GetNamedConsumer(string subscription, string name) => new(_access, subscription, name);
 }

@@ -85,7 +85,8 @@ internal sealed class PartitionProgress(PartitionInfo partition, Guid sourceTopi
 
         // A replica that cannot decode an entry stops, so the entry itself is decoded first.
         var bytes = ProgressCommand.Combine(shared, queues).Encode();
-        return new(bytes, Decode(bytes).EndOffsetMin, readAtMs);
+        var decoded = Decode(bytes);
+        return new(bytes, decoded.EndOffsetMin, readAtMs) { HasNamedConsumers = decoded.State.Queues.HasPending };
     }
 
     private static ProgressCommand Decode(ReadOnlyMemory<byte> bytes) =>
@@ -94,4 +95,7 @@ internal sealed class PartitionProgress(PartitionInfo partition, Guid sourceTopi
 }
 
 /// <summary>An encoded <see cref="ProgressCommand"/> that waits for the link to catch up.</summary>
-internal sealed record PendingProgress(ReadOnlyMemory<byte> Command, long EndOffsetMin, long ReadAtMs);
+internal sealed record PendingProgress(ReadOnlyMemory<byte> Command, long EndOffsetMin, long ReadAtMs)
+{
+    public bool HasNamedConsumers { get; init; }
+}

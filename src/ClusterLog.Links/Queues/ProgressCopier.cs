@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Backups;
 using ClusterLog.Broker.State.Metadata;
@@ -211,6 +212,11 @@ internal sealed class ProgressCopier(
         if (progress.Pending is not { } pending)
         {
             return;
+        }
+
+        if (pending.HasNamedConsumers)
+        {
+            FeatureGate.Require(FeatureLevel.Streams, "copying named consumers", services.Metadata);
         }
 
         var group = progress.Partition.Group;

@@ -204,6 +204,7 @@ internal static partial class GoldenMessages
         .. LinkAdmin(),
         .. LinkSource(),
         .. LinkQueues(),
+        .. Pending(),
     ];
 
     /// <summary>The names, for theories.</summary>

@@ -367,6 +367,18 @@ FRAMES["ReadQueueDefinitionsRequest"] = [218, 1, 218, ["t"], True, 7, 8, 9]
 FRAMES["ReadQueueDefinitionsResponse"] = [218, 0, 7, 8, 9, b"\1"]
 FRAMES["ReadQueueProgressRequest"] = [219, 1, 219, [["t", 2, bytes(16), 7, [["s", 8, 9]]]], True]
 FRAMES["ReadQueueProgressResponse"] = [219, 0, [[0, "m", 7, 8, [["s", 9, b"\1"]]]]]
+FRAMES["ReceivePendingRequest"] = [222, 1, 222, "s", [["t", [2]]], "c", 7, 8, 9, 10, True]
+FRAMES["ReceivePendingResponse"] = [222, 0, "t", 2, 0, [], [[7, 8, 9, 1, 0]]]
+FRAMES["ReadPendingRequest"] = [223, 1, 223, ["s", "t", 2], [7, 8], 9]
+FRAMES["ReadPendingResponse"] = [223, 0, [], -1, bytes(16)]
+FRAMES["AckPendingRequest"] = [224, 1, 224, ["s", "t", 2], 7, 5, [8, 9]]
+FRAMES["AckPendingResponse"] = [224, 0, 2]
+FRAMES["ClaimPendingRequest"] = [225, 1, 225, ["s", "t", 2], 7, 5, [1, "c", [8], 0, 1, 9, True, 3, 4, 6, True, 10]]
+FRAMES["ClaimPendingResponse"] = [225, 0, [[7, 2, 3, 9], [9, 1, 1, 8, True]], 10]
+FRAMES["ListPendingRequest"] = [226, 1, 226, ["s", "t", 2], [7, 8, 9, 10, "c", True]]
+FRAMES["ListPendingResponse"] = [226, 0, [1, 2, 3, 4, 5, 6, 7], [["c", 8, 9]], [[7, 2, 3, 9, False, "c"]]]
+FRAMES["AlterPendingRequest"] = [227, 1, 227, ["s", "t", 2], 7, 5, [3, "", 8, 9]]
+FRAMES["AlterPendingResponse"] = [227, 0, 8]
 
 if __name__ == "__main__":
     for name, fields in FRAMES.items():

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
@@ -52,8 +53,9 @@ internal sealed class RecordTrace(LogIndex subscription, long offset)
     {
         foreach (var lease in note.Leases.Where(lease => IsIn(lease.First, lease.First + lease.Count)))
         {
+            var until = note.LeaseMs > 0 ? note.At + note.LeaseMs : 0;
             _events.Add(new TracedEvent(
-                lease.Token, WorkEventKind.Leased, note.At, lease.Token, note.At + note.LeaseMs, lease.Deliveries, note.Holder));
+                lease.Token, WorkEventKind.Leased, note.At, lease.Token, until, lease.Deliveries, note.Holder));
         }
     }
 
@@ -68,6 +70,12 @@ internal sealed class RecordTrace(LogIndex subscription, long offset)
                 break;
             case DiscardChange { Reason: not DiscardReason.Purged } discard when discard.Ranges.Any(range => IsIn(range.First, range.End)):
                 _events.Add(new TracedEvent(entry.Value, WorkEventKind.Skipped, now, Token: 0, UntilMs: 0, Deliveries: 0, discard.ReasonText));
+                break;
+            case AckPendingChange ack when ack.Ranges.Any(range => IsIn(range.First, range.End)):
+                Add(entry, WorkEventKind.Acked, now);
+                break;
+            case UndeliverChange returned when returned.Ranges.Any(range => IsIn(range.First, range.End)):
+                Add(entry, WorkEventKind.Released, now);
                 break;
             case CopiedChange copied when copied.Offset == offset:
                 Add(entry, WorkEventKind.DeadLettered, now);

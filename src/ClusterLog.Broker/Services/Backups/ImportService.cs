@@ -93,6 +93,11 @@ internal sealed class ImportService(ClientServices services)
         var command = state.IsEmpty ? null
             : PartitionCommandCodec.Decode(state.ToArray(), out var error) is ImportCommand read && sortedFrom >= 0 ? read.For(topic) with { SortedFrom = sortedFrom }
             : throw new BrokerException(ErrorCode.InvalidArgument, $"The state of {target} is invalid. {error}");
+        if (command is { Queues.HasPending: true })
+        {
+            FeatureGate.Require(FeatureLevel.Streams, "restoring named consumers", services.Metadata);
+        }
+
         if (command is not null && (!keepsAges || services.Metadata.Snapshot.FeatureLevel < FeatureLevel.Resilience))
         {
             command = command with { Times = null };

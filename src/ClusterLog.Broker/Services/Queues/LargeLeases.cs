@@ -48,8 +48,15 @@ internal sealed class LargeLeases(ClientServices services)
             return false;
         }
 
-        Fail(asked, read.Leases, $"The record has {read.SizeBytes} bytes, but its worker's client accepts {bytesMax}. "
-            + "Upgrade the client, or raise its FrameBytesMax.");
+        var reason = $"The record has {read.SizeBytes} bytes, but its worker's client accepts {bytesMax}. "
+            + "Upgrade the client, or raise its FrameBytesMax.";
+        if (read.Leases[0].Consumer is not null)
+        {
+            // A pending record cannot fail. It returns to the queue.
+            throw new BrokerException(ErrorCode.FrameTooLarge, reason);
+        }
+
+        Fail(asked, read.Leases, reason);
         return true;
     }
 

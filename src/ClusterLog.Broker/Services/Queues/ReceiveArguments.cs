@@ -2,6 +2,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
@@ -37,12 +38,15 @@ internal sealed record ReceiveArguments(
     /// </summary>
     public CancellationToken Interrupt { get; init; }
 
+    /// <inheritdoc cref="ReceiveWork.Named"/>
+    public NamedReceive? Named { get; init; }
+
     /// <summary>False for a single request that does not wait, such as AMQP's basic.get.</summary>
     public bool IsConsumer => ConsumerId != 0 || MaxWaitMs > 0;
 
     // Without a failure limit nothing is dead-lettered, and a redrive must be able to hold all its letters at once.
     public IsolationMode IsolationOf(SubscriptionInfo subscription, bool holdsSuspect = false) =>
-        subscription.Settings.Policy.SkipsIsolation is true ? IsolationMode.Off
+        subscription.Settings.Policy.SkipsIsolation is true || Named is not null ? IsolationMode.Off
         : Isolates ? IsolationMode.ByClient
         : subscription.Settings.FailuresMax == 0 ? IsolationMode.Off
         : holdsSuspect ? IsolationMode.Deferred

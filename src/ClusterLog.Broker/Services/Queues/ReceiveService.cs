@@ -217,7 +217,8 @@ internal sealed class ReceiveService(ClientServices services)
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
             Holder = level >= FeatureLevel.QueueControl ? request.Caller.Holder : string.Empty,
-            Consumers = consumers,
+            Named = body.Named,
+            Consumers = body.Named is null ? consumers : null,
             AwaitedEnd = asked.AwaitedEnd,
             Isolation = body.IsolationOf(subscription, holdsSuspect),
             KeyBatches = body.KeyBatches,

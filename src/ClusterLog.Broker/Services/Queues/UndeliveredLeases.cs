@@ -3,6 +3,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
@@ -15,7 +16,11 @@ internal sealed class UndeliveredLeases(IShards shards, TimeProvider time, Func<
     /// <summary>Gives back what the client does not get. Nobody waits for that: if it fails, the leases end by themselves.</summary>
     public void Release(SubscribedPartition asked, IReadOnlyList<QueueLease> leases)
     {
-        if (leases.Count > 0)
+        if (leases is [{ Consumer: { } consumer }, ..])
+        {
+            Undeliver(asked, consumer, [.. leases.Select(static lease => (lease.First, lease.First + lease.Count))]);
+        }
+        else if (leases.Count > 0)
         {
             var (partition, subscription) = asked;
             var released = leases.Select(static lease => new SettledItem(
@@ -43,6 +48,18 @@ internal sealed class UndeliveredLeases(IShards shards, TimeProvider time, Func<
             : Remove(asked, read, FindExpired(read, expiry), DiscardReason.Expired);
     }
 
+    /// <summary>If this fails, the records stay pending, and a retry of the receive gets them.</summary>
+    private void Undeliver(SubscribedPartition asked, string consumer, List<(long First, long End)> ranges)
+    {
+        var (partition, subscription) = asked;
+        shards.Post(partition.Group, new PendingWork(
+            partition, subscription, (_, budget) => new UndeliverChange(subscription.Id, 0, budget, consumer, ranges))
+        {
+            DeadlineMilliseconds = time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+            EndsUndelivered = true,
+        });
+    }
+
     private OffsetSet FindExpired(LeaseRead read, LeaseExpiry expiry)
     {
         var expired = new ExpiredRecords(ClusterClock.Of(time).ConfirmedMs, expiry.DueTtlMs);
@@ -68,6 +85,12 @@ internal sealed class UndeliveredLeases(IShards shards, TimeProvider time, Func<
         if (expired.Count == 0 || read.Leases.SelectMany(ExpiredOf).ToList() is not { Count: > 0 } ranges)
         {
             return read;
+        }
+
+        if (read.Leases[0].Consumer is { } consumer)
+        {
+            // A discard leaves pending records alone.
+            Undeliver(asked, consumer, ranges);
         }
 
         var (partition, subscription) = asked;

@@ -18,7 +18,10 @@ internal sealed partial record ProgressCommand(ImportCommand State) : IPartition
     /// <summary>Between clusters, a queue is known by its subscription's name. This stands for its id.</summary>
     private static readonly LogIndex AnyId = new(1);
 
-    public long EndOffsetMin => State.Queues.Queues.Select(static queue => queue.Next).Append(State.EndOffsetMin).Max();
+    public long EndOffsetMin => State.Queues.Queues
+        .Select(static queue => Math.Max(queue.Next, queue.Pending?.End ?? 0))
+        .Append(State.EndOffsetMin)
+        .Max();
 
     public static ProgressCommand ReadFields(ref WireReader reader, int count) =>
         new(ImportCommand.ReadFields(ref reader, count));

@@ -8,11 +8,11 @@ internal sealed partial class PartitionQueue
 {
     /// <summary>
     /// A copy for a subscription of another cluster. Leased records become ready, without counting a failure. That
-    /// includes those whose acks wait for a transaction.
+    /// includes those whose acks wait for a transaction. Pending records stay with their consumers.
     /// </summary>
     public PartitionQueue CopyFor(LogIndex other)
     {
-        var copy = new PartitionQueue(other, Next, NextLetter);
+        var copy = new PartitionQueue(other, Next, NextLetter) { Pending = Pending?.Copy() };
         copy.Aside.Add(Aside);
         foreach (var run in Runs.InOrder)
         {

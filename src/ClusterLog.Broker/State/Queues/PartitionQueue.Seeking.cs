@@ -6,12 +6,18 @@ internal sealed partial class PartitionQueue
     /// <summary>Makes all records from an offset on new ones again, and those before it done, if they are to be skipped.</summary>
     /// <param name="offset">One that the partition holds, or its high watermark.</param>
     /// <param name="skipsEarlier">Whether those before it are done.</param>
-    public void Seek(long offset, bool skipsEarlier)
+    /// <param name="keepsPending">Whether named consumers keep their records.</param>
+    public void Seek(long offset, bool skipsEarlier, bool keepsPending = false)
     {
         // Without its run a record has no lease, and a dead one no letter: whoever comes with either is told so.
         var first = skipsEarlier ? 0 : offset;
         Runs.Remove(first, long.MaxValue);
         Aside.Remove(first, long.MaxValue);
+        if (!keepsPending)
+        {
+            Pending?.Remove(first, long.MaxValue);
+        }
+
         Next = skipsEarlier ? offset : Math.Min(Next, offset);
     }
 }

@@ -7,7 +7,7 @@ namespace ClusterLog.Broker.State.Queues;
 /// <summary>
 /// One subscription's queue in one partition: a function of the entries applied, without a clock of its own. A record at or
 /// above <see cref="Next"/> is new, one in <see cref="Aside"/> yet to be delivered, one in <see cref="Runs"/> outstanding, and any other
-/// done. Owned by the shard of its group.
+/// done, unless it is <see cref="Pending"/>. Owned by the shard of its group.
 /// </summary>
 /// <param name="subscription">The <see cref="Metadata.SubscriptionInfo.Id"/>.</param>
 /// <param name="next">See <see cref="Next"/>.</param>
@@ -50,7 +50,8 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
     public QueueRates Rates { get; } = new();
 
     /// <summary>Everything below this offset is done.</summary>
-    public long LowWatermark => Math.Min(Next, Math.Min(Runs.First ?? Next, Aside.First ?? Next));
+    public long LowWatermark => Math.Min(
+        Math.Min(Next, Pending?.FirstKept(Freed) ?? Next), Math.Min(Runs.First ?? Next, Aside.First ?? Next));
 
     /// <summary>How many new records a plain lease may deliver now.</summary>
     /// <param name="end">One past the last one that may be.</param>
@@ -114,6 +115,7 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
         var outstanding = Runs.Records;
         Runs.Remove(0, start);
         var trimmed = outstanding - Runs.Records + Aside.CountIn(0, start) + CountRecords(Next, start);
+        trimmed += TrimPendingTo(start);
         Aside.Remove(0, start);
         Next = Math.Max(Next, start);
         _counts += new QueueCounts(Trimmed: trimmed);

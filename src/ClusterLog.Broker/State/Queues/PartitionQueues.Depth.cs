@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 
@@ -16,6 +17,9 @@ internal sealed partial class PartitionQueues
     private LogIndex _goesBackAt;
 
     public IQueueShedder Shedder => _shedder;
+
+    /// <inheritdoc cref="IQueueHost.StableOffset"/>
+    public long StableEnd => _partition.StableOffset;
 
     /// <summary>Below this offset every subscription is done; the partition's start where there is none.</summary>
     public long DoneTo
@@ -49,6 +53,14 @@ internal sealed partial class PartitionQueues
             var wanted when Replica.Services.FeatureLevel() >= FeatureLevel.LeasedLimit => new(share, wanted),
             var wanted => new QueueLimits(Math.Min(wanted, share)),
         };
+    }
+
+    /// <summary>The limits of a subscription's named consumers here.</summary>
+    public PendingBudget BudgetOf(SubscriptionInfo subscription)
+    {
+        var recordsMax = Replica.Services.QueueRecordsMax;
+        var share = recordsMax / Math.Max(1, _partition.Address.Subscriptions.Length);
+        return PendingBudget.Of(Table, subscription, recordsMax, Math.Max(1, share));
     }
 
     /// <summary>
@@ -238,6 +250,7 @@ internal sealed partial class PartitionQueues
         var (runs, now, end) = (QueueOf(subscription).Runs, UnixNow, _partition.StableOffset);
         var (retrying, inFlight) = (runs.Waiting - CountDue(RunState.Waiting), runs.Leased - CountDue(RunState.Leased));
         var ready = WaitingOf(subscription, end).Count + runs.Leased - delayed - retrying - inFlight;
+        inFlight += Table.Find(subscription.Id)?.Pending?.Count ?? 0;
         return new QueueCount(ready, delayed, retrying, inFlight, end, UnsortedFrom: null, IsShedding: false);
 
         long CountDue(RunState state) =>

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues.Delays;
+using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Raft;
 
@@ -35,6 +36,10 @@ internal sealed partial class PartitionQueues
 
     /// <summary>Whether any of these records is aborted, or may still be.</summary>
     public bool HasUncommitted(long first, long end) => end > _partition.StableOffset || _partition.Aborted.Overlaps(first, end);
+
+    /// <summary>Whether an offset holds a committed record, or held one before it was deleted.</summary>
+    public bool MayBePending(long offset) => offset < StableEnd && !HasUncommitted(offset, offset + 1)
+        && _partition.Records.Empty?.CountIn(offset, offset + 1) is null or 0;
 
     /// <summary>Picks records of a sorted queue, until <see cref="Settle"/>; null where the queue is none.</summary>
     public LeasedPicks? Pick(
@@ -196,7 +201,7 @@ internal sealed partial class PartitionQueues
             return;
         }
 
-        foreach (var seek in command.Changes.OfType<SeekChange>())
+        foreach (var seek in command.Changes.Where(static change => change is SeekChange or PositionChange))
         {
             DropBacklog(seek.Subscription);
         }

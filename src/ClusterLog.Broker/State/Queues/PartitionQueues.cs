@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -51,9 +52,10 @@ internal sealed partial class PartitionQueues
     /// <summary>Which records queues may deliver, as of the entry that was applied last.</summary>
     public QueueBounds Bounds => new(_partition.StartOffset, _partition.HighWatermark, _partition.DeliveriesFrom);
 
-    private Replica Replica => _partition.Replica;
+    /// <summary>The current time in Unix milliseconds.</summary>
+    public long UnixNow => _partition.UnixNow;
 
-    private long UnixNow => _partition.UnixNow;
+    private Replica Replica => _partition.Replica;
 
     /// <summary>The queues of a partition, where a shard's replica leads it and serves; else null.</summary>
     public static PartitionQueues? LedOn(Shard shard, GroupId group) =>
@@ -260,7 +262,8 @@ internal sealed partial class PartitionQueues
         }
 
         Propose(proposal, changes);
-        if (changes.Exists(static change => change is SeekChange or SettleChange { Verb: SettleVerb.Redeliver }))
+        if (changes.Exists(static change => change is SeekChange or SettleChange { Verb: SettleVerb.Redeliver }
+            or PositionChange or ClaimChange { Claim.Forces: true }))
         {
             // One that was refused stands nowhere, and leaves those before it under way.
             _goesBackAt = LogIndex.Max(_goesBackAt, proposal.Index);

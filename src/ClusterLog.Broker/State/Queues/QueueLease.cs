@@ -10,4 +10,7 @@ internal readonly record struct QueueLease(long First, int Count, ulong Token, i
 {
     /// <inheritdoc cref="QueueRun.IsSuspect"/>
     public bool IsSuspect { get; init; }
+
+    /// <summary>The named consumer for which the records are pending; null if they are leased.</summary>
+    public string? Consumer { get; init; }
 }

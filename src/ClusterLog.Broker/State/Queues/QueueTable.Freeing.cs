@@ -34,7 +34,11 @@ internal sealed partial class QueueTable
             aside.Add(queue.Aside);
         }
 
-        var outstanding = Queues.SelectMany(static queue => queue.Runs.InOrder).Select(static run => (run.First, run.End)).Order();
+        var pending = Queues.SelectMany(queue => queue.Pending?.Within(first, end) ?? []);
+        var outstanding = Queues.SelectMany(static queue => queue.Runs.InOrder)
+            .Select(static run => (run.First, run.End))
+            .Concat(pending.Select(static run => (run.First, run.End)))
+            .Order();
         return [.. OffsetRanges.Except(OffsetRanges.Except([(first, end)], aside.Ranges), outstanding).Take(FreedOffsets.RangesMax)];
     }
 

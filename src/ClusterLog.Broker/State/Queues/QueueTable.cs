@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 
@@ -14,6 +15,9 @@ internal sealed partial class QueueTable
 
     /// <summary>The queues, by the id of their subscription.</summary>
     public IReadOnlyCollection<PartitionQueue> Queues => _queues.Values;
+
+    /// <summary>Whether any queue has had named consumers, which needs feature level 30.</summary>
+    public bool HasPending => Queues.Any(static queue => queue.Pending is not null);
 
     /// <summary>The offset after the partition's last batch with expiry times; 0 for none.</summary>
     public long ExpiriesEnd { get; set; }
@@ -84,7 +88,8 @@ internal sealed partial class QueueTable
 
         if (Find(change.Subscription) is not { } queue)
         {
-            return new QueueOutcome(change is LeaseChange or SettleChange or SortChange ? ErrorCode.UnknownSubscription : ErrorCode.None, []);
+            var needsQueue = change is LeaseChange or SettleChange or SortChange or PendingChange;
+            return new QueueOutcome(needsQueue ? ErrorCode.UnknownSubscription : ErrorCode.None, []);
         }
 
         var outcome = new QueueOutcome(ErrorCode.None, []);
@@ -119,6 +124,9 @@ internal sealed partial class QueueTable
                 break;
             case SortChange sort:
                 outcome = outcome with { Error = queue.Sort(sort, bounds.HighWatermark) };
+                break;
+            case PendingChange pending:
+                outcome = new PendingRules(queue, bounds, index.Value, now).Apply(pending);
                 break;
         }
 

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
@@ -8,12 +9,12 @@ namespace ClusterLog.Broker.State.Queues;
 /// The queues in a partition's state (<see cref="Partitions.PartitionStateCodec"/>). Equal tables have equal bytes. Fields are
 /// appended at the end; a reader skips those that it does not know.
 /// <code>
-/// [[subscription, next, nextLetter, [run ...], aside?] ...]                                   by subscription
+/// [[subscription, next, nextLetter, [run ...], aside?, pending?] ...]                         by subscription
 /// run = [gap, count, state, token, at, deliveries, failures, failedSince, reason?, key?, earlierReasons?, priority?,
 ///        expiries?, isIsolated?, previousToken?, session?]                                    by offset
 /// </code>
-/// The gap is that to the end of the run before, or to 0. Aside is an <see cref="OffsetSetCodec"/>'s. The optional fields are left
-/// out from the end on, as long as they are 0 or empty.
+/// The gap is that to the end of the run before, or to 0. Aside is an <see cref="OffsetSetCodec"/>'s, and pending a
+/// <see cref="PendingSetCodec"/>'s. The optional fields are left out from the end on, as long as they are 0 or empty.
 /// </summary>
 internal static class QueueTableCodec
 {
@@ -26,7 +27,8 @@ internal static class QueueTableCodec
         writer.WriteArrayHeader(table.Count);
         foreach (var queue in table.Queues)
         {
-            writer.WriteArrayHeader(queue.Aside.Count > 0 ? QueueFieldCount + 1 : QueueFieldCount);
+            var optional = queue.Pending is not null ? 2 : queue.Aside.Count > 0 ? 1 : 0;
+            writer.WriteArrayHeader(QueueFieldCount + optional);
             writer.Write(queue.Subscription.Value);
             writer.Write(queue.Next);
             writer.Write(queue.NextLetter);
@@ -38,9 +40,14 @@ internal static class QueueTableCodec
                 end = run.End;
             }
 
-            if (queue.Aside.Count > 0)
+            if (optional > 0)
             {
                 OffsetSetCodec.Write(ref writer, queue.Aside);
+            }
+
+            if (queue.Pending is { } pending)
+            {
+                PendingSetCodec.Write(ref writer, pending);
             }
         }
     }
@@ -73,7 +80,8 @@ internal static class QueueTableCodec
                 ReadAside(ref reader, queue, startOffset);
             }
 
-            StateFields.SkipRest(ref reader, count, QueueFieldCount + 1);
+            queue.Pending = count > QueueFieldCount + 1 ? PendingSetCodec.Read(ref reader, startOffset) : null;
+            StateFields.SkipRest(ref reader, count, QueueFieldCount + 2);
             if (reader.Ok)
             {
                 table.Add(queue);

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues.Dispatch;
+using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -58,6 +59,10 @@ internal sealed class ReceiveWork(
     private LeasedPicks? _picks;
     private long _leasedAt;
     private bool _sawUndelivered;
+    private bool _isOverLimit;
+
+    /// <summary>Set if the records are to become pending instead of leased.</summary>
+    public NamedReceive? Named { get; init; }
 
     /// <summary>Who wants them, for those who trace the records; empty where that is not to be noted.</summary>
     public string Holder { get; init; } = string.Empty;
@@ -108,6 +113,7 @@ internal sealed class ReceiveWork(
         KeyBatches = KeyBatches,
         ShrinksRetries = ShrinksRetries,
         Session = Session,
+        Named = Named,
         _queues = _queues,
     };
 
@@ -124,7 +130,7 @@ internal sealed class ReceiveWork(
             Fail(ErrorCode.LeaseLost, LiveSessions.EndedMessage);
         }
         else if (!queues.SessionLeases.Release(subscription.Id)
-            && (queues.IsPaused(subscription) || !queues.HasReady(subscription, Isolation)))
+            && (queues.IsPaused(subscription) || !(NeedsEntry(queues) || queues.HasReady(subscription, Isolation))))
         {
             Complete();
         }
@@ -161,13 +167,14 @@ internal sealed class ReceiveWork(
             : KeyBatches ? LeaseRules.KeepsTokens | LeaseRules.KeyBatches
             : LeaseRules.KeepsTokens;
         _picks = queues.Pick(subscription, room, rules.HasFlag(LeaseRules.KeyBatches), keysMax: share);
-        if (_picks is { Picks.Count: 0 } && queues.QueueOf(subscription).NextDue(limits) > unixNow)
+        if (_picks is { Picks.Count: 0 } && !NeedsEntry(queues)
+            && queues.QueueOf(subscription).NextDue(limits) > unixNow)
         {
             // Others have got it in this turn.
             return;
         }
 
-        changes.Add(new LeaseChange(
+        var lease = new LeaseChange(
             subscription.Id,
             room,
             leaseMs,
@@ -178,14 +185,25 @@ internal sealed class ReceiveWork(
             IsStrict = _picks?.Backlog.Order == QueueOrder.Strict,
             Rules = ShrinksRetries ? rules | LeaseRules.ShrinksRetries : rules,
             Session = Session,
-        });
+        };
+        changes.Add(Named is null ? lease : Named.ToChange(lease, queues.BudgetOf(subscription)));
     }
 
     /// <inheritdoc/>
-    public override void Take(ReadOnlySpan<QueueOutcome> outcomes) => _leases = outcomes.IsEmpty ? [] : outcomes[^1].Leases;
+    public override void Take(ReadOnlySpan<QueueOutcome> outcomes)
+    {
+        _leases = outcomes.IsEmpty ? [] : outcomes[^1].Leases;
+        _isOverLimit = outcomes is [.., { Error: ErrorCode.TooManyPending }];
+    }
 
     protected override void OnCompleted()
     {
+        if (_isOverLimit)
+        {
+            OnFailed(ErrorCode.TooManyPending, NamedReceive.DescribeLimit(_queues!, subscription, Address));
+            return;
+        }
+
         SettlePicks();
         if (_leases.Count == 0 && _queues!.IsPaused(subscription))
         {
@@ -204,7 +222,9 @@ internal sealed class ReceiveWork(
             && _queues.RoomByPriority(subscription, RoomFor(_queues.RecordBytes), AwaitedEnd) == 0;
         if (_leases.Count > 0 && Holder.Length > 0)
         {
-            _queues.Note(new LeaseNote(subscription.Id, _leasedAt, leaseMs, Holder, _leases));
+            _queues.Note(Named is null
+                ? new LeaseNote(subscription.Id, _leasedAt, leaseMs, Holder, _leases)
+                : LeaseNote.OfPending(subscription.Id, _leasedAt, _leases));
         }
 
         _answer.TryGive(new Received(
@@ -224,6 +244,9 @@ internal sealed class ReceiveWork(
         SettlePicks();
         _answer.TryGive(new Received(code, message, [], long.MaxValue) { Leader = Leader });
     }
+
+    private bool NeedsEntry(PartitionQueues queues) =>
+        Named?.NotePoll(queues.Table.Find(subscription.Id)?.Pending, queues.UnixNow) ?? false;
 
     private void SettlePicks()
     {

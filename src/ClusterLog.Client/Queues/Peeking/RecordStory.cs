@@ -76,6 +76,12 @@ internal sealed class RecordStory
 
     private void Settle(TracedEvent next)
     {
+        if (next.Token == 0 && _lease is { UntilMs: 0 } pending)
+        {
+            // A pending record has no deadline, and is settled without a token.
+            next = next with { Token = pending.Token };
+        }
+
         if (next.Token == _settled && !(_isRequeued && next.Kind is WorkEventKind.Acked or WorkEventKind.Rejected))
         {
             // Said again, since the answer was lost.
@@ -101,7 +107,7 @@ internal sealed class RecordStory
 
     private void Expire()
     {
-        if (_lease is { } lease)
+        if (_lease is { UntilMs: > 0 } lease)
         {
             _events.Add(new WorkEvent(WorkEventKind.Expired, ToTime(lease.UntilMs)) { Worker = _workers.GetValueOrDefault(lease.Token) });
             _lease = null;

@@ -93,6 +93,13 @@ internal sealed class LeasePoll(BrokerAddress broker, PolledPartition[] partitio
         }
     }
 
+    /// <summary>Closes the connection to a broker that is silent and no longer leads.</summary>
+    public static void AbandonFormerLeader(ClusterAccess access, BrokerConnection connection) =>
+        access.Connections.Abandon(connection, new ClusterLogException(
+            ErrorCode.RequestTimedOut,
+            $"Broker {connection.Address} does not answer, and another broker has replaced it as leader.",
+            new TimeoutException()));
+
     /// <summary>In their order: a topic comes more than once where partitions of others stand in between.</summary>
     private static List<TopicPartitions> ToTopics(PolledPartition[] ordered)
     {
@@ -193,10 +200,7 @@ internal sealed class LeasePoll(BrokerAddress broker, PolledPartition[] partitio
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!answering.IsCompleted && connection.ResponseCount == responses)
         {
-            access.Connections.Abandon(connection, new ClusterLogException(
-                ErrorCode.RequestTimedOut,
-                $"Broker {Broker} does not answer, and another broker has replaced it as leader.",
-                new TimeoutException()));
+            AbandonFormerLeader(access, connection);
         }
     }
 }

@@ -2,9 +2,11 @@ using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Storage.Encryption;
 using ClusterLog.Storage.Objects;
 using ClusterLog.Testing;
@@ -37,6 +39,8 @@ internal static class CommandSamples
     private static WireSamples WithQueues(this WireSamples samples) => samples
         .With(Lease)
         .With(Sort)
+        .With<PendingBudget>("ConsumersMax", static s => Count(s))
+        .With<PendingClaim>("RecordsMax", static s => Count(s))
         .With(Changes)
         .With<SettleChange>("Count", static s => Count(s))
         .With<SettleChange>("Priority", static s => Priority(s))
@@ -72,6 +76,7 @@ internal static class CommandSamples
     {
         var command = new QueueCommand(samples.Next<long>(), samples.Next<QueueChange[]>());
         var leases = new[] { samples.Next<QueueLease>() with { Count = Count(samples), IsSuspect = false } };
+        leases[0] = leases[0] with { Consumer = null };
         var note = samples.Next<LeaseNote>() with { At = command.Now / 2, Leases = leases };
         return samples.Fill != SampleFill.Required && samples.Next<bool>() ? command with { Notes = [note] } : command;
     }

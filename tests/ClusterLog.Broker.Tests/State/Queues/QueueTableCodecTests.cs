@@ -83,8 +83,8 @@ public sealed class QueueTableCodecTests
     public void Read_OfFieldsAppendedLater_PassesOverThem()
     {
         const string Run = "dc0011" + "0002015a07010000" + "a000a00000c20000" + "c0";
-        var table = QueueTableHex.Read("91" + "96070a00" + "91" + Run + "90c0", 0, out _);
-        Assert.Equal("91" + "94070a00" + "91" + "980002015a07010000", QueueTableHex.Of(table));
+        var table = QueueTableHex.Read("91" + "97070a00" + "91" + Run + "90" + "94ff9090c0" + "c0", 0, out _);
+        Assert.Equal("91" + "96070a00" + "91" + "980002015a07010000" + "90" + "93ff9090", QueueTableHex.Of(table));
     }
 
     [Theory]

@@ -1,0 +1,7 @@
+namespace ClusterLog.Broker.State.Queues.Pending;
+
+/// <summary>The offsets whose records named consumers can no longer get.</summary>
+internal readonly struct GoneOffsets(QueueBounds bounds, FreedOffsets freed)
+{
+    public bool Contains(long offset) => offset < bounds.StartOffset || freed.Contains(offset);
+}

@@ -1,0 +1,149 @@
+using System.Security.Cryptography;
+using ClusterLog.Client.Consuming;
+using ClusterLog.Client.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Client.Queues;
+
+/// <summary>The requests about one subscription's pending records. Thread safe.</summary>
+internal sealed class PendingCalls
+{
+    private const int ReadBytesMax = 4 << 20;
+
+    private readonly ClusterAccess _access;
+
+    public PendingCalls(ClusterAccess access, string subscription)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(subscription);
+        (_access, Subscription) = (access, subscription);
+    }
+
+    public string Subscription { get; }
+
+    /// <summary>An id by which a partition recognizes a retry. It is always above the poll ids of workers.</summary>
+    public static long NewRequestId()
+    {
+        Span<byte> bytes = stackalloc byte[sizeof(long)];
+        RandomNumberGenerator.Fill(bytes);
+        return (BitConverter.ToInt64(bytes) & long.MaxValue) | (1L << 62);
+    }
+
+    public static long ToMilliseconds(TimeSpan time) => Math.Max(0, (long)time.TotalMilliseconds);
+
+    /// <summary>A negative offset names no record, so it is never pending.</summary>
+    public static IEnumerable<long> ValuesOf(IEnumerable<Offset> offsets) =>
+        offsets.Select(static offset => offset.Value).Where(static value => value >= 0);
+
+    /// <summary>One record for each offset of the ranges.</summary>
+    /// <param name="consumer">The holder; null if the ranges name it.</param>
+    public static IEnumerable<PendingRecord> Expand(
+        TopicPartition partition, IReadOnlyList<PendingRange> ranges, string? consumer) =>
+        from range in ranges
+        let at = DateTimeOffset.FromUnixTimeMilliseconds(range.DeliveredAtMs)
+        from i in Enumerable.Range(0, range.Count)
+        select new PendingRecord(partition, new(range.Offset + i), consumer ?? range.Consumer, range.Deliveries, at)
+        {
+            IsGone = range.IsGone,
+        };
+
+    public async Task<TopicPartition[]> FindPartitionsAsync(CancellationToken cancellationToken)
+    {
+        List<TopicPartition> partitions = [];
+        var lookup = new SubscriptionLookup(_access);
+        foreach (var name in await lookup.FindTopicsAsync(Subscription, cancellationToken).ConfigureAwait(false))
+        {
+            var topic = await _access
+                .RetryAsync(token => _access.Metadata.GetTopicAsync(name, token), cancellationToken)
+                .ConfigureAwait(false);
+            partitions.AddRange(topic.Partitions.Select(one => new TopicPartition(name, one.Partition)));
+        }
+
+        return [.. partitions.Order()];
+    }
+
+    public async Task<long> AckAsync(
+        TopicPartition partition, IEnumerable<Offset> offsets, CancellationToken cancellationToken)
+    {
+        var count = 0L;
+        foreach (var part in ValuesOf(offsets).Chunk(PendingLimits.RecordsPerRequestMax).DefaultIfEmpty([]))
+        {
+            var request = new AckPendingRequest(TargetOf(partition), NewRequestId(), _access.BrokerTimeoutMs, part);
+            var response = await _access
+                .AskLeaderAsync<AckPendingRequest, AckPendingResponse>(partition, request, cancellationToken)
+                .ConfigureAwait(false);
+            count += response.Count;
+        }
+
+        return count;
+    }
+
+    /// <returns>The claimed and the gone records, and the cursor of a scan.</returns>
+    public async Task<(List<PendingRecord> Records, long Next)> ClaimAsync(
+        TopicPartition partition, PendingClaim claim, CancellationToken cancellationToken)
+    {
+        var request = new ClaimPendingRequest(TargetOf(partition), NewRequestId(), _access.BrokerTimeoutMs, claim);
+        var response = await _access
+            .AskLeaderAsync<ClaimPendingRequest, ClaimPendingResponse>(partition, request, cancellationToken)
+            .ConfigureAwait(false);
+        List<PendingRecord> records = [.. Expand(partition, response.Records, claim.Consumer)];
+        if (claim.OffsetsOnly)
+        {
+            return (records, response.Next);
+        }
+
+        var offsets = records.Where(static record => !record.IsGone).Select(static record => record.Offset.Value);
+        var contents = await ReadAsync(partition, [.. offsets.Distinct().Order()], cancellationToken)
+            .ConfigureAwait(false);
+        return (records.ConvertAll(WithContent), response.Next);
+
+        PendingRecord WithContent(PendingRecord record) => contents.TryGetValue(record.Offset.Value, out var content)
+            ? record with { Record = content }
+            : record with { IsGone = true };
+    }
+
+    public Task<ListPendingResponse> ListAsync(
+        TopicPartition partition, PendingQuery query, CancellationToken cancellationToken) =>
+        _access.AskLeaderAsync<ListPendingRequest, ListPendingResponse>(
+            partition, new(TargetOf(partition), query), cancellationToken);
+
+    public async Task<long> AlterAsync(
+        TopicPartition partition, PendingAlteration alteration, CancellationToken cancellationToken)
+    {
+        var request = new AlterPendingRequest(TargetOf(partition), NewRequestId(), _access.BrokerTimeoutMs, alteration);
+        var response = await _access
+            .AskLeaderAsync<AlterPendingRequest, AlterPendingResponse>(partition, request, cancellationToken)
+            .ConfigureAwait(false);
+        return response.Result;
+    }
+
+    private PendingTarget TargetOf(TopicPartition partition) => new(Subscription, partition.Topic, partition.Partition);
+
+    /// <summary>Reads pending records by ascending offsets, in as many requests as their size requires.</summary>
+    private async Task<Dictionary<long, ConsumedRecord>> ReadAsync(
+        TopicPartition partition, long[] offsets, CancellationToken cancellationToken)
+    {
+        var (wanted, contents) = (offsets.ToHashSet(), new Dictionary<long, ConsumedRecord>());
+        var decoder = new BatchDecoder(countsRecords: false);
+        while (offsets.Length > 0)
+        {
+            var request = new ReadPendingRequest(TargetOf(partition), offsets, ReadBytesMax);
+            var response = await _access
+                .AskLeaderAsync<ReadPendingRequest, ReadPendingResponse>(partition, request, cancellationToken)
+                .ConfigureAwait(false);
+            var cursor = new PartitionCursor(partition, StartPosition.Earliest) { TopicId = response.TopicId };
+            foreach (var batch in response.Batches)
+            {
+                var count = decoder.Decode(new FetchedBatch(cursor, batch.First, offsets[0], Next: long.MaxValue));
+                foreach (var record in decoder.Records.Take(count).Where(one => wanted.Contains(one.Offset.Value)))
+                {
+                    contents[record.Offset.Value] = record;
+                }
+            }
+
+            offsets = response.Next < 0 ? [] : Array.FindAll(offsets, offset => offset >= response.Next);
+        }
+
+        return contents;
+    }
+}
