@@ -1,14 +1,17 @@
+using ClusterLog.Aws.Kinesis;
 using ClusterLog.Aws.Sns;
 using ClusterLog.Aws.Sqs;
 using ClusterLog.Aws.Wire;
+using static ClusterLog.Aws.ActionRoute;
 using Handler = System.Func<ClusterLog.Aws.AwsCall, System.Threading.Tasks.Task<ClusterLog.Aws.Wire.Reply?>>;
 
 namespace ClusterLog.Aws;
 
 /// <summary>The supported actions and their parameters. Everything else is rejected before it has an effect.</summary>
-internal sealed class Actions(Receiving receiving, Publishing publishing, SubscriptionActions subscriptions)
+internal sealed class Actions(
+    Receiving receiving, Publishing publishing, SubscriptionActions subscriptions, KinesisActions kinesis)
 {
-    private readonly Dictionary<string, Route> _sqs = new()
+    private readonly Dictionary<string, ActionRoute> _sqs = new()
     {
         ["CreateQueue"] = new(QueueActions.CreateAsync, "QueueName Attributes tags Tags"),
         ["GetQueueUrl"] = new(Local(QueueActions.GetUrl), "QueueName QueueOwnerAWSAccountId"),
@@ -38,7 +41,7 @@ internal sealed class Actions(Receiving receiving, Publishing publishing, Subscr
         ["ListMessageMoveTasks"] = new(Local(MoveTask.List), "SourceArn MaxResults"),
     };
 
-    private readonly Dictionary<string, Route> _sns = new()
+    private readonly Dictionary<string, ActionRoute> _sns = new()
     {
         ["CreateTopic"] = new(TopicActions.CreateAsync, "Name Attributes Tags DataProtectionPolicy"),
         ["DeleteTopic"] = new(NoResult(TopicActions.DeleteAsync), "TopicArn"),
@@ -64,33 +67,24 @@ internal sealed class Actions(Receiving receiving, Publishing publishing, Subscr
         ["PublishBatch"] = new(publishing.PublishBatchAsync, "TopicArn PublishBatchRequestEntries"),
     };
 
+    /// <summary>The actions of SQS and SNS.</summary>
     public IEnumerable<string> Names => _sqs.Keys.Union(_sns.Keys);
 
     /// <summary>For an action that both services have, only the request's Version tells them apart.</summary>
     public bool IsSns(string action) => _sns.ContainsKey(action) && !_sqs.ContainsKey(action);
 
+    /// <summary>The action's name in metrics, which a caller cannot choose freely.</summary>
+    public string KinesisLabelOf(string action) => kinesis.Routes.ContainsKey(action) ? action : "unknown";
+
     public Handler Find(AwsRequest request)
     {
-        var route = (request.IsSns ? _sns : _sqs).GetValueOrDefault(request.Action)
-            ?? throw AwsRequest.UnknownAction(request.Action);
+        var found = request.IsKinesis
+            ? kinesis.Find(request.Action)
+            : (request.IsSns ? _sns : _sqs).GetValueOrDefault(request.Action);
+        var route = found ?? throw AwsRequest.UnknownAction(request.Action);
 
         // An SDK sends an unknown parameter only if AWS has added it, and then AWS does not ignore it.
         request.Input.Only(route.Fields);
         return route.Handler;
-    }
-
-    private static Handler Local(Func<AwsCall, Reply?> action) => call => Task.FromResult(action(call));
-
-    private static Handler NoResult(Func<AwsCall, Task> action) => async call =>
-    {
-        await action(call);
-        return null;
-    };
-
-    private sealed class Route(Handler handler, string fields)
-    {
-        public Handler Handler => handler;
-
-        public string[] Fields { get; } = fields.Split(' ');
     }
 }

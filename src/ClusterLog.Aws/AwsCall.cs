@@ -1,3 +1,4 @@
+using ClusterLog.Aws.Kinesis;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
@@ -6,6 +7,7 @@ using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
+using Microsoft.AspNetCore.Http;
 
 namespace ClusterLog.Aws;
 
@@ -22,6 +24,11 @@ internal sealed record AwsCall(AwsRequest Request, string Path, AwsOptions Names
 
     /// <summary>Takes the queues that the request uses, for the connection registry.</summary>
     public HttpConnectionOwner? Connection { get; init; }
+
+    public required HttpResponse Response { get; init; }
+
+    /// <summary>Takes the events of a Kinesis response. Null for SQS and SNS.</summary>
+    public KinesisExchange? Kinesis { get; init; }
 
     public Admin Admin => Lease.Client.Admin;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Threading.RateLimiting;
+using ClusterLog.Aws.Kinesis;
 using ClusterLog.Aws.Sns;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
@@ -7,6 +8,7 @@ using ClusterLog.Gateways;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Aws;
@@ -29,7 +31,15 @@ internal sealed class AwsEndpoint(
     private readonly ConcurrencyLimiter _memory = new(new() { PermitLimit = TotalBytesMax });
     private readonly LargeResponses _responses = new();
 
-    public async Task HandleAsync(HttpContext context)
+    // One connection can have a hundred subscriptions, so all but very small responses are counted.
+    private readonly LargeResponses _kinesisResponses = new(bytesMax: 256 << 20, smallBytesMax: 64 << 10);
+
+    public Task HandleAsync(HttpContext context) =>
+        KinesisExchange.Matches(context.Request) ? HandleKinesisAsync(context) : HandleSqsOrSnsAsync(context);
+
+    public void Dispose() => _memory.Dispose();
+
+    private async Task HandleSqsOrSnsAsync(HttpContext context)
     {
         var (response, id, isJson) = (context.Response, Guid.NewGuid().ToString(), AwsRequest.IsJson(context.Request));
         using var memory = _responses.Open();
@@ -65,7 +75,28 @@ internal sealed class AwsEndpoint(
         await response.Body.WriteAsync(output, context.RequestAborted);
     }
 
-    public void Dispose() => _memory.Dispose();
+    private async Task HandleKinesisAsync(HttpContext context)
+    {
+        var (exchange, id) = (new KinesisExchange(context, time), Guid.NewGuid().ToString());
+        context.Response.Headers["x-amzn-RequestId"] = id;
+        var limits = context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>();
+        limits.MaxRequestBodySize = exchange.BodyBytesMax;
+        using var memory = _kinesisResponses.Open();
+        try
+        {
+            CheckRequest(context.Request);
+            var body = await ReadBodyAsync(context);
+            await exchange.WriteReplyAsync(await RunAsync(context, exchange.Decode(body), body, memory, exchange));
+            broker.CountKinesisRequest(exchange.Action, "ok");
+        }
+        catch (Exception failure) when (!context.RequestAborted.IsCancellationRequested)
+        {
+            var specific = failure is ClusterLogException known ? KinesisErrors.From(known) : null;
+            var error = KinesisErrors.Rename(specific ?? Translate(failure, id), exchange.Action);
+            broker.CountKinesisRequest(actions.KinesisLabelOf(exchange.Action), error.Type);
+            await exchange.WriteErrorAsync(error);
+        }
+    }
 
     private static void CheckRequest(HttpRequest http)
     {
@@ -99,7 +130,11 @@ internal sealed class AwsEndpoint(
                 ErrorCode.TooManyRequests, $"Requests in progress hold {TotalBytesMax >> 20} MiB of bodies.")));
 
     private async Task<Reply?> RunAsync(
-        HttpContext context, AwsRequest request, ReadOnlyMemory<byte> body, LargeResponses.Share memory)
+        HttpContext context,
+        AwsRequest request,
+        ReadOnlyMemory<byte> body,
+        LargeResponses.Share memory,
+        KinesisExchange? kinesis = null)
     {
         // A stale catalog would report existing queues as missing.
         var action = broker.IsServing ? actions.Find(request) : throw new AwsException("ServiceUnavailable", "The broker is starting or stopping.", 503);
@@ -123,6 +158,8 @@ internal sealed class AwsEndpoint(
                     Trace = TraceOf(http),
                     Memory = memory,
                     Connection = connection,
+                    Response = context.Response,
+                    Kinesis = kinesis,
                 });
             }
             catch (ClusterLogException error) when (error.Code == ErrorCode.CatalogConflict && conflicts < ConflictsMax)

@@ -1,3 +1,4 @@
+using ClusterLog.Aws.Kinesis;
 using ClusterLog.Aws.Sns;
 using ClusterLog.Aws.Sqs;
 using ClusterLog.Gateways.Jobs;
@@ -6,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Aws;
 
-/// <summary>Adds the SQS and SNS gateway to a broker.</summary>
+/// <summary>Adds the SQS, SNS and Kinesis gateway to a broker.</summary>
 internal static class AwsSetup
 {
     public static void AddServices(IServiceCollection services, AwsOptions options) => services
@@ -17,6 +18,8 @@ internal static class AwsSetup
         .AddSingleton<Publishing>()
         .AddSingleton<SubscriptionActions>()
         .AddSingleton<Receiving>()
+        .AddSingleton<KinesisActions>()
+        .AddSingleton<Subscribing>()
         .AddSingleton<IBackgroundJob, LegacyMoveTask.Runner>();
 
     /// <summary>Serves every request of the listener.</summary>

@@ -11,11 +11,13 @@ namespace ClusterLog.Gateways;
 /// waiter would keep its records in memory. The broker's own budget cannot serve here: the reads that feed these
 /// responses queue for it, so they would always come first. Thread safe.
 /// </summary>
-internal sealed class LargeResponses(long bytesMax = 128 << 20)
+/// <param name="smallBytesMax">Responses up to this size are not counted.</param>
+internal sealed class LargeResponses(long bytesMax = 128 << 20, int smallBytesMax = LargeResponses.SmallBytesMax)
 {
     /// <summary>A response of ordinary records is never larger, and is not counted.</summary>
     public const int SmallBytesMax = 4 << 20;
 
+    private readonly int _smallBytesMax = smallBytesMax;
     private long _heldBytes;
 
     /// <summary>Starts counting the records of one response, until the result is disposed.</summary>
@@ -26,7 +28,6 @@ internal sealed class LargeResponses(long bytesMax = 128 << 20)
         // The last one may exceed the limit, so that a response of any size can be sent.
         if (Interlocked.Add(ref _heldBytes, bytes) - bytes < bytesMax)
         {
-            PoolHeadroom.Raise();
             return true;
         }
 
@@ -42,13 +43,18 @@ internal sealed class LargeResponses(long bytesMax = 128 << 20)
         /// <summary>Makes room for a response of this size in total. False if there is none.</summary>
         public bool TryHold(long bytes)
         {
-            if (bytes <= Math.Max(SmallBytesMax, _bytes))
+            if (bytes <= Math.Max(all._smallBytesMax, _bytes))
             {
                 return true;
             }
 
             var isTaken = all.TryTake(bytes - _bytes);
             _bytes = isTaken ? bytes : _bytes;
+            if (isTaken && bytes > SmallBytesMax)
+            {
+                PoolHeadroom.Raise();
+            }
+
             return isTaken;
         }
 

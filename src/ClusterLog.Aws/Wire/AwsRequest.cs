@@ -13,6 +13,11 @@ internal sealed record AwsRequest(string Action, bool IsSns, Parameters Input)
     private static readonly string[] SignatureV2Fields =
         ["AWSAccessKeyId", "Signature", "SignatureMethod", "SignatureVersion", "SecurityToken", "Timestamp", "Expires"];
 
+    public bool IsKinesis { get; init; }
+
+    /// <summary>Whether <see cref="Input"/> was converted from CBOR.</summary>
+    public bool IsCbor { get; init; }
+
     public static bool IsJson(HttpRequest http) => http.Headers.ContainsKey("X-Amz-Target");
 
     public static AwsRequest Decode(HttpRequest http, ReadOnlySpan<byte> body, Func<string, bool> isSnsAction)

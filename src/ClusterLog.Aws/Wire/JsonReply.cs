@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 
@@ -31,6 +32,13 @@ internal static class JsonReply
             case long number:
                 Encoding.UTF8.GetBytes(number.ToString(CultureInfo.InvariantCulture), output);
                 break;
+            case DateTimeOffset time:
+                var seconds = time.ToUnixTimeMilliseconds() / 1000m;
+                Encoding.UTF8.GetBytes(seconds.ToString(CultureInfo.InvariantCulture), output);
+                break;
+            case Blob blob:
+                WriteBase64(output, blob.Bytes.Span);
+                break;
             case bool flag:
                 output.Write(flag ? "true"u8 : "false"u8);
                 break;
@@ -41,6 +49,15 @@ internal static class JsonReply
                 WriteArray(output, (IEnumerable<object>)value);
                 break;
         }
+    }
+
+    private static void WriteBase64(ArrayBufferWriter<byte> output, ReadOnlySpan<byte> bytes)
+    {
+        output.Write("\""u8);
+        var room = output.GetSpan(Base64.GetMaxEncodedToUtf8Length(bytes.Length));
+        Base64.EncodeToUtf8(bytes, room, out _, out var length);
+        output.Advance(length);
+        output.Write("\""u8);
     }
 
     private static void WriteObject(ArrayBufferWriter<byte> output, Reply reply)

@@ -18,6 +18,9 @@ internal readonly struct Parameters(string name, JsonElement value)
 
     public string? Text => !IsPresent ? null : IsText ? value.GetString() : throw WrongType("a string");
 
+    /// <summary>A number as it was written, or a string's text.</summary>
+    public string Literal => value.ToString();
+
     public string Required => Text is { Length: > 0 } text ? text : throw AwsException.Missing(name);
 
     public byte[]? Bytes => !IsPresent ? null : IsText && value.TryGetBytesFromBase64(out var bytes) ? bytes : throw WrongType("Base64");

@@ -4,7 +4,8 @@ namespace ClusterLog.Aws.Wire;
 
 /// <summary>
 /// A structure or map in a response, with the JSON protocol's names. A value is a string, UTF-8 text as <c>ReadOnlyMemory&lt;byte&gt;</c>,
-/// a long, a bool, a reply or a sequence of those. Nulls are omitted.
+/// a long, a bool, a reply or a sequence of those. Kinesis also has a <see cref="Blob"/> and a DateTimeOffset.
+/// Nulls are omitted.
 /// </summary>
 internal sealed class Reply
 {

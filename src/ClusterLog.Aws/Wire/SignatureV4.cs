@@ -9,6 +9,9 @@ namespace ClusterLog.Aws.Wire;
 internal sealed record SignatureV4(string KeyId, string Scope, string Region, string SignedHeaders, string Signature, bool IsPresigned)
 {
     private const string Algorithm = "AWS4-HMAC-SHA256";
+
+    /// <summary>HTTP/2's name for Host, which the JavaScript SDK signs. Kestrel presents it as Host.</summary>
+    private const string Authority = ":authority";
     private const int ExpiresSecondsMax = 7 * 24 * 3600;
     private static readonly TimeSpan SkewMax = TimeSpan.FromMinutes(15);
 
@@ -25,10 +28,11 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Region, st
         var parts = header.Split([' ', ',']);
         return (isPresigned ? Field("Algorithm") : parts[0]) == Algorithm
             && Field("Credential").Split('/', 2) is [var keyId, var scope]
-            && scope.Split('/') is [{ Length: 8 }, { Length: > 0 and <= 64 } region, "sqs" or "sns", "aws4_request"]
+            && scope.Split('/') is [{ Length: 8 }, { Length: > 0 and <= 64 } region, var service, "aws4_request"]
+            && service is "sqs" or "sns" or "kinesis"
             && region.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')
                 ? new(keyId, scope, region, Field("SignedHeaders"), Field("Signature"), isPresigned)
-                : throw Incomplete($"Expected {Algorithm} with a credential for sqs or sns.");
+                : throw Incomplete($"Expected {Algorithm} with a credential for sqs, sns or kinesis.");
 
         string Field(string name) =>
             (isPresigned ? (string?)request.Query["X-Amz-" + name] : Array.Find(parts, part => part.StartsWith(name + "=", StringComparison.Ordinal))?[(name.Length + 1)..])
@@ -39,7 +43,9 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Region, st
     public string StringToSign(HttpRequest request, ReadOnlySpan<byte> body, DateTimeOffset now)
     {
         var names = SignedHeaders.Split(';');
-        if (!names.Contains("host") || (request.Headers.ContainsKey("x-amz-target") && !names.Contains("x-amz-target")) || names.Distinct(StringComparer.OrdinalIgnoreCase).Count() < names.Length)
+        if (!(names.Contains("host") || names.Contains(Authority))
+            || (request.Headers.ContainsKey("x-amz-target") && !names.Contains("x-amz-target"))
+            || names.Distinct(StringComparer.OrdinalIgnoreCase).Count() < names.Length)
         {
             throw Incomplete("SignedHeaders must name each header once, and include Host and any X-Amz-Target.");
         }
@@ -52,7 +58,7 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Region, st
             request.Method,
             string.Join('/', request.Path.ToUriComponent().Split('/').Select(Uri.EscapeDataString)),
             string.Join('&', query.OrderBy(static one => Uri.EscapeDataString(one.Key), StringComparer.Ordinal).Select(static one => $"{Uri.EscapeDataString(one.Key)}={Uri.EscapeDataString(one.Value)}")),
-            string.Concat(names.Select(name => $"{name}:{string.Join(' ', request.Headers[name].ToString().Split(' ', StringSplitOptions.RemoveEmptyEntries))}\n")),
+            string.Concat(names.Select(name => $"{name}:{CanonicalHeader(request, name)}\n")),
             SignedHeaders,
             Convert.ToHexStringLower(SHA256.HashData(body)));
         return $"{Algorithm}\n{CheckDate(request, now)}\n{Scope}\n{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(canonical)))}";
@@ -63,6 +69,12 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Region, st
         var expected = Scope.Split('/').Append(stringToSign)
             .Aggregate(Encoding.UTF8.GetBytes("AWS4" + secret), static (key, text) => HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(text)));
         return CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(Convert.ToHexStringLower(expected)), Encoding.UTF8.GetBytes(Signature));
+    }
+
+    private static string CanonicalHeader(HttpRequest request, string name)
+    {
+        var value = request.Headers[name == Authority ? "host" : name].ToString();
+        return string.Join(' ', value.Split(' ', StringSplitOptions.RemoveEmptyEntries));
     }
 
     private static AwsException Incomplete(string message) => new("IncompleteSignature", message);

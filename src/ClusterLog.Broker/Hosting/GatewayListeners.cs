@@ -80,9 +80,18 @@ internal sealed class GatewayListeners(BrokerParts parts)
         {
             kestrel.Listen(endPoint, listen =>
             {
-                listen.Protocols = listener.Http;
+                // Without TLS, Kestrel would warn that it cannot offer both versions.
+                var hasBoth = listener.Http == HttpProtocols.Http1AndHttp2;
+                listen.Protocols = hasBoth && _options.Tls.ClientMode == TlsMode.Off
+                    ? HttpProtocols.Http1
+                    : listener.Http;
                 listen.Use(limit);
                 UseTls(listen, listener);
+                if (hasBoth)
+                {
+                    CleartextHttp2.Use(listen, _options.Limits.HandshakeTimeout, parts.Time);
+                }
+
                 ConnectionTracking.Use(listen, parts.Clients.Connections, listener.Protocol);
                 listen.Use(http => options.ConnectionHandler?.Invoke(kestrel.ApplicationServices)
                     ?? Mark(options, http));

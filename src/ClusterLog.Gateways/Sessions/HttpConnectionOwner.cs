@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using ClusterLog.Protocol.Tracking;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
@@ -6,17 +7,17 @@ using Microsoft.AspNetCore.Http.Features;
 namespace ClusterLog.Gateways.Sessions;
 
 /// <summary>
-/// Presents an HTTP connection to the connection registry, as that of its latest request's user. The listeners speak
-/// HTTP/1.1: requests never overlap.
+/// Presents an HTTP connection to the connection registry, as that of its latest request's user. Thread safe: HTTP/2
+/// requests overlap.
 /// </summary>
 internal sealed class HttpConnectionOwner(IConnectionLifetimeFeature lifetime, RecentUses uses) : IConnectionOwner
 {
     private volatile Client? _client;
-    private volatile ResourceUse[] _open = [];
+    private ImmutableList<ResourceUse> _open = [];
 
     public ClientIdentity? Identity => _client is { } client ? new(client.User, "", client.Agent) : null;
 
-    public IEnumerable<ResourceUse> OpenUses => _open;
+    public IEnumerable<ResourceUse> OpenUses => Volatile.Read(ref _open).Distinct();
 
     /// <summary>Lists the request's connection under a user. Null if its listener tracks no connections.</summary>
     public static HttpConnectionOwner? Identify(HttpContext context, string user)
@@ -26,8 +27,12 @@ internal sealed class HttpConnectionOwner(IConnectionLifetimeFeature lifetime, R
             return null;
         }
 
-        tracked.Owner ??= new HttpConnectionOwner(
-            context.Features.GetRequiredFeature<IConnectionLifetimeFeature>(), tracked.Uses);
+        lock (tracked)
+        {
+            tracked.Owner ??= new HttpConnectionOwner(
+                context.Features.GetRequiredFeature<IConnectionLifetimeFeature>(), tracked.Uses);
+        }
+
         var owner = (HttpConnectionOwner)tracked.Owner;
         if (owner._client?.User != user)
         {
@@ -44,11 +49,11 @@ internal sealed class HttpConnectionOwner(IConnectionLifetimeFeature lifetime, R
     /// <summary>Lists a use for as long as the request runs, and records it when the request ends.</summary>
     public void Hold(HttpResponse response, ResourceUse use)
     {
-        _open = [use];
+        ImmutableInterlocked.Update(ref _open, open => open.Add(use));
         response.OnCompleted(() =>
         {
             Record(use);
-            _open = [];
+            ImmutableInterlocked.Update(ref _open, open => open.Remove(use));
             return Task.CompletedTask;
         });
     }

@@ -6,7 +6,7 @@ namespace ClusterLog.Gateways.Sessions;
 
 /// <summary>
 /// Counts one HTTP connection in its user's quota, from its first request until it closes. A proxy's connection belongs
-/// to no user, so there each request counts while it runs. The listeners speak HTTP/1.1: requests never overlap.
+/// to no user, so there each request counts while it runs. Thread safe: HTTP/2 requests overlap.
 /// </summary>
 internal sealed class HttpConnectionQuota
 {
@@ -20,49 +20,47 @@ internal sealed class HttpConnectionQuota
     /// <exception cref="Client.ClusterLogException">The user is at its connection quota.</exception>
     public static IDisposable? Admit(HttpContext context, ILocalBroker broker, string user)
     {
-        var connection = Of(context);
-        connection._user ??= user;
-
-        // A client that poses as a proxy gains only idle connections, which it could also hold without a login.
-        connection._isShared |= connection._user != user || HasProxyHeader(context.Request);
-        if (connection._isShared)
+        var items = context.Features.GetRequiredFeature<IConnectionItemsFeature>();
+        lock (items)
         {
-            connection.Release();
-            return broker.CountConnection(user);
-        }
-
-        try
-        {
-            connection._counted ??= broker.CountConnection(user);
-            return null;
-        }
-        finally
-        {
-            if (connection._counted is null)
-            {
-                context.Response.Headers.Connection = "close";
-            }
+            return Of(context, items).Count(context, broker, user);
         }
     }
 
-    private static HttpConnectionQuota Of(HttpContext context)
+    private static HttpConnectionQuota Of(HttpContext context, IConnectionItemsFeature items)
     {
-        var items = context.Features.GetRequiredFeature<IConnectionItemsFeature>().Items;
-        if (items.TryGetValue(typeof(HttpConnectionQuota), out var known))
+        if (items.Items.TryGetValue(typeof(HttpConnectionQuota), out var known))
         {
             return (HttpConnectionQuota)known!;
         }
 
         var connection = new HttpConnectionQuota();
-        items[typeof(HttpConnectionQuota)] = connection;
         context.Features.GetRequiredFeature<IConnectionCompleteFeature>().OnCompleted(
-            static state =>
+            _ =>
             {
-                ((HttpConnectionQuota)state).Release();
-                return Task.CompletedTask;
+                lock (items)
+                {
+                    // A request can outlive its HTTP/2 connection, and then counts by itself.
+                    connection._isShared = true;
+                    connection.Release();
+                    return Task.CompletedTask;
+                }
             },
             connection);
+        items.Items[typeof(HttpConnectionQuota)] = connection;
         return connection;
+    }
+
+    private static void CloseAfterResponse(HttpContext context)
+    {
+        if (HttpProtocol.IsHttp2(context.Request.Protocol))
+        {
+            context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+        }
+        else
+        {
+            context.Response.Headers.Connection = "close";
+        }
     }
 
     private static bool HasProxyHeader(HttpRequest request)
@@ -76,6 +74,32 @@ internal sealed class HttpConnectionQuota
         }
 
         return false;
+    }
+
+    private IDisposable? Count(HttpContext context, ILocalBroker broker, string user)
+    {
+        _user ??= user;
+
+        // A client that poses as a proxy gains only idle connections, which it could also hold without a login.
+        _isShared |= _user != user || HasProxyHeader(context.Request);
+        if (_isShared)
+        {
+            Release();
+            return broker.CountConnection(user);
+        }
+
+        try
+        {
+            _counted ??= broker.CountConnection(user);
+            return null;
+        }
+        finally
+        {
+            if (_counted is null)
+            {
+                CloseAfterResponse(context);
+            }
+        }
     }
 
     private void Release()

@@ -77,6 +77,21 @@ internal interface ILocalBroker
 
     (Guid Id, int Partitions)? FindTopic(string name);
 
+    /// <summary>The topics, except internal ones.</summary>
+    IEnumerable<string> TopicNames { get; }
+
+    /// <summary>The settings Topics.TopicsMax and Topics.ReplicasPerBrokerMax.</summary>
+    (int Topics, int ReplicasPerBroker) TopicLimits { get; }
+
+    /// <summary>Null for a topic that is missing or internal.</summary>
+    LocalTopic? DescribeTopic(string name);
+
+    /// <summary>For the metrics. Both names must come from a fixed set.</summary>
+    void CountKinesisRequest(string action, string result);
+
+    /// <summary>For the metrics.</summary>
+    void AddKinesisSubscriptions(int change);
+
     /// <summary>Whether the topic exists and checks keys or values against the schema registry.</summary>
     bool ValidatesSchemas(string topic);
 

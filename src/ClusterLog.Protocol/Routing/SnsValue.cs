@@ -18,15 +18,19 @@ internal sealed record SnsValue(
 
     public static SnsValue Decode(CatalogEntry entry)
     {
-        var value = JsonSerializer.Deserialize(entry.Value.Span, RouteJson.TypeOf<SnsValue>(Json));
-        if (value is null || value.Attributes.Values.Concat(value.Tags.Values).Any(static text => text is null))
-        {
-            throw new JsonException();
-        }
-
+        var value = Parse(entry.Value.Span);
         return SnsTopicDefinition.ResourceOf(value.Name) == entry.Key.Resource
             ? value
             : throw new FormatException("its value names another SNS topic");
+    }
+
+    /// <summary>Kinesis's entries have the same form.</summary>
+    public static SnsValue Parse(ReadOnlySpan<byte> json)
+    {
+        var value = JsonSerializer.Deserialize(json, RouteJson.TypeOf<SnsValue>(Json));
+        return value is null || value.Attributes.Values.Concat(value.Tags.Values).Any(static text => text is null)
+            ? throw new JsonException()
+            : value;
     }
 
     public static bool IsFifo(string name) => name.EndsWith(".fifo", StringComparison.Ordinal);

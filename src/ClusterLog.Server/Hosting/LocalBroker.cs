@@ -90,6 +90,32 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
     public (Guid Id, int Partitions)? FindTopic(string name) =>
         Services.Metadata.Snapshot.Topics.TryGetValue(name, out var topic) ? (topic.Id, topic.Partitions.Length) : null;
 
+    public IEnumerable<string> TopicNames =>
+        Services.Metadata.Snapshot.Topics.Values.Where(static one => !one.IsInternal).Select(static one => one.Name);
+
+    public (int Topics, int ReplicasPerBroker) TopicLimits =>
+        (Services.Options.Topics.TopicsMax, Services.Options.Topics.ReplicasPerBrokerMax);
+
+    public LocalTopic? DescribeTopic(string name)
+    {
+        if (Services.Metadata.Snapshot.Topics.GetValueOrDefault(name) is not { IsInternal: false } topic)
+        {
+            return null;
+        }
+
+        var (config, deletes) = (topic.Config, topic.Config.Cleanup.Has(CleanupPolicy.Delete));
+        return new(topic.Name, topic.Id, topic.Partitions.Length, config.RecordBytesMax(Services.Options.Limits))
+        {
+            AppliesRetention = deletes,
+            RetentionMs = deletes && config.RetentionMs != TopicConfig.Unlimited ? config.RetentionMs : null,
+        };
+    }
+
+    public void CountKinesisRequest(string action, string result) =>
+        Services.Metrics.Kinesis.CountRequest(action, result);
+
+    public void AddKinesisSubscriptions(int change) => Services.Metrics.Kinesis.AddSubscriptions(change);
+
     public bool ValidatesSchemas(string topic) =>
         Services.Metadata.Snapshot.Topics.TryGetValue(topic, out var found) && found.Config.ValidatesSchemas;
 

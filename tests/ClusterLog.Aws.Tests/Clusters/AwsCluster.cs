@@ -1,3 +1,4 @@
+using Amazon.Kinesis;
 using Amazon.Runtime;
 using Amazon.SimpleNotificationService;
 using Amazon.SQS;
@@ -19,6 +20,8 @@ public sealed class AwsCluster : IAsyncLifetime
 
     public AmazonSimpleNotificationServiceClient[] Sns { get; private set; } = [];
 
+    public AmazonKinesisClient[] Kinesis { get; private set; } = [];
+
     public ClusterLogClient Native => Brokers.Client;
 
     internal GatewayCluster Brokers { get; private set; } = null!;
@@ -37,12 +40,14 @@ public sealed class AwsCluster : IAsyncLifetime
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
         Brokers = await GatewayCluster.StartAsync(3, static options => options.Push.AllowedDestinations = GatewayCluster.Host);
         Sqs = [.. Enumerable.Range(1, 3).Select(id => new AmazonSQSClient("test", "test", Config<AmazonSQSConfig>(Brokers.AwsUrl(id))))];
+        Kinesis = [.. Enumerable.Range(1, 3).Select(id =>
+            new AmazonKinesisClient("test", "test", Config<AmazonKinesisConfig>(Brokers.AwsUrl(id))))];
         Sns = [.. Enumerable.Range(1, 3).Select(id => new AmazonSimpleNotificationServiceClient("test", "test", Config<AmazonSimpleNotificationServiceConfig>(Brokers.AwsUrl(id))))];
     }
 
     public ValueTask DisposeAsync()
     {
-        Array.ForEach<IDisposable>([.. Sqs, .. Sns], static client => client.Dispose());
+        Array.ForEach<IDisposable>([.. Sqs, .. Sns, .. Kinesis], static client => client.Dispose());
         return Brokers.DisposeAsync();
     }
 

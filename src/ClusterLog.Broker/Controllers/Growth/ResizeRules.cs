@@ -3,6 +3,8 @@ using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Controllers.Growth;
 
@@ -29,6 +31,14 @@ internal static class ResizeRules
 
         var facts = await probe.AskLeadersAsync(topic.Partitions, cancellationToken);
         var refused = $"Topic '{topic.Name}' cannot get more partitions now";
+        if (snapshot.Catalog.Find(new(KinesisDefinition.ShardsKind, AclResourceType.Topic, topic.Name)) is not null)
+        {
+            throw new BrokerException(
+                ErrorCode.InvalidArgument,
+                $"{refused}: Kinesis clients use it, and they do not notice new shards while they run. Kinesis "
+                + "producers would keep to the present shards. Accept this with --force (Admin.ForceResizeTopicAsync), "
+                + "and restart the Kinesis readers.");
+        }
 
         // A compacted topic has no subscriptions and takes no message ids, so its keys are the only obstacle.
         var isChecked = !(mayMoveKeys && IsCompacted(topic.Config));

@@ -1,6 +1,6 @@
 namespace ClusterLog.Broker.Foundation.Options;
 
-/// <summary>The listener for SQS and SNS clients.</summary>
+/// <summary>The listener for SQS, SNS and Kinesis clients.</summary>
 internal sealed class AwsSettings : GatewayListenerOptions
 {
     /// <summary>The region in ARNs for unsigned requests.</summary>

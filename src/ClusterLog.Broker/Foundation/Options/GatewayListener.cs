@@ -36,7 +36,7 @@ internal sealed record GatewayListener(
             TlsRequired = AmqpTlsRequired,
         },
         new("Amqp.Management", "RabbitMQ management", options.Amqp.Management, ConnectionProtocol.Http),
-        new("Aws", "AWS", options.Aws, ConnectionProtocol.Aws),
+        new("Aws", "AWS", options.Aws, ConnectionProtocol.Aws) { Http = HttpProtocols.Http1AndHttp2 },
         new("SchemaRegistry", "schema registry", options.SchemaRegistry, ConnectionProtocol.Http)
         {
             HasCertificateLogin = options.Tls.Login.SchemaRegistry,

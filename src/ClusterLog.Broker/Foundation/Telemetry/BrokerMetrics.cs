@@ -73,6 +73,7 @@ internal sealed partial class BrokerMetrics : IDisposable
             "reads.paused", "{read}", "Connection reads paused by disk backpressure, by listener.");
         _stalls = Counter("stalls", "{stall}", "Operations that took at least StallThreshold, by cause.");
         _stallTime = _meter.CreateCounter<double>(Prefix + "stalled", "s", "Total duration of stalls, by cause.");
+        Kinesis = new KinesisMetrics(_meter, Prefix);
         Backups = new BackupGauges(_meter, Prefix);
         Links = new LinkMetrics(_meter, Prefix);
         Tiering = new TieringCounters(Counter);
@@ -90,6 +91,8 @@ internal sealed partial class BrokerMetrics : IDisposable
             "consumer_groups.expired", "{member}", "Members removed after a session timeout.");
         CreateQueueCounters();
     }
+
+    public KinesisMetrics Kinesis { get; }
 
     public BackupGauges Backups { get; }
 

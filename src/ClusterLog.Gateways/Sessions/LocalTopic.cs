@@ -1,0 +1,12 @@
+namespace ClusterLog.Gateways.Sessions;
+
+/// <summary>A topic as the hosting broker's metadata has it.</summary>
+/// <param name="RecordBytesMax">The limit on an encoded record that is in effect.</param>
+internal sealed record LocalTopic(string Name, Guid Id, int Partitions, int RecordBytesMax)
+{
+    /// <summary>Whether its cleanup policy applies retention.time.</summary>
+    public bool AppliesRetention { get; init; }
+
+    /// <summary>Null if records are not deleted by age.</summary>
+    public long? RetentionMs { get; init; }
+}
