@@ -387,4 +387,8 @@ public enum ErrorCode : short
     /// <summary>The subscription's named consumers hold as many pending records as the partition allows.</summary>
     /// <remarks>Acknowledge some of them, or delete the consumers that hold them.</remarks>
     TooManyPending = 208,
+
+    /// <summary>The partition has reached its limit of separate ranges of hidden records.</summary>
+    /// <remarks>Trim the partition, or hide the records between those ranges.</remarks>
+    TooManyHiddenRecords = 212,
 }

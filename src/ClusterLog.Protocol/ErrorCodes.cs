@@ -102,6 +102,7 @@ public static class ErrorCodes
             [ErrorCode.LinkAlreadyExists] = (false, "the link already exists"),
             [ErrorCode.InvalidLinkState] = (false, "the state of the link does not allow this"),
             [ErrorCode.SourceNotAllowed] = (false, "the link's source is not on the allow-list"),
+            [ErrorCode.TooManyHiddenRecords] = (false, "the partition has too many ranges of hidden records"),
         }.ToFrozenDictionary();
 
     /// <summary>

@@ -139,6 +139,12 @@ public static class TopicSetting
     /// </summary>
     public const string KeySchemaSubject = "key.schema.subject";
 
+    /// <summary>
+    /// The age at which hidden records at the start of a partition are deleted for all readers, once every
+    /// subscription is done with them, or <c>-1</c> to keep them.
+    /// </summary>
+    public const string HiddenRetentionTime = "hidden.retention.time";
+
     // The CLI cannot ask a broker for its help, so each name is listed here with a hint at its values.
     internal static IReadOnlyList<(string Name, string Hint)> Hints { get; } =
     [
@@ -168,6 +174,7 @@ public static class TopicSetting
         (SchemaSubject, "topic, record or topic-record"),
         (KeySchemaValidation, "off, id or payload"),
         (KeySchemaSubject, "topic, record or topic-record"),
+        (HiddenRetentionTime, "such as 1d"),
     ];
 
     /// <summary>All setting names, in the order in which brokers list them.</summary>

@@ -56,6 +56,36 @@ internal sealed partial class PartitionLog
         return null;
     }
 
+    /// <summary>
+    /// Ascending offsets, each with the highest timestamp of the stored data before it: the index points, the batches
+    /// that no segment has yet, and the end of the log. No I/O.
+    /// </summary>
+    public IEnumerable<(long Offset, long Time)> ListTimePoints()
+    {
+        var (segments, newest) = (_progress.Segments, long.MinValue);
+        foreach (var segment in segments.Items)
+        {
+            for (var i = 0; i < segment.Points.Length; i++)
+            {
+                var point = segment.Points.Span[i];
+                yield return (point.BaseOffset, Math.Max(newest, point.MaxTimestampBefore));
+            }
+
+            newest = Math.Max(newest, segment.MaxTimestamp);
+        }
+
+        for (var i = 0; i < _tail.Count; i++)
+        {
+            if (_tail[i] is { Kind: EntryKind.Data } entry && entry.Index > segments.LastIndex)
+            {
+                yield return (entry.BaseOffset, newest);
+                newest = Math.Max(newest, entry.MaxTimestamp);
+            }
+        }
+
+        yield return (NextOffset, newest);
+    }
+
     private void Take(int position, LogIndex last, int bytesMax, List<LogEntry> into)
     {
         long bytes = 0;

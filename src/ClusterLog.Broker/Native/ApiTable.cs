@@ -29,6 +29,7 @@ internal sealed class ApiTable
             .. Discovery(new(services)),
             .. ProduceRoutes.Of(new(services)),
             .. Records(new(services), new(services), new(services)),
+            .. LogRoutes.Of(new(services), new(services)),
             .. Groups(new(services), new(services)),
             .. Subscriptions(new(services), new(services)),
             .. CatalogRoutes.Of(new(services), new(services), new(services)),

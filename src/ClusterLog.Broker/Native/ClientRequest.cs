@@ -80,6 +80,7 @@ internal sealed class ClientRequest : ServiceRequest
     public override void Release()
     {
         _fetched?.Response = default;
+        FindProducedIds = null;
         base.Release();
     }
 
@@ -99,6 +100,7 @@ internal sealed class ClientRequest : ServiceRequest
         {
             Backlog = result.Backlog,
             Offsets = result.Offsets,
+            IdTimes = result.IdTimes ?? [],
         };
         SucceedWith(_produced);
     }

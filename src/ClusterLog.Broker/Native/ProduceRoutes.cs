@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Services.Logs;
 using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
@@ -12,14 +13,20 @@ internal static class ProduceRoutes
         ApiRoute.Pooled<InitProducerRequest>((request, body) => request.Succeed(new InitProducerResponse(
             produce.InitProducer(request, body.ProducerName).Value, ProducerEpoch: 0))),
 
-        ApiRoute.Inline<ProduceRequest>((request, body) => produce.Produce(
-            request,
-            new(body.Topic, body.Partition, body.TopicId),
-            body.Batch,
-            body.Acks,
-            body.TimeoutMs,
-            body.Backlog,
-            body.IsTransactional)),
+        ApiRoute.Inline<ProduceRequest>((request, body) =>
+        {
+            if (!body.WantsRecordIds || ProducedIds.TryRequest(request, body.Acks))
+            {
+                produce.Produce(
+                    request,
+                    new(body.Topic, body.Partition, body.TopicId),
+                    body.Batch,
+                    body.Acks,
+                    body.TimeoutMs,
+                    body.Backlog,
+                    body.IsTransactional);
+            }
+        }),
 
         new(ApiKey.ProduceMany, (ref reader, request) =>
         {

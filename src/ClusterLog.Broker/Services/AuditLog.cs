@@ -20,7 +20,14 @@ internal sealed class AuditLog(bool isEnabled, IReadOnlyList<AuditBuffer> buffer
     /// <param name="action"><see cref="Login"/> or an API's name.</param>
     /// <param name="resource">Such as "topic:orders" or "cluster".</param>
     /// <param name="detail">Never a password, verifier or token.</param>
-    public void Record(Caller caller, string action, string resource, AuditOutcome outcome, string detail = "")
+    /// <param name="countsRepeats">Whether repeats of a successful change are counted, like those of other events.</param>
+    public void Record(
+        Caller caller,
+        string action,
+        string resource,
+        AuditOutcome outcome,
+        string detail = "",
+        bool countsRepeats = false)
     {
         // Authorization's audit mode would be useless without its log messages.
         if (!isEnabled && outcome != AuditOutcome.WouldDeny)
@@ -37,7 +44,7 @@ internal sealed class AuditLog(bool isEnabled, IReadOnlyList<AuditBuffer> buffer
         };
         var entry = new AuditEvent(
             Clean(caller.Principal.ToString()), caller.Host, Clean(caller.ClientName), action, Clean(resource), word, Clean(detail, DetailBytesMax));
-        if (category == AuditCategory.Change && outcome == AuditOutcome.Succeeded)
+        if (category == AuditCategory.Change && outcome == AuditOutcome.Succeeded && !countsRepeats)
         {
             buffers[(int)category].Add(entry);
         }

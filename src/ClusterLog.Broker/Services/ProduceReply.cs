@@ -1,4 +1,6 @@
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.State.MessageIds;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
@@ -25,6 +27,7 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
     private int _largeBytes;
     private ProduceShare.Entry _inWindow;
     private TopicTraffic? _traffic;
+    private Partition? _partition;
 
     public int RecordCount { get; set; }
 
@@ -61,8 +64,18 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
         }
 
         _response = _response with { BaseOffset = baseOffset, Duplicate = isDuplicate };
-        request.Complete(_response);
+        (var partition, _partition) = (_partition, null);
+        if (partition is not null && baseOffset >= 0)
+        {
+            CompleteWithIds(partition);
+        }
+        else
+        {
+            request.Complete(_response);
+        }
     }
+
+    public void Tell(Partition partition) => _partition = request.FindProducedIds is null ? null : partition;
 
     public void Hold()
     {
@@ -108,6 +121,39 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
         }
     }
 
+    private void CompleteWithIds(Partition partition)
+    {
+        long[] offsets = _response.Offsets.Count == 0
+            ? [_response.BaseOffset]
+            : [.. _response.Offsets.Select(MessageIdVerdict.OffsetOf)];
+        var times = Array.ConvertAll(
+            offsets, offset => partition.Ids?.BoundsAt(offset) is { IsExact: true } known ? known.Low : 0);
+        if (times.Contains(0))
+        {
+            // The request's place in its connection's window stands for the task.
+            _ = FindIdsAsync(partition.Address, offsets);
+            return;
+        }
+
+        request.Complete(_response with { IdTimes = times });
+    }
+
+    private async Task FindIdsAsync(PartitionInfo address, long[] offsets)
+    {
+        try
+        {
+            _response = _response with { IdTimes = await request.FindProducedIds!(Services, address, offsets) };
+        }
+        catch (Exception error)
+        {
+            // The producer's retry is a duplicate, and gets the ids.
+            request.Fail(ErrorCode.RequestTimedOut, $"The batch is stored, but its ids are unknown. {error.Message}");
+            return;
+        }
+
+        request.Complete(_response);
+    }
+
     private void EndWait()
     {
         Services.BytesWaiting.Give(_bytes);
@@ -142,4 +188,7 @@ internal readonly record struct ProduceResult(
 
     /// <summary>The records' timestamp, in Unix ms, if the broker set it and still knows it.</summary>
     public long? AppendTime { get; init; }
+
+    /// <summary>If the producer wants record ids, their times: one per offset, or one for the batch.</summary>
+    public IReadOnlyList<long>? IdTimes { get; init; }
 }

@@ -24,7 +24,7 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     private long _heldBytes;
     private long _largeBytes;
     private IDisposable? _held;
-    private (string Resource, string Detail)? _change;
+    private (string Resource, string Detail, bool CountsRepeats)? _change;
 
     public Caller Caller => caller;
 
@@ -66,6 +66,9 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
 
     /// <summary>What answers it, where it is a produce request.</summary>
     public ProduceReply ProduceReply => field ??= new ProduceReply(this);
+
+    /// <summary>Set if a producer wants record ids. Finds the times of those that are not in memory.</summary>
+    public Func<ClientServices, PartitionInfo, long[], Task<long[]>>? FindProducedIds { get; set; }
 
     /// <summary>Its span in the trace that it names; null where there is none.</summary>
     public Activity? Span { get; protected set; }
@@ -234,7 +237,9 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     }
 
     /// <summary>Marks this request as an administrative change, which is audited with its outcome when the request ends.</summary>
-    public void AuditChange(string resource, string detail) => _change = (resource, detail);
+    /// <param name="countsRepeats">Whether equal changes are only counted, because applications make many.</param>
+    public void AuditChange(string resource, string detail, bool countsRepeats = false) =>
+        _change = (resource, detail, countsRepeats);
 
     /// <summary>Audits the marked change as successful, before the request makes another.</summary>
     public void AuditSuccess() => Ended(ErrorCode.None);
@@ -243,7 +248,8 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     protected void Ended(ErrorCode code)
     {
         // A redirect changes nothing, and denials are recorded where they are decided.
-        if (_change is var (resource, detail) && code is not (ErrorCode.NotLeader or ErrorCode.AccessDenied))
+        if (_change is var (resource, detail, countsRepeats)
+            && code is not (ErrorCode.NotLeader or ErrorCode.AccessDenied))
         {
             var (outcome, text) = code switch
             {
@@ -251,7 +257,7 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
                 ErrorCode.ShuttingDown when IsDisconnected => (AuditOutcome.Failed, AuditDetails.Disconnected(detail)),
                 _ => (AuditOutcome.Failed, AuditDetails.Failed(detail, code)),
             };
-            services.Audit.Record(caller, ApiName, resource, outcome, text);
+            services.Audit.Record(caller, ApiName, resource, outcome, text, countsRepeats);
         }
 
         _change = null;

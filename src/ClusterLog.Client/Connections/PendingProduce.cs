@@ -27,8 +27,9 @@ internal abstract class PendingProduce : PendingRequest
     /// <summary>The most that its batch and partition number take in a ProduceMany request.</summary>
     public long SharedBytesMax => Request.Batch.Length + 16;
 
-    // A traced request needs its own header, and a large batch gains nothing.
-    private bool CanShare => Trace is null && Request.Batch.Length < TransportWriter.BorrowedBytesMin;
+    // A traced request needs its own header, a shared result has no record ids, and a large batch gains nothing.
+    private bool CanShare =>
+        Trace is null && !Request.WantsRecordIds && Request.Batch.Length < TransportWriter.BorrowedBytesMin;
 
     /// <summary>Whether both fit into one ProduceMany request.</summary>
     public bool CanShareFrameWith(PendingProduce other)

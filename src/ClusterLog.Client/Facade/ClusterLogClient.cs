@@ -23,6 +23,7 @@ public sealed partial class ClusterLogClient : IClusterLogClient
         Options = options.Copy();
         _access = new ClusterAccess(Options);
         _requester = new Requester(_access);
+        _logWatcher = new(_access);
         Admin = new Admin(_access);
     }
 

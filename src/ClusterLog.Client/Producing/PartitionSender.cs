@@ -265,6 +265,7 @@ internal sealed partial class PartitionSender
             new ReadOnlySequence<byte>(batch.Bytes))
         {
             Backlog = _options.ReportBacklog,
+            WantsRecordIds = _options.ReportIds,
             TopicId = _topicId!.Value,
             IsTransactional = _transaction is not null,
         };

@@ -228,6 +228,7 @@ internal sealed class ProducerBatch(TimeProvider time)
         IsReported = true;
         var now = time.GetTimestamp();
         var (baseOffset, offsets) = (answer?.BaseOffset ?? -1, answer?.Offsets ?? []);
+        var idTimes = answer?.IdTimes ?? [];
         var backlog = answer?.Backlog is { } told ? ToBacklog(told) : null;
         for (var i = 0; i < Count; i++)
         {
@@ -245,6 +246,7 @@ internal sealed class ProducerBatch(TimeProvider time)
             {
                 Backlog = backlog,
                 IsDuplicate = isDuplicate,
+                IdTime = idTimes.Count == 0 ? 0 : idTimes[Math.Min(i, idTimes.Count - 1)],
             };
             try
             {

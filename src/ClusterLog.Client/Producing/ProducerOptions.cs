@@ -75,6 +75,12 @@ public sealed class ProducerOptions
     public bool ReportBacklog { get; set; }
 
     /// <summary>
+    /// Whether <see cref="DeliveryReport.Id"/> reports each record's id; default false. Needs feature level 30, and
+    /// <see cref="Acks"/> set to all.
+    /// </summary>
+    public bool ReportIds { get; set; }
+
+    /// <summary>
     /// Whether to write a hash of each key at the start of the batch, at a cost of 9 bytes per record; default false.
     /// Brokers then need not decompress and parse batches for subscriptions with <c>order=key</c>. Ordering is the same
     /// either way. Compacted topics reject such batches.
@@ -113,6 +119,11 @@ public sealed class ProducerOptions
         if (!Enum.IsDefined(Acks))
         {
             throw new ArgumentOutOfRangeException(nameof(Acks), Acks, "Acks must be None, Leader or All.");
+        }
+
+        if (ReportIds && Acks != Acks.All)
+        {
+            throw new ArgumentOutOfRangeException(nameof(Acks), Acks, "ReportIds needs Acks.All.");
         }
 
         if (!RecordCompression.IsKnown(Compression))

@@ -25,6 +25,14 @@ public readonly record struct DeliveryReport(
     /// </summary>
     public bool IsDuplicate { get; init; }
 
+    /// <summary>
+    /// The record's id, if it was delivered and <see cref="ProducerOptions.ReportIds"/> is set; otherwise null. It is
+    /// also null for a duplicate whose original was deleted some time ago.
+    /// </summary>
+    public RecordId? Id => IdTime > 0 ? new(IdTime, Offset.Value) : null;
+
+    internal long IdTime { get; init; }
+
     /// <summary>Gives the report to whoever wants it: nobody (null), an action, or the source of a task.</summary>
     internal void Notify(object? handler)
     {

@@ -52,6 +52,7 @@ internal static class NativeResults
     {
         var batches = new List<ReadOnlySequence<byte>>(result.Batches.Count);
         var (next, hasCompactedGap) = (empty.NextOffset, false);
+        long? gapMs = null;
         foreach (var stored in result.Batches)
         {
             var batch = stored.IsSingleSegment ? stored.First : stored.ToArray();
@@ -76,6 +77,18 @@ internal static class NativeResults
             if (header.RecordCount > 0)
             {
                 batches.Add(new(batch));
+                gapMs = null;
+            }
+            else if (gapMs is null || header.MaxTimestamp > gapMs)
+            {
+                // Record ids depend on the highest timestamp in a gap, so one empty batch carries it.
+                if (gapMs is not null)
+                {
+                    batches.RemoveAt(batches.Count - 1);
+                }
+
+                batches.Add(new(CopiedRange.EmptyBatch(next, header.NextOffset, header.MaxTimestamp)));
+                gapMs = header.MaxTimestamp;
             }
 
             next = header.NextOffset;

@@ -23,6 +23,12 @@ internal sealed class PartitionProgress(PartitionInfo partition, Guid sourceTopi
     /// <summary>What was read and is not installed yet. Nothing newer is read meanwhile.</summary>
     public PendingProgress? Pending { get; set; }
 
+    /// <summary>Whether to ask for the record ids and hidden records too.</summary>
+    public bool CopiesIds { get; set; }
+
+    /// <summary>Whether the source is known to have anything to copy.</summary>
+    public bool HasState => !partition.Subscriptions.IsEmpty || _hashes.Count > 0;
+
     /// <summary>When to read the source next, by the monotonic clock.</summary>
     public long ReadAtMs { get; set; }
 
@@ -34,8 +40,11 @@ internal sealed class PartitionProgress(PartitionInfo partition, Guid sourceTopi
     {
         var parts = partition.Subscriptions.Select(one =>
             new KnownPart(one.Name, DefinitionHash.OfFilter(one.Settings), _hashes.GetValueOrDefault(one.Name)));
-        var shared = new KnownPart("", 0, _hashes.GetValueOrDefault(""));
-        return new(partition.Topic, partition.Partition, sourceTopicId, _version, [shared, .. parts]);
+        parts = partition.Subscriptions.IsEmpty ? parts : parts.Prepend(Named(""));
+        parts = CopiesIds ? parts.Append(Named(ProgressCommand.IdsPart)) : parts;
+        return new(partition.Topic, partition.Partition, sourceTopicId, _version, [.. parts]);
+
+        KnownPart Named(string name) => new(name, 0, _hashes.GetValueOrDefault(name));
     }
 
     /// <summary>Validates an answer, and makes it <see cref="Pending"/> if anything has changed.</summary>
@@ -65,12 +74,17 @@ internal sealed class PartitionProgress(PartitionInfo partition, Guid sourceTopi
     private PendingProgress Combine(IReadOnlyList<ChangedPart> parts, long readAtMs)
     {
         var (shared, queues) = ((ProgressCommand?)null, new Dictionary<LogIndex, PartitionQueue>());
+        StoredIds? ids = null;
         foreach (var part in parts)
         {
             var command = Decode(part.State);
             if (part.Subscription.Length == 0)
             {
                 shared = command;
+            }
+            else if (CopiesIds && part.Subscription == ProgressCommand.IdsPart)
+            {
+                ids = command.State.Ids;
             }
             else if (SubscriptionIndex.Of(partition.Subscriptions).Find(part.Subscription) is { } subscription
                 && command.State.Queues.Count == 1)
@@ -84,7 +98,7 @@ internal sealed class PartitionProgress(PartitionInfo partition, Guid sourceTopi
         }
 
         // A replica that cannot decode an entry stops, so the entry itself is decoded first.
-        var bytes = ProgressCommand.Combine(shared, queues).Encode();
+        var bytes = new ProgressCommand(ProgressCommand.Combine(shared, queues).State with { Ids = ids }).Encode();
         var decoded = Decode(bytes);
         return new(bytes, decoded.EndOffsetMin, readAtMs) { HasNamedConsumers = decoded.State.Queues.HasPending };
     }

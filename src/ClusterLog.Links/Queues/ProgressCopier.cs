@@ -15,8 +15,9 @@ using ClusterLog.Raft;
 namespace ClusterLog.Links.Queues;
 
 /// <summary>
-/// Copies the queue progress of one link's partitions that this broker leads. Progress is installed only after the
-/// link has caught up to the time when it was read, so the output and dead letters of finished work are here.
+/// Copies the queue progress and hidden records of one link's partitions that this broker leads. Progress is installed
+/// only after the link has caught up to the time when it was read, so the output and dead letters of finished work are
+/// here.
 /// </summary>
 /// <param name="caughtUpAtMs">Gives the link's CaughtUpAtMs.</param>
 /// <param name="interval">The time between two reads of a partition.</param>
@@ -37,6 +38,9 @@ internal sealed class ProgressCopier(
     private const long PendingBytesMax = 16 << 20;
     private const int PartsPerRequestMax = 5_000;
 
+    /// <summary>A partition without queues is read so many times less often, until it uses record ids.</summary>
+    private const int IntervalsWithoutState = 5;
+
     // The partitions whose final progress is being installed. An older state must not follow it.
     private readonly ConcurrentDictionary<GroupId, bool> _final = [];
     private Dictionary<GroupId, PartitionProgress> _partitions = [];
@@ -44,6 +48,8 @@ internal sealed class ProgressCopier(
     private long IntervalMs => (long)interval.TotalMilliseconds;
 
     private TimeSpan Tick => interval / 8;
+
+    private bool CopiesIds => services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Streams;
 
     private long Now => services.Time.GetMilliseconds();
 
@@ -74,16 +80,20 @@ internal sealed class ProgressCopier(
         var snapshot = services.Metadata.Snapshot;
         var mirror = snapshot.Links.GetValueOrDefault(link.Name)?.Mirrors.GetValueOrDefault(partition.Topic);
         var current = snapshot.ByGroup.GetValueOrDefault(partition.Group);
-        if (mirror is null || current is not { Subscriptions.IsEmpty: false })
+        if (mirror is null || current is null || (current.Subscriptions.IsEmpty && !CopiesIds))
         {
             return;
         }
 
         _final[partition.Group] = true;
-        errors.BeginFinal(partition);
+        if (!current.Subscriptions.IsEmpty || _partitions.GetValueOrDefault(partition.Group) is { HasState: true })
+        {
+            errors.BeginFinal(partition);
+        }
+
         try
         {
-            var progress = new PartitionProgress(current, mirror.SourceTopicId, default);
+            var progress = new PartitionProgress(current, mirror.SourceTopicId, default) { CopiesIds = CopiesIds };
             progress.Accept(await ReadFinalAsync(progress, cancellationToken), readAtMs: 0, StateBytesMax);
             await InstallAsync(progress, isFinal: true).WaitAsync(cancellationToken);
         }
@@ -145,7 +155,7 @@ internal sealed class ProgressCopier(
             from mirror in current.Mirrors.Values
             where mirror.State is MirrorState.Copying or MirrorState.Promoting
             from partition in snapshot.Topics.GetValueOrDefault(mirror.Topic)?.Partitions ?? []
-            where !partition.Subscriptions.IsEmpty
+            where CopiesIds || !partition.Subscriptions.IsEmpty
             let lead = services.Leaders.LeaderOf(partition.Group)
             where lead.Leader.Value == services.Options.BrokerId
             select _partitions.GetValueOrDefault(partition.Group) is { } known
@@ -162,14 +172,14 @@ internal sealed class ProgressCopier(
     private async Task ReadAsync(int leader, List<PartitionProgress> due, CancellationToken cancellationToken)
     {
         var (parts, dueAt) = (0, due.ConvertAll(static one => one.ReadAtMs));
-        due.ForEach(one => one.ReadAtMs = Now + IntervalMs);
+        due.ForEach(one => (one.ReadAtMs, one.CopiesIds) = (Now + IntervalMs, CopiesIds));
         if (leader < 0)
         {
-            due.ForEach(one => errors.Set(one.Partition, NoLeader, isTransient: true));
+            due.ForEach(one => Report(one, NoLeader, isTransient: true));
             return;
         }
 
-        var asked = due.TakeWhile(one => (parts += one.Partition.Subscriptions.Length + 1) <= PartsPerRequestMax);
+        var asked = due.TakeWhile(one => (parts += one.Partition.Subscriptions.Length + 2) <= PartsPerRequestMax);
         var answers = await AskAsync(leader, asked, isLinearizable: false, cancellationToken);
         var readAtMs = services.Clock.LatestMs;
         for (var i = 0; i < due.Count; i++)
@@ -191,11 +201,20 @@ internal sealed class ProgressCopier(
         try
         {
             progress.Accept(answer, readAtMs, StateBytesMax);
+            progress.ReadAtMs += progress.HasState ? 0 : (IntervalsWithoutState - 1) * IntervalMs;
             errors.Clear(progress.Partition);
         }
         catch (SourceException error)
         {
-            errors.Set(progress.Partition, error.Message, isTransient: ErrorCodes.IsTransient(answer.Error));
+            Report(progress, error.Message, isTransient: ErrorCodes.IsTransient(answer.Error));
+        }
+    }
+
+    private void Report(PartitionProgress progress, string reason, bool isTransient)
+    {
+        if (progress.HasState)
+        {
+            errors.Set(progress.Partition, reason, isTransient);
         }
     }
 
@@ -250,7 +269,7 @@ internal sealed class ProgressCopier(
         {
             foreach (var progress in affected)
             {
-                errors.Set(progress.Partition, error.Message, isTransient: false);
+                Report(progress, error.Message, isTransient: false);
             }
         }
     }

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
@@ -59,7 +60,7 @@ internal sealed class ExportService(ClientServices services)
         return await ((target.IsInternal ? target.Topic : null, step) switch
         {
             (null, ExportStep.Hold or ExportStep.Renew or ExportStep.Release) => HoldAsync(target, step, holdId),
-            (null, ExportStep.Progress) => services.AskLeaderAsync(target, static (Partition one) => new Exported(one.StartOffset, State: ImportCommand.Of(one).Encode())),
+            (null, ExportStep.Progress) => ReadProgressAsync(target),
             (null, ExportStep.End) => services.AskLeaderAsync<Partition, Exported>(target, ReadEnd),
             (InternalTopics.Groups, ExportStep.Progress) => services.AskLeaderAsync<GroupCoordinator, Exported>(target, ReadOffsets),
             (InternalTopics.Transactions, ExportStep.PauseCommits) => services.AskLeaderAsync(target, static (TransactionCoordinator one) =>
@@ -81,6 +82,19 @@ internal sealed class ExportService(ClientServices services)
             offsetCount: 0,
             maxTimestamp: 0,
             new BackupHoldCommand(id, step == ExportStep.Release ? 0 : partition.UnixNow + BackupHolds.LifetimeMs, step == ExportStep.Renew).Encode()));
+
+    private async Task<Exported> ReadProgressAsync(PartitionInfo target)
+    {
+        var (start, state, ids) = await services.AskLeaderAsync(
+            target, static (Partition one) => (one.StartOffset, ImportCommand.Of(one).Encode(), one.Ids?.Export()));
+        if (ids is { } draft)
+        {
+            var command = (ImportCommand)PartitionCommandCodec.Decode(state, out _)!;
+            state = (command with { Ids = await new IdSearch(services, target).CompleteAsync(draft) }).Encode();
+        }
+
+        return new Exported(start, State: state);
+    }
 
     private static Exported ReadEnd(Partition partition) => new(
         partition.HighWatermark,

@@ -103,6 +103,11 @@ internal sealed class ImportService(ClientServices services)
             command = command with { Times = null };
         }
 
+        if (command?.Ids is not null)
+        {
+            FeatureGate.Require(FeatureLevel.Streams, "restoring record ids", services.Metadata);
+        }
+
         var copies = new Memory<byte>[batches.Count];
         request.Weigh(batches.Sum(static batch => batch.Length));
         try

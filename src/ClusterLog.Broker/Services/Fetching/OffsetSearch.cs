@@ -62,6 +62,25 @@ internal sealed class OffsetSearch(ClientServices services)
         }
     }
 
+    /// <summary>
+    /// The first committed batch from an offset on whose highest timestamp is at least a time, even if it is empty,
+    /// aborted, or deleted and still kept for record ids. Null if there is none.
+    /// </summary>
+    /// <exception cref="BrokerException">NotLeader, or another transient error.</exception>
+    public async Task<(long BaseOffset, long Timestamp)?> FindBatchAsync(PartitionInfo info, long timestamp, long from)
+    {
+        while (true)
+        {
+            var found = await services.Shards.AskAsync(info.Group, shard => LookAtKept(shard, info, timestamp, from));
+            using var held = found.Held;
+            var entry = await FindStoredAsync(info, found, timestamp);
+            if (entry is not null || found.Cold is not { IsTrimmed: true })
+            {
+                return (entry ?? found.InMemory) is { } batch ? (batch.BaseOffset, batch.MaxTimestamp) : null;
+            }
+        }
+    }
+
     /// <summary>Searches the object store and then the disk, which is oldest first.</summary>
     private async Task<LogEntry?> FindStoredAsync(PartitionInfo partition, Found found, long timestamp)
     {
@@ -93,6 +112,24 @@ internal sealed class OffsetSearch(ClientServices services)
         }
 
         var first = Math.Max(from, partition.FirstOffset);
+        return LookFrom(partition, timestamp, first, isUncommitted);
+    }
+
+    private static Found LookAtKept(Shard shard, PartitionInfo info, long timestamp, long from)
+    {
+        if (shard.Find(info.Group) is not { IsReadyToServe: true, Machine: Partition partition })
+        {
+            throw new BrokerException(ErrorCode.NotLeader, $"This broker does not lead {info}.");
+        }
+
+        return from < Math.Min(partition.FirstStoredOffset, partition.Trimmer.KeptFrom)
+            ? throw new BrokerException(ErrorCode.TooManyRequests, $"{info} was cut during the search.")
+            : LookFrom(partition, timestamp, Math.Max(from, partition.FirstStoredOffset), isUncommitted: true);
+    }
+
+    private static Found LookFrom(Partition partition, long timestamp, long first, bool isUncommitted)
+    {
+        var replica = partition.Replica;
         var upTo = isUncommitted ? replica.Applied : partition.StableIndex;
         var inMemory = replica.Log.FindInMemoryByTimestamp(timestamp, first, upTo);
         var held = new PayloadHold();

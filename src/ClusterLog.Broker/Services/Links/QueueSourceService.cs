@@ -2,6 +2,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services.Backups;
+using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
@@ -73,7 +74,8 @@ internal sealed class QueueSourceService(ClientServices services)
     {
         var address = services.FindPartition(new(known.Topic, known.Partition, known.TopicId));
         var wanted = known.Parts.DistinctBy(static part => part.Subscription)
-            .Where(part => part.Subscription is "" || access.CanSee(AclResourceType.Subscription, part.Subscription))
+            .Where(part => part.Subscription is "" or ProgressCommand.IdsPart
+                || access.CanSee(AclResourceType.Subscription, part.Subscription))
             .ToList();
 
         // Confirming the leadership would keep an idle Raft group awake. An older state only repeats work.
@@ -86,6 +88,12 @@ internal sealed class QueueSourceService(ClientServices services)
         if (state is null)
         {
             throw new BrokerException(ErrorCode.NotLeader, $"This broker does not lead {address}.");
+        }
+
+        if (state.Ids is var (idsPart, export))
+        {
+            var ids = await new IdSearch(services, address).CompleteAsync(export);
+            state.Parts.Add((idsPart, ProgressCommand.OfIds(ids)));
         }
 
         var (changed, sizeBytes) = (new List<ChangedPart>(), 0L);
@@ -115,6 +123,10 @@ internal sealed class QueueSourceService(ClientServices services)
             {
                 state.Parts.Add((part, ProgressCommand.OfShared(partition)));
             }
+            else if (part.Subscription is ProgressCommand.IdsPart)
+            {
+                state.Ids = partition.Ids is { } ids ? (part, ids.Export()) : null;
+            }
             else if (SubscriptionIndex.Of(partition.Address.Subscriptions).Find(part.Subscription) is { } subscription
                 && DefinitionHash.OfFilter(subscription.Settings) == part.FilterHash)
             {
@@ -125,5 +137,8 @@ internal sealed class QueueSourceService(ClientServices services)
         return state;
     }
 
-    private sealed record CopiedState(long Version, List<(KnownPart Part, ProgressCommand Command)> Parts);
+    private sealed record CopiedState(long Version, List<(KnownPart Part, ProgressCommand Command)> Parts)
+    {
+        public (KnownPart Part, (StoredIds, IdBounds) Export)? Ids { get; set; }
+    }
 }

@@ -34,6 +34,11 @@ internal interface IProduceReply
     {
     }
 
+    /// <summary>The partition that has the batch. It may be read until <see cref="Succeed"/> returns.</summary>
+    void Tell(Partition partition)
+    {
+    }
+
     /// <summary>Nothing was appended: another replica leads the partition in a term.</summary>
     void Redirect(string message, ReplicaId leader, Term term) => Fail(ErrorCode.NotLeader, message);
 }

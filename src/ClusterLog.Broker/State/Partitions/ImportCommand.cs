@@ -10,7 +10,7 @@ namespace ClusterLog.Broker.State.Partitions;
 
 /// <summary>
 /// The part of a partition's state that a backup keeps, and the command that installs it after the records.
-/// <code>[27, startOffset, expiredTo, sizeBytes, queues, [gap, count ...], sortedFrom, times?, mirror?]</code>
+/// <code>[27, startOffset, expiredTo, sizeBytes, queues, [gap, count ...], sortedFrom, times?, mirror?, ids?]</code>
 /// The ranges are the freed offsets. The times have the format of the state in <see cref="RetentionCodec"/>.
 /// </summary>
 [Command(27, Capacity = 256)]
@@ -28,9 +28,13 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
     /// <summary>Null unless the partition is or was a mirror.</summary>
     public MirrorProgress? Mirror { get; init; }
 
+    /// <summary>Null unless the partition's record ids are in use.</summary>
+    public StoredIds? Ids { get; init; }
+
     /// <summary>The log must reach this offset first.</summary>
-    public long EndOffsetMin =>
-        new[] { StartOffset, ExpiredTo, Queues.Freed.End, TimesEnd, Mirror?.Origin ?? 0, Mirror?.Offset ?? 0 }.Max();
+    public long EndOffsetMin => Math.Max(
+        new[] { StartOffset, ExpiredTo, Queues.Freed.End, TimesEnd, Mirror?.Origin ?? 0, Mirror?.Offset ?? 0 }.Max(),
+        Ids?.EndOffsetMin ?? 0);
 
     private long TimesEnd => Math.Max(Times?.TrackedFrom ?? 0, Times?.Marks is [.., var last] ? last.End : 0);
 
@@ -45,7 +49,7 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
     // Hand-written, because the queues take two fields.
     public static ImportCommand ReadFields(ref WireReader reader, int count)
     {
-        TransactionCodec.RequireFields(ref reader, count, Math.Clamp(count, FieldCount, FieldCount + 2));
+        TransactionCodec.RequireFields(ref reader, count, Math.Clamp(count, FieldCount, FieldCount + 3));
         var (start, expiredTo) = (ReadNumber(ref reader, "startOffset"), ReadNumber(ref reader, "expiredTo"));
         var sizeBytes = ReadNumber(ref reader, "sizeBytes");
         var queues = QueueTableCodec.Read(ref reader, start);
@@ -55,14 +59,17 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
         {
             SortedFrom = ReadNumber(ref reader, "sortedFrom"),
             Times = count > FieldCount ? RetentionCodec.ReadState(ref reader, long.MaxValue).Times : null,
-            Mirror = count > FieldCount + 1 ? MirrorProgress.Read(ref reader, long.MaxValue) : null,
+            Mirror = count > FieldCount + 1 && !(count > FieldCount + 2 && reader.TryReadNil())
+                ? MirrorProgress.Read(ref reader, long.MaxValue)
+                : null,
+            Ids = count > FieldCount + 2 ? StoredIds.Read(ref reader) : null,
         };
 
         static long ReadNumber(ref WireReader reader, string field) =>
             WireCheck.InRange(ref reader, reader.ReadInt64(), 0, long.MaxValue, field);
     }
 
-    public int CountFields() => FieldCount + (Mirror is not null ? 2 : Times is not null ? 1 : 0);
+    public int CountFields() => FieldCount + (Ids is not null ? 3 : Mirror is not null ? 2 : Times is not null ? 1 : 0);
 
     public void WriteFields(ref WireWriter writer)
     {
@@ -77,7 +84,7 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
             RetentionCodec.WriteState(ref writer, expiredTo: 0, Times, expiriesEnd: 0);
         }
 
-        Mirror?.Write(ref writer);
+        PartitionStateCodec.WriteMirrorAndIds(ref writer, Mirror, Ids);
     }
 
     /// <summary>Gives the queues to a restored topic's subscriptions. Leased records become ready, without counting a failure.</summary>

@@ -30,12 +30,14 @@ internal struct MirrorAppender(Partition partition, Proposal proposal, bool isHi
     public bool TryAppend(CopiedRange range)
     {
         var (batches, gapTimestamp) = (range.Batches, _newestMs);
+        long? emptyMs = null;
         for (var i = 0; i < batches.Length; i++)
         {
-            // A batch without records becomes part of a gap.
+            // A batch without records becomes part of a gap. Record ids depend on its timestamp.
             _ = RecordBatchHeader.TryRead(batches[i].Span, out var header);
             if (header.NextOffset <= End || header.RecordCount == 0)
             {
+                emptyMs = header.NextOffset <= End ? emptyMs : Math.Max(emptyMs ?? long.MinValue, header.MaxTimestamp);
                 continue;
             }
 
@@ -46,17 +48,17 @@ internal struct MirrorAppender(Partition partition, Proposal proposal, bool isHi
             }
 
             ExpireMessageIdsBefore(header);
-            if (!TryFillTo(header.BaseOffset, header.BaseTimestamp)
+            if (!TryFillTo(header.BaseOffset, emptyMs ?? header.BaseTimestamp)
                 || !PartitionImport.TryAppend(partition, proposal, batches[i], header))
             {
                 return false;
             }
 
-            (batches[i], gapTimestamp, _hasRecords) = (default, header.MaxTimestamp, true);
+            (batches[i], gapTimestamp, emptyMs, _hasRecords) = (default, header.MaxTimestamp, null, true);
         }
 
         ExpireMessageIds();
-        return TryFillTo(range.NextOffset, gapTimestamp);
+        return TryFillTo(range.NextOffset, emptyMs ?? gapTimestamp);
     }
 
     private bool TryFillTo(long offset, long timestamp)

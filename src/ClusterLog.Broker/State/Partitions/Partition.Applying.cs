@@ -42,6 +42,7 @@ internal sealed partial class Partition
         CountArrivals(header.Attributes.IsControl || isGap ? 0 : header.OffsetCount, header.MaxTimestamp);
         Span<byte> identity = stackalloc byte[CompactedBatch.IdentityBytes];
         var producedBytes = CompactedBatch.WriteIdentity(batch, header, identity);
+        Ids?.Marks.Append(entry, (SizeBytes, SizeBytes + producedBytes), keepsRecent: !Address.Config.IsMirror);
         SizeBytes += producedBytes;
         Checksum = Crc32C.Append(Checksum, identity);
         _retention.Count(batch.Length);
@@ -156,6 +157,12 @@ internal sealed partial class Partition
             case ExpireCommand expire:
                 Trimmer.Apply(expire);
                 break;
+            case TrackIdsCommand track:
+                Ids ??= new PartitionIds(this, track.ToMarks(StartOffset));
+                break;
+            case HideCommand hide:
+                Ids?.Apply(hide);
+                break;
             case var other:
                 ApplyOtherCommand(entry, other, error);
                 break;
@@ -238,6 +245,7 @@ internal sealed partial class Partition
         import.Times?.TrimTo(StartOffset);
         Ages.Times = import.Times ?? Ages.Times;
         RestoreMirror(import.Mirror);
+        ImportIds(import.Ids);
         import.Queues.TrimTo(StartOffset);
         import.Queues.ExpiriesEnd = _queues?.Table.ExpiriesEnd ?? 0;
         RestoreQueues(import.Queues is { Count: 0, ExpiriesEnd: 0, Freed.IsEmpty: true } ? null : import.Queues);

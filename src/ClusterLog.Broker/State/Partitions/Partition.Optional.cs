@@ -74,6 +74,9 @@ internal sealed partial class Partition
     /// <inheritdoc/>
     public long SizedOffsets => HighWatermark - (MirrorProgress?.Origin ?? 0);
 
+    /// <summary>Null until record ids are first used.</summary>
+    public PartitionIds? Ids { get; private set; }
+
     /// <summary>Null until the first transaction.</summary>
     public PartitionTransactions? Transactions { get; private set; }
 
@@ -89,6 +92,19 @@ internal sealed partial class Partition
 
     /// <inheritdoc/>
     public bool Admits(Waiting write) => (_mirror is null && !Address.Config.IsMirror) || Mirror.Admits(write);
+
+    /// <inheritdoc/>
+    public bool IsHidden(long offset) => Ids?.Hidden.Contains(offset) ?? false;
+
+    /// <summary>Applies the record ids that a backup or a link has read in another cluster.</summary>
+    public void ImportIds(StoredIds? copy)
+    {
+        if (copy is not null && Ids is not null)
+        {
+            Ids.Import(copy);
+            ApplyTrim(new TrimCommand(copy.Marks[0].Offset));
+        }
+    }
 
     public void Propose(Proposal proposal, ParticipantCommand command) => (Transactions ??= new()).Propose(this, proposal, command);
 

@@ -55,6 +55,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
 
         _durability.LookSoon();
         _queues?.OnChanged();
+        Ids?.SweepSoon();
         _appender.Configure();
         Ages.Configure();
     }
@@ -183,6 +184,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
             AppendTimes = Ages.Times,
             Empty = Records.Empty,
             Mirror = MirrorProgress,
+            Ids = Ids?.Capture(),
             Transactions = Transactions is { Ledger.IsEmpty: false } used ? used : null,
         });
 
@@ -204,6 +206,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         RestoreQueues(state.Queues);
         RestoreMessageIds(state.MessageIds);
         RestoreMirror(state.Mirror);
+        Ids = state.Ids is { } ids ? PartitionIds.Restore(this, ids) : null;
         (Ages.Times, Delays) = (state.AppendTimes, new DelayIndex(this));
         state.Producers.Capacity = _appender.Producers.Capacity;
         _appender.Restore(state.Producers);
@@ -237,6 +240,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         Waits.WakeAll();
         _queues?.OnLeaderChanged();
         _messageIds?.OnLeaderChanged();
+        Ids?.SweepSoon();
     }
 
     /// <inheritdoc/>
@@ -248,6 +252,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         _durability.OnDue(nowMilliseconds);
         _queues?.OnDue(nowMilliseconds);
         _messageIds?.OnDue(nowMilliseconds);
+        Ids?.OnDue(nowMilliseconds);
     }
 
     /// <inheritdoc/>

@@ -53,6 +53,11 @@ internal static class PartitionImport
         }
         else if (!proposal.IsAnswered)
         {
+            if (state?.Ids is not null)
+            {
+                TrackIdsCommand.ProposeBefore(partition, proposal);
+            }
+
             // A trim to 0 changes nothing, and commits after the batches.
             var command = state?.Encode() ?? new TrimCommand(0).Encode();
             replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command);

@@ -83,6 +83,12 @@ internal sealed class PartitionMirror(Partition partition)
         }
 
         _copiedIn = Replica.Term;
+        if (range.Batches.Length > 0)
+        {
+            // Before any trim, so that the ids are the source's whenever that starts to use them.
+            TrackIdsCommand.ProposeBefore(partition, proposal);
+        }
+
         var markedMs = partition.Ages.Times?.Marks is [.., var last] ? last.At : 0;
         var newestMs = IsInFirstCopy && range.AgesFromCopy ? _newestMs : markedMs;
         var appender = new MirrorAppender(partition, proposal, isHistory: IsInFirstCopy, newestMs);
@@ -122,6 +128,7 @@ internal sealed class PartitionMirror(Partition partition)
         }
         else
         {
+            TrackIdsCommand.ProposeBefore(partition, proposal);
             Propose(proposal, command);
         }
     }

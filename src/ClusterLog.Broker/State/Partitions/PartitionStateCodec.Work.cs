@@ -66,7 +66,24 @@ internal static partial class PartitionStateCodec
             writer.WriteNil();
         }
 
-        state.Mirror?.Write(ref writer);
+        WriteMirrorAndIds(ref writer, state.Mirror, state.Ids);
+    }
+
+    /// <summary>The last two fields, which an <see cref="ImportCommand"/> has too.</summary>
+    public static void WriteMirrorAndIds(ref WireWriter writer, MirrorProgress? mirror, StoredIds? ids)
+    {
+        mirror?.Write(ref writer);
+        if (ids is null)
+        {
+            return;
+        }
+
+        if (mirror is null)
+        {
+            writer.WriteNil();
+        }
+
+        StoredIds.Write(ref writer, ids);
     }
 
     private static PartitionState ReadWhatIsWork(ref WireReader reader, int count, PartitionState state, ref int known)
@@ -144,8 +161,14 @@ internal static partial class PartitionStateCodec
 
         if (count >= FieldCountWithMirror)
         {
-            state = state with { Mirror = MirrorProgress.Read(ref reader, state.HighWatermark) };
+            var isNone = count > FieldCountWithMirror && reader.TryReadNil();
+            state = state with { Mirror = isNone ? null : MirrorProgress.Read(ref reader, state.HighWatermark) };
             known = FieldCountWithMirror;
+        }
+
+        if (count >= FieldCountWithIds)
+        {
+            (state, known) = (state with { Ids = StoredIds.Read(ref reader) }, FieldCountWithIds);
         }
 
         return state;

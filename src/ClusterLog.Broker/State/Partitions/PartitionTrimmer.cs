@@ -31,7 +31,7 @@ internal sealed class PartitionTrimmer(Partition partition)
     public BackupHolds Holds { get; private set; } = BackupHolds.None;
 
     /// <summary>The offset from which records must stay in storage, local or remote. Replicated.</summary>
-    public long KeptFrom => Math.Min(StartOffset, Holds.From);
+    public long KeptFrom => Math.Min(partition.Ids?.Marks.From ?? StartOffset, Holds.From);
 
     private Replica Replica => partition.Replica;
 
@@ -101,6 +101,7 @@ internal sealed class PartitionTrimmer(Partition partition)
     public void Apply(TrimCommand trim)
     {
         var start = Math.Min(trim.StartOffset, partition.HighWatermark);
+        partition.Ids?.OnTrimming(start);
         if (start > StartOffset)
         {
             StartOffset = start;

@@ -221,6 +221,7 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
         if (_partition is not null)
         {
             reply.Tell(_partition.FirstOffset, UsesAppendTime ? FindAppendTime(_partition) : null);
+            reply.Tell(_partition);
         }
 
         reply.Succeed(Acks == Acks.None ? -1 : FirstOffset, IsDuplicate);

@@ -10,11 +10,15 @@ namespace ClusterLog.Broker.State.Partitions;
 /// <summary>
 /// Installs queue state that a link has read at its source. It replaces the queues that it has, and leaves the others.
 /// It changes nothing after a fence, or if the log ends before <see cref="EndOffsetMin"/>. Its fields are those of
-/// <see cref="ImportCommand"/>, of which it uses the queues, the freed offsets, the expired offset and the times.
+/// <see cref="ImportCommand"/>, of which it uses the queues, the freed offsets, the expired offset, the times and
+/// the record ids.
 /// </summary>
 [Command(102, Capacity = 256)]
 internal sealed partial record ProgressCommand(ImportCommand State) : IPartitionCommand
 {
+    /// <summary>Names the record ids among the parts that a link asks for. No subscription can have this name.</summary>
+    public const string IdsPart = "#ids";
+
     /// <summary>Between clusters, a queue is known by its subscription's name. This stands for its id.</summary>
     private static readonly LogIndex AnyId = new(1);
 
@@ -42,6 +46,8 @@ internal sealed partial record ProgressCommand(ImportCommand State) : IPartition
             Times = partition.Ages.Times is { } times ? Join(times, later: null) : null,
         });
 
+    public static ProgressCommand OfIds(StoredIds ids) => new(new ImportCommand(0, 0, 0, new()) { Ids = ids });
+
     /// <summary>One command for the parts that a source has sent.</summary>
     /// <param name="shared">Null if it has not changed.</param>
     /// <param name="queues">By the local id of their subscription.</param>
@@ -67,6 +73,7 @@ internal sealed partial record ProgressCommand(ImportCommand State) : IPartition
             return;
         }
 
+        partition.ImportIds(State.Ids);
         partition.Queues.Install(State.Queues);
         partition.Trimmer.Apply(new ExpireCommand(LogIndex.Zero, State.ExpiredTo, []));
         if (State.Times is { } times)

@@ -88,6 +88,12 @@ internal sealed class EmptyOffsets(int rangesMax = EmptyOffsets.RangesMax)
         return range.Before + (long)((Int128)CountOf(index) * (offset - range.First) / range.Length);
     }
 
+    /// <summary>The start of the offsets directly before one that are certainly all empty; else that offset.</summary>
+    public long SkipBackwards(long offset) =>
+        IndexOf(offset - 1) is var i && i < _ranges.Count && _ranges[i].End == offset && CountOf(i) == _ranges[i].Length
+            ? _ranges[i].First
+            : offset;
+
     /// <summary>Adds a range, <paramref name="count"/> of whose offsets are empty, after all others.</summary>
     public void Append(long first, long end, long count)
     {

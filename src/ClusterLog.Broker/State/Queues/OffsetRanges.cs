@@ -32,6 +32,31 @@ internal static class OffsetRanges
         }
     }
 
+    /// <summary>The fewest ranges that hold some ascending offsets.</summary>
+    public static List<(long First, long End)> Of(IEnumerable<long> offsets)
+    {
+        var ranges = new List<(long First, long End)>();
+        foreach (var offset in offsets)
+        {
+            Append(ranges, offset, offset + 1);
+        }
+
+        return ranges;
+    }
+
+    /// <summary>Adds a range that ends after all others, and joins it with the last one if they touch.</summary>
+    public static void Append(List<(long First, long End)> ranges, long first, long end)
+    {
+        if (ranges is [.., var last] && first <= last.End)
+        {
+            ranges[^1] = (last.First, end);
+        }
+        else
+        {
+            ranges.Add((first, end));
+        }
+    }
+
     /// <summary>What is in both.</summary>
     public static IEnumerable<(long First, long End)> Intersect(
         IEnumerable<(long First, long End)> ranges, IEnumerable<(long First, long End)> others) =>

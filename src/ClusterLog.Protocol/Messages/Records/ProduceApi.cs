@@ -31,6 +31,12 @@ internal readonly partial record struct ProduceRequest(
     /// </summary>
     [WireOptional]
     public bool IsTransactional { get; init; }
+
+    /// <summary>
+    /// Report the <see href="docs/reference/protocol/record-ids.md">record ids</see> in the response. Needs acks 2.
+    /// </summary>
+    [WireOptional]
+    public bool WantsRecordIds { get; init; }
 }
 
 /// <summary>The batch is stored, by this request or an earlier one.</summary>
@@ -53,4 +59,11 @@ internal readonly partial record struct ProduceResponse(long BaseOffset, bool Du
     /// <summary>Only for ProduceMany: further batches, of any such request, that this frame answers.</summary>
     [WireOptional]
     public IReadOnlyList<StoredBatch> Others { get; init; } = [];
+
+    /// <summary>
+    /// If requested, the times of the record ids: one per element of <c>offsets</c>, or else one for the whole batch.
+    /// 0 where it is no longer known.
+    /// </summary>
+    [WireOptional]
+    public IReadOnlyList<long> IdTimes { get; init; } = [];
 }

@@ -123,6 +123,9 @@ internal sealed record TopicConfig
     /// <summary>The link that copies into the topic, until its promotion; otherwise empty. Read-only.</summary>
     public string MirrorLink { get; init; } = "";
 
+    /// <summary>The age at which hidden records at the start are deleted, or <see cref="Unlimited"/>.</summary>
+    public long HiddenRetentionMs { get; init; } = Unlimited;
+
     /// <summary>Whether only a link writes to the topic.</summary>
     public bool IsMirror => MirrorLink.Length > 0;
 

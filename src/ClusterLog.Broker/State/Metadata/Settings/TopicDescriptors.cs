@@ -202,6 +202,16 @@ internal static class TopicDescriptors
         IsListed = config => config.IsMirror,
     };
 
+    public static readonly Setting<TopicConfig, long> HiddenRetentionTime = new(
+        TopicSetting.HiddenRetentionTime,
+        NumberType.Duration().OrUnlimited(),
+        config => config.HiddenRetentionMs,
+        (config, value) => config with { HiddenRetentionMs = value })
+    {
+        Level = FeatureLevel.Streams,
+        IsListed = config => config.HiddenRetentionMs != TopicConfig.Unlimited,
+    };
+
     public static readonly KafkaValuesDescriptor KafkaValues = new();
 
     /// <summary>The stored layout. A new setting is a new group at the end.</summary>
@@ -229,7 +239,8 @@ internal static class TopicDescriptors
             SchemaDescriptors.ValueSubject,
             SchemaDescriptors.KeyValidation,
             SchemaDescriptors.KeySubject),
-        new(MirrorLink));
+        new(MirrorLink),
+        new(HiddenRetentionTime));
 
     private static int LevelOfRetention(long limit) => limit == 0 ? FeatureLevel.KafkaTools : FeatureLevel.First;
 }

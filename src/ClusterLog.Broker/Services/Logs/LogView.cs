@@ -1,0 +1,38 @@
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Services.Backups;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Broker.Services.Logs;
+
+/// <summary>The readable part of a partition that has record ids, as of one moment on its leader.</summary>
+/// <param name="End">The last stable offset.</param>
+/// <param name="RecordBytes">The average size of a record.</param>
+internal sealed record LogView(PartitionInfo Address, long First, long End, AbortedOffsets Aborted, long RecordBytes)
+{
+    /// <summary>Authorizes a call, and finds its partition.</summary>
+    public static PartitionInfo Find(ServiceRequest request, PartitionKey key, AclOperation operation)
+    {
+        request.Access.Topic(key.Topic, operation);
+        FeatureGate.Require(FeatureLevel.Streams, "using record ids", request.Services.Metadata);
+        return request.Services.FindPartition(key);
+    }
+
+    /// <summary>A linearizable read. The first one of a partition makes it track its ids.</summary>
+    public static async Task<LogView> OpenAsync(ClientServices services, PartitionInfo address) =>
+        await services.AskLeaderAsync(address, static (Partition partition) => partition.Ids is null ? null : Of(partition))
+        ?? await TrackAsync(services, address);
+
+    /// <summary>Makes the partition track its ids, unless it does. The view may then be stale.</summary>
+    public static Task<LogView> TrackAsync(ClientServices services, PartitionInfo address) =>
+        services.AskLeaderAsync<Partition, LogView>(address, Of, TrackIdsCommand.Propose);
+
+    private static LogView Of(Partition partition) => new(
+        partition.Address,
+        partition.FirstOffset,
+        LatestOffsetWork.EndOf(partition, isUncommitted: false),
+        partition.Aborted,
+        Math.Max(1, partition.SizeBytes / Math.Max(1, partition.SizedOffsets)));
+}
