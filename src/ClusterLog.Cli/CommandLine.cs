@@ -34,6 +34,7 @@ internal sealed class CommandLine
         ("transaction", TransactionCommand.Create),
         ("subscription", SubscriptionCommand.Create),
         ("queue", QueueCommand.Create),
+        ("channel", ChannelCommand.Create),
         ("exchange", ExchangeCommand.Create),
         ("binding", BindingCommand.Create),
         ("sns", SnsCommand.Create),

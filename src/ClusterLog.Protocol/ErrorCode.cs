@@ -391,4 +391,11 @@ public enum ErrorCode : short
     /// <summary>The partition has reached its limit of separate ranges of hidden records.</summary>
     /// <remarks>Trim the partition, or hide the records between those ranges.</remarks>
     TooManyHiddenRecords = 212,
+
+    /// <summary>The broker dropped a subscriber of channels, because it read too slowly.</summary>
+    /// <remarks>Subscribe again. The messages that were waiting are lost.</remarks>
+    SubscriberDropped = 216,
+
+    /// <summary>The subscriptions to channels have reached the limit of the broker or of the tenant.</summary>
+    ChannelLimitExceeded = 217,
 }

@@ -47,6 +47,7 @@ internal sealed class ApiTable
             .. TenantRoutes.Of(new(services)),
             .. TransactionRoutes.Of(new(services)),
             .. ConnectionRoutes.Of(new(services)),
+            .. ChannelRoutes.Of(new(services)),
             .. EncryptionRoutes.Of(new(services)),
             .. InspectionRoutes.Of(new(services), new(services)),
             .. LinkSourceRoutes.Of(new(services), new(services)),

@@ -98,11 +98,23 @@ internal readonly struct Authorizer(ServiceRequest request)
 
     public void InitProducer() => Throw(Decide(
         Allows(AclResourceType.Cluster, SecurityNames.Any, AclOperation.IdempotentWrite)
-            || (Rules.AllowsAny(User, request.Caller.Host, AclResourceType.Topic, AclOperation.Write)
-                && (request.Caller.ForwardedHost is not { } host || Rules.AllowsAny(User, host, AclResourceType.Topic, AclOperation.Write))),
+            || AllowsAny(AclResourceType.Topic, AclOperation.Write),
         AclResourceType.Topic,
         "(any)",
         AclOperation.Write));
+
+    public void AnyChannel() => Throw(Decide(
+        AllowsAny(AclResourceType.Channel, AclOperation.Read), AclResourceType.Channel, "(any)", AclOperation.Read));
+
+    /// <summary>As <see cref="Refuse"/>, for every name with a prefix.</summary>
+    public BrokerException? RefusePrefix(AclResourceType type, string prefix, AclOperation operation) =>
+        Mode == AuthorizationMode.Off
+            ? null
+            : Decide(AllowsPrefix(type, prefix, operation), type, prefix + '*', operation);
+
+    /// <summary>As <see cref="CanSee"/>, for every name with a prefix.</summary>
+    public bool CanSeePrefix(AclResourceType type, string prefix) => Mode != AuthorizationMode.Enforce
+        || (CanSee(type, prefix + '\0') && AllowsPrefix(type, prefix, AclOperation.Describe));
 
     /// <summary>Requires Read on every topic that comma-separated names or patterns can match, now or later.</summary>
     public void ReadTopics(string patterns)
@@ -116,8 +128,7 @@ internal readonly struct Authorizer(ServiceRequest request)
                 continue;
             }
 
-            var isAllowed = Rules.AllowsPrefix(User, request.Caller.Host, AclResourceType.Topic, pattern[..wildcard], AclOperation.Read)
-                && (request.Caller.ForwardedHost is not { } host || Rules.AllowsPrefix(User, host, AclResourceType.Topic, pattern[..wildcard], AclOperation.Read));
+            var isAllowed = AllowsPrefix(AclResourceType.Topic, pattern[..wildcard], AclOperation.Read);
             Throw(Decide(isAllowed, AclResourceType.Topic, pattern, AclOperation.Read));
 
             // "orders.#" also matches "orders".
@@ -156,6 +167,14 @@ internal readonly struct Authorizer(ServiceRequest request)
     // A gateway looks up where to send its copies, and shows the publisher nothing of that.
     private bool FindsLeaders(AclResourceType type, AclOperation operation) =>
         operation == AclOperation.Describe && type == AclResourceType.Topic && request.Caller.Principal.IsRouting;
+
+    private bool AllowsAny(AclResourceType type, AclOperation operation) =>
+        Rules.AllowsAny(User, request.Caller.Host, type, operation)
+        && (request.Caller.ForwardedHost is not { } host || Rules.AllowsAny(User, host, type, operation));
+
+    private bool AllowsPrefix(AclResourceType type, string prefix, AclOperation operation) =>
+        Rules.AllowsPrefix(User, request.Caller.Host, type, prefix, operation)
+        && (request.Caller.ForwardedHost is not { } host || Rules.AllowsPrefix(User, host, type, prefix, operation));
 
     private bool AclsAllow(AclResourceType type, string name, AclOperation operation) =>
         Rules.Allows(User, request.Caller.Host, type, name, operation)

@@ -104,6 +104,10 @@ internal sealed partial class BrokerConnection
         where TRequest : IRequest<TRequest> => Handshake.Apis.Any(static range =>
             range.Api == TRequest.Api && range.VersionMin <= TRequest.Version && TRequest.Version <= range.VersionMax);
 
+    // Channels bound their own requests, and must not wait for the polls of idle subscribers.
+    private static bool NeedsWindow(ApiKey api) =>
+        api is not (ApiKey.Produce or ApiKey.PublishToChannels or ApiKey.UpdateSubscriber or ApiKey.PollSubscriber);
+
     private ClusterLogException? CheckRoom() => _waiting.Count < RequestsWaitingMax
         ? null
         : new ClusterLogException(
@@ -201,7 +205,8 @@ internal sealed partial class BrokerConnection
         {
             // Without a handshake only the handshake itself is in the queue.
             // Producers apply the window per partition (IsWindowFull): here a batch would wait behind those of a held partition.
-            if (!_waiting.TryPeek(out request!) || (_inFlight.Count >= _options.RequestsInFlightMax && request.Api != ApiKey.Produce))
+            if (!_waiting.TryPeek(out request!)
+                || (_inFlight.Count >= _options.RequestsInFlightMax && NeedsWindow(request.Api)))
             {
                 (request, correlationId) = (null!, 0);
                 return false;

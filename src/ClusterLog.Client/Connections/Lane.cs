@@ -20,4 +20,7 @@ internal enum Lane
 
     /// <summary>For large records, which wait for the broker's memory. Other partitions must not wait too.</summary>
     LargeProduce,
+
+    /// <summary>For channels. Each subscriber keeps a poll open, which would fill another lane's window.</summary>
+    Channels,
 }

@@ -25,6 +25,7 @@ public sealed partial class ClusterLogClient : IClusterLogClient
         _requester = new Requester(_access);
         _logWatcher = new(_access);
         Admin = new Admin(_access);
+        Channels = new ChannelClient(_access);
     }
 
     /// <summary>The client's options.</summary>
@@ -32,6 +33,9 @@ public sealed partial class ClusterLogClient : IClusterLogClient
 
     /// <summary>The admin API, for managing topics and inspecting the cluster.</summary>
     public Admin Admin { get; }
+
+    /// <summary>Publishes and subscribes to broadcast messages that are not stored.</summary>
+    public ChannelClient Channels { get; }
 
     internal ClusterAccess Access => _access;
 

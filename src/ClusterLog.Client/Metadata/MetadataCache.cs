@@ -138,6 +138,9 @@ internal sealed partial class MetadataCache : IAsyncDisposable
         _watch.Follow(topic);
     }
 
+    /// <summary>Has changes of the brokers reported to <see cref="Changed"/>, even if no topic is in use.</summary>
+    public void WatchBrokers() => _watch.Follow(topic: null);
+
     /// <summary>Stops asking about a deleted topic, until it is watched again.</summary>
     public void Unwatch(string topic)
     {

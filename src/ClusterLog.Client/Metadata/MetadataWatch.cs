@@ -53,7 +53,7 @@ internal sealed class MetadataWatch : IAsyncDisposable
     public BrokerAddress? Broker => _last;
 
     /// <summary>Somebody uses a topic, of which changes are to be told from now on.</summary>
-    public void Follow(string topic)
+    public void Follow(string? topic)
     {
         // With one place for requests there is none for one that waits.
         if (_options.RequestsInFlightMax == 1)
@@ -73,7 +73,7 @@ internal sealed class MetadataWatch : IAsyncDisposable
             }
         }
 
-        if (!_followed.Contains(topic))
+        if (topic is not null && !_followed.Contains(topic))
         {
             EndWait();
         }

@@ -55,7 +55,8 @@ internal sealed class AclHandler(ClientServices services)
     private AclBinding[] Find(KafkaCall call, AclBinding filter)
     {
         var acls = _security.ListAcls(call)
-            .Where(static acl => acl.ResourceType is not (AclResourceType.Subscription or AclResourceType.Subject));
+            .Where(static acl => acl.ResourceType
+                is not (AclResourceType.Subscription or AclResourceType.Subject or AclResourceType.Channel));
         var isKnown = Enum.IsDefined(filter.Pattern) && Enum.IsDefined(filter.Permission);
         return isKnown && filter is { Type: > 0, Operation: > 0 }
             ? [.. acls.Select(AclBinding.Of).Where(filter.Matches)]

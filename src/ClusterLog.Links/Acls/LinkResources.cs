@@ -61,6 +61,7 @@ internal sealed class LinkResources
                 Foreign = NamesOf(_subscriptionsByIsCopied[false].Where(IsForeign)),
             },
             [AclResourceType.Subject] = SortSubjects(),
+            [AclResourceType.Channel] = new(Everything, []) { Reserved = Reserve(AclResourceType.Channel) },
             [AclResourceType.Group] = SortGroups(Reserve(AclResourceType.Group)),
             [AclResourceType.TransactionalId] = new(Everything, [])
             {

@@ -1,8 +1,8 @@
 namespace ClusterLog.Protocol.Security;
 
 /// <summary>
-/// The type of resource that an ACL protects. The numeric values match Kafka's, except for subscriptions and subjects,
-/// which Kafka does not have.
+/// The type of resource that an ACL protects. The numeric values match Kafka's, except for subscriptions, subjects
+/// and channels, which Kafka does not have.
 /// </summary>
 public enum AclResourceType : byte
 {
@@ -23,4 +23,7 @@ public enum AclResourceType : byte
 
     /// <summary>A subject of the schema registry.</summary>
     Subject = 101,
+
+    /// <summary>A channel.</summary>
+    Channel = 102,
 }

@@ -48,6 +48,7 @@ internal static class ApiSetup
         GroupRoutes.Map(api);
         ClusterRoutes.Map(api);
         ConnectionRoutes.Map(api);
+        ChannelRoutes.Map(api);
         SecurityRoutes.Map(api);
         TenantRoutes.Map(api);
         LinkRoutes.Map(api);

@@ -73,7 +73,7 @@ internal sealed record NewRecord(
         : TimeParser.TryParseAbsolute(text, out var time) ? time
         : throw new ArgumentException($"{name} must be {ExpectedTime}.");
 
-    private static string? TextOf(JsonElement json, string path)
+    public static string? TextOf(JsonElement json, string path)
     {
         try
         {

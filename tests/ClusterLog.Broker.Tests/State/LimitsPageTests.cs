@@ -13,6 +13,7 @@ using ClusterLog.Broker.State.Retention;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Protocol.Channels;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Schemas;
 using ClusterLog.Testing;
@@ -82,6 +83,11 @@ public sealed class LimitsPageTests
         ["Key or value to decode, or JSON to encode"] = Protocol.ProtocolLimits.FrameBytesMax,
         ["Result of decoding or encoding"] = Protocol.ProtocolLimits.LargeRecordBytesMax,
         ["Permanently deleted ids that are remembered"] = SchemaStoreLimits.RetiredMax,
+        ["Name of a channel, or a pattern"] = ChannelLimits.NameBytesMax,
+        ["Message of a channel"] = ChannelLimits.MessageBytesMax,
+        ["Messages that wait for one subscriber, per broker"] = ChannelLimits.SubscriberBacklogBytesMax,
+        ["Messages that wait for all subscribers, per broker"] = ChannelLimits.BacklogBytesMax,
+        ["Subscriptions to channels"] = ChannelLimits.SubscriptionBytesMax,
         ["Links"] = LinkLimits.LinksMax,
         ["Topics of one link, including promoted ones"] = LinkLimits.MirrorsMax,
         ["Definitions of all links"] = LinkLimits.DefinitionCharsMax,

@@ -31,6 +31,7 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
     [
         "All Topic b-shop+", "All Subscription b-shop+", "All Group b-shop+", "All TransactionalId b-shop+",
         "All Topic sns.b-shop", "All Topic sns.b-shop-link", "All Topic sns.b-shop-hooks", "All Subject b-shop+",
+        "All Channel b-shop+",
     ];
 
     /// <summary>Has id 1. It is version 1 of the subject <see cref="Own"/>, and of a canary subject.</summary>
@@ -70,6 +71,7 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
         await Admin.CreateSubscriptionAsync("b-shop-all", "canary-topic,canary-queue", null, Token);
         await Admin.Schemas.RegisterAsync("a-canary-subject", Schema, cancellationToken: Token);
         await Admin.Schemas.RegisterAsync(Own, Schema, cancellationToken: Token);
+        await client.Channels.SubscribeAsync([Own, "canary-channel"], ["canary-*", "*canary"], Token);
         foreach (var id in new[] { Own, "canary-transaction" })
         {
             await using var transactional = client.CreateTransactionalProducer(id);

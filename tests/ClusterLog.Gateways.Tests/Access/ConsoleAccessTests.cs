@@ -35,6 +35,7 @@ public sealed partial class ConsoleAccessTests(AccessCluster cluster) : IClassFi
         Of("/dead-letters/letter?name=$-work&record=0-0",
             "Describe Subscription b-shop-work, Read Topic b-shop-work.dead")
             .WithDeadLetter(),
+        Of("/channels", "Describe Channel b-shop") with { Lists = "b-shop" },
         Of("/transactions", "Describe TransactionalId b-shop") with { Lists = "b-shop" },
         Of("/exchanges", "Describe Topic b-shop-x") with { Lists = "b-shop" },
         Of("/exchanges/view?name=$-x", "Describe Topic b-shop-x") with { NotFound = "UnknownTopic" },

@@ -133,6 +133,8 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
         Of("listTopicConnections", "GET topics/$/connections", "Describe Topic b-shop"),
         Of("listSubscriptionConnections", "GET subscriptions/$/connections", "Describe Subscription b-shop"),
         Of("closeConnection", "DELETE connections/$", Alter, "404"),
+        Of("listChannels", "GET channels", "Describe Channel b-shop") with { Lists = "b-shop" },
+        Of("publishToChannel", "POST channels/publish {'channel':'$','value':'x'}", "Write Channel b-shop"),
         List("listTenants", "tenants", Describe),
         Of("createTenant", "POST tenants {'name':'new'}", Alter),
         Route("describeTenant", "GET tenants/$", Describe),

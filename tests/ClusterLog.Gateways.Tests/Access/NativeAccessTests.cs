@@ -4,6 +4,7 @@ using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Channels;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Sasl;
 using ClusterLog.Protocol.Schemas;
@@ -125,6 +126,26 @@ public sealed class NativeAccessTests(AccessCluster cluster) : IClassFixture<Acc
         Of(n => new ListConnectionsRequest(default, "", n, "", 0), "Describe Topic b-shop", variant: "topic"),
         Of(n => new ListConnectionsRequest(default, "", "", n, 0), "Describe Subscription b-shop", variant: "queue"),
         Of(n => new CloseConnectionRequest(n, ""), Alter, UnknownConnection),
+        Of(n => new PublishToChannelsRequest([new(ChannelKey.Of(ChannelKind.Channel, n), default)]),
+            "Write Channel b-shop", inner: reply => reply.Body<PublishToChannelsResponse>().Results[0].Error),
+        Of(_ => new UpdateSubscriberRequest(1, SubscriberAction.Open, []), "Read Channel b-shop") with
+        {
+            IsForAnyTenant = true,
+        },
+        Of(n => new UpdateSubscriberRequest(1, SubscriberAction.Subscribe, [ChannelKey.Of(ChannelKind.Channel, n)]),
+            "Read Channel b-shop", SubscriberDropped, "channel"),
+        Of(n => new UpdateSubscriberRequest(1, SubscriberAction.Subscribe, [PatternOf(n)]),
+            "Read Channel b-shop+", SubscriberDropped, "pattern"),
+        Of(_ => new PollSubscriberRequest(1, 0), "", SubscriberDropped) with
+        {
+            OpenBecause = "It reads a subscriber of its own connection, whose subscriptions were authorized.",
+        },
+        Of(_ => new ListChannelsRequest(default, "*"u8.ToArray(), default, []), "Describe Channel b-shop") with
+        {
+            Lists = "b-shop",
+        },
+        Of(n => new ListChannelsRequest(default, default, default, [ChannelKey.Of(ChannelKind.Channel, n)]),
+            "Describe Channel b-shop", variant: "count"),
         Of(_ => new DescribeSettingsRequest(), "DescribeConfigs Cluster *"),
         Of(_ => new DescribeTieringRequest(), Describe),
         Of(n => new AlterSecurityRequest(SecurityChange.NewId(), new(SecurityAction.DeleteUser, $"{n}-user"), 0),
@@ -217,6 +238,8 @@ public sealed class NativeAccessTests(AccessCluster cluster) : IClassFixture<Acc
 
     private static CatalogChange Put(string topic) =>
         CatalogChange.Put(new(new("k", AclResourceType.Topic, topic, "n"), default));
+
+    private static ChannelKey PatternOf(string prefix) => ChannelKey.Of(ChannelKind.Pattern, prefix + "*");
 
     private static ErrorCode FetchError(RawReply reply) => reply.Body<FetchResponse>().Partitions[0].Error;
 

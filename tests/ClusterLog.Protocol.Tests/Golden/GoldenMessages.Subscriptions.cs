@@ -1,4 +1,5 @@
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Channels;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 
@@ -106,6 +107,18 @@ internal static partial class GoldenMessages
             8)),
         new GoldenRequest<CloseConnectionRequest>("CloseConnectionRequest", 176, new("1-a-8", "r")),
         Response(ApiKey.CloseConnection, 176, new CloseConnectionResponse()),
+        new GoldenRequest<PublishToChannelsRequest>(
+            "PublishToChannelsRequest", 234, new([new(ChannelKey.Of(ChannelKind.Shard, "c"), "v"u8.ToArray())])),
+        Response(ApiKey.PublishToChannels, 234, new PublishToChannelsResponse([new(2, ErrorCode.None, "")])),
+        new GoldenRequest<UpdateSubscriberRequest>(
+            "UpdateSubscriberRequest", 235, new(7, SubscriberAction.Subscribe, [ChannelKey.Of(default, "c")])),
+        Response(ApiKey.UpdateSubscriber, 235, new UpdateSubscriberResponse()),
+        new GoldenRequest<PollSubscriberRequest>("PollSubscriberRequest", 236, new(7, 100)),
+        Response(ApiKey.PollSubscriber, 236, new PollSubscriberResponse(
+            [new(ChannelKey.Of(ChannelKind.Pattern, "*"), "c"u8.ToArray(), "v"u8.ToArray())])),
+        new GoldenRequest<ListChannelsRequest>(
+            "ListChannelsRequest", 237, new(ChannelKind.Pattern, "*"u8.ToArray(), "c"u8.ToArray(), [])),
+        Response(ApiKey.ListChannels, 237, new ListChannelsResponse([new(ChannelKey.Of(default, "c"), 3)])),
         new GoldenRequest<DescribeEncryptionRequest>("DescribeEncryptionRequest", 130, new()),
         Response(ApiKey.DescribeEncryption, 130, new DescribeEncryptionResponse(
             "k", [1], [new("d", EncryptionState.OldKey)], [new("t", 9, [1], 2, [0], 3, 4, 5, true)], false)),

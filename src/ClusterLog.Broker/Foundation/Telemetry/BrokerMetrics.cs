@@ -76,6 +76,7 @@ internal sealed partial class BrokerMetrics : IDisposable
         Kinesis = new KinesisMetrics(_meter, Prefix);
         Backups = new BackupGauges(_meter, Prefix);
         Links = new LinkMetrics(_meter, Prefix);
+        Channels = new ChannelMetrics(_meter, Prefix);
         Tiering = new TieringCounters(Counter);
         _produceWaits = Counter("produce.waits", "{wait}", "Connection waits caused by a full produce window.");
         _auditDropped = Counter("audit.dropped", "{event}", "Audit events not written to the audit topic, by category.");
@@ -97,6 +98,8 @@ internal sealed partial class BrokerMetrics : IDisposable
     public BackupGauges Backups { get; }
 
     public LinkMetrics Links { get; }
+
+    public ChannelMetrics Channels { get; }
 
     /// <summary>The tag that a broker's meter carries.</summary>
     public static KeyValuePair<string, object?> MeterTag(int brokerId) => new("clusterlog.broker", brokerId);

@@ -15,6 +15,7 @@ internal sealed class AclOptions
     private readonly Option<string[]> _groups = Names("group");
     private readonly Option<string[]> _subscriptions = Names("subscription");
     private readonly Option<string[]> _subjects = Names("subject");
+    private readonly Option<string[]> _channels = Names("channel");
     private readonly Option<string[]> _transactionalIds =
         new("--transactional-id") { Description = "A transactional id, 'PREFIX*' or '*'. Repeatable", HelpName = "ID" };
 
@@ -34,6 +35,7 @@ internal sealed class AclOptions
         Array.ForEach<Option>([_topics, _groups, _subscriptions, _transactionalIds, _cluster, _operations, _producer, _consumer, _worker, _deny, _host], command.Add);
         command.Add(_virtualHost);
         command.Add(_subjects);
+        command.Add(_channels);
     }
 
     /// <summary>Reads the rules, with stored names in place of the given names of queues.</summary>
@@ -69,12 +71,13 @@ internal sealed class AclOptions
             .. Rules(parse, AclResourceType.Subscription, subscriptions, reads: worker),
             .. Rules(parse, AclResourceType.TransactionalId, parse.GetValue(_transactionalIds) ?? [], writes: producer),
             .. Rules(parse, AclResourceType.Subject, parse.GetValue(_subjects) ?? [], consumer || worker, producer),
+            .. Rules(parse, AclResourceType.Channel, parse.GetValue(_channels) ?? []),
             .. Rules(parse, AclResourceType.Cluster, parse.GetValue(_cluster) ? [SecurityNames.Any] : []),
         ];
         return acls.Length > 0
             ? acls
             : throw new UsageException(
-                "Give --topic, --group, --subscription, --subject, --transactional-id or --cluster.");
+                "Give --topic, --group, --subscription, --subject, --channel, --transactional-id or --cluster.");
     }
 
     private IEnumerable<AclEntry> Rules(ParseResult parse, AclResourceType type, string[] names, bool reads = false, bool writes = false)

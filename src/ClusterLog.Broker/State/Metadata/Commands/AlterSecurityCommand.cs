@@ -16,6 +16,8 @@ internal sealed partial record AlterSecurityCommand(long ChangeId, SecurityChang
 
     public override (int Level, string What) NeededByValues() => this switch
     {
+        _ when Change.Acls.Any(static acl => acl.ResourceType == AclResourceType.Channel) =>
+            (FeatureLevel.Streams, "an ACL on channels"),
         _ when Change.Acls.Any(static acl => acl.ResourceType == AclResourceType.Subject) =>
             (FeatureLevel.Schemas, "an ACL on schema subjects"),
         { TenantAdministrator: not null } => FeatureGate.Tenants,
