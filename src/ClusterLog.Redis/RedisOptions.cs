@@ -21,9 +21,6 @@ internal sealed record RedisOptions(long MemoryBytesMax)
     /// </summary>
     public int UnsentBytesMax { get; init; } = 64 << 20;
 
-    /// <summary>Unsent bytes at which a push closes the connection. It is Redis's limit for subscribers.</summary>
-    public int PushBytesMax { get; init; } = 32 << 20;
-
     /// <summary>If a login is required, a connection without one is closed after this time.</summary>
     public TimeSpan LoginTimeout { get; init; } = TimeSpan.FromSeconds(60);
 

@@ -1,5 +1,6 @@
 using System.Net;
 using ClusterLog.Protocol.Tracking;
+using ClusterLog.Redis.Channels;
 using ClusterLog.Redis.Commands;
 using ClusterLog.Redis.Connections;
 using ClusterLog.Redis.Sessions;
@@ -17,6 +18,7 @@ internal static class RedisSetup
     [
         .. ConnectionCommands.All,
         .. ClientCommands.All,
+        .. ChannelCommands.All,
         .. ServerCommands.All,
     ]);
 

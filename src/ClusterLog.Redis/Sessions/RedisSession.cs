@@ -7,7 +7,7 @@ using ClusterLog.Redis.Wire;
 namespace ClusterLog.Redis.Sessions;
 
 /// <summary>
-/// One connection, as its commands see it. They run one at a time. Other threads may call <see cref="Push"/> and
+/// One connection, as its commands see it. They run one at a time. Other threads may push to the outbox, call
 /// <see cref="Close"/>, and read the properties.
 /// </summary>
 internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
@@ -117,23 +117,6 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
 
     /// <summary>Owes the current command's reply. See <see cref="CommandTraits.Deferred"/>.</summary>
     public void Defer(IDeferredReply reply) => Deferred.Add(reply);
-
-    /// <summary>
-    /// Sends an encoded message after the replies of all finished commands, and never inside a reply. It does not
-    /// block. A client that is too far behind is closed instead, and the result is false.
-    /// </summary>
-    public bool Push(ReadOnlySpan<byte> message)
-    {
-        var limit = Gateway.Budget.IsShort ? PartBytesMax : Gateway.Options.PushBytesMax;
-        if (Outbox.Length > limit || CloseReason is not null)
-        {
-            Close($"the subscriber has more than {limit} bytes of unread messages");
-            return false;
-        }
-
-        Outbox.Push(message);
-        return true;
-    }
 
     /// <summary>Moves <see cref="Reply"/> to the outbox, so that later pushes follow it.</summary>
     public void EndReply()

@@ -15,6 +15,7 @@ internal sealed class Outbox(MemoryBudget budget) : IDisposable
     private readonly Lock _gate = new();
     private readonly Pipe _pipe = new(Unbounded);
     private readonly AsyncSignal _sent = new();
+    private readonly AsyncSignal _sentForPushes = new();
 
     /// <summary>Pushes that arrived while a reply was sent in parts.</summary>
     private readonly RespWriter _held = new();
@@ -90,6 +91,15 @@ internal sealed class Outbox(MemoryBudget budget) : IDisposable
         }
     }
 
+    /// <summary>As <see cref="DrainAsync"/>, for the one loop that pushes. Held pushes count too.</summary>
+    public async ValueTask WaitForRoomAsync(long bytes, CancellationToken cancellationToken)
+    {
+        while (Length > bytes)
+        {
+            await _sentForPushes.WaitAsync(cancellationToken);
+        }
+    }
+
     /// <summary>Ends <see cref="RunAsync"/> once everything is sent. Later additions are dropped.</summary>
     public void Complete()
     {
@@ -119,6 +129,7 @@ internal sealed class Outbox(MemoryBudget budget) : IDisposable
             Count(-length);
             Interlocked.Add(ref _sentBytes, length);
             _sent.Set();
+            _sentForPushes.Set();
         }
     }
 
