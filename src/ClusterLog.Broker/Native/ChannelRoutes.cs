@@ -20,7 +20,7 @@ internal static class ChannelRoutes
             return Task.CompletedTask;
         }),
         ApiRoute.Async<PollSubscriberRequest>(async (request, body) => request.Succeed(new PollSubscriberResponse(
-            await channels.PollAsync(request, body.Subscriber, TimeSpan.FromMilliseconds(body.MaxWaitMs))))),
+            await channels.PollAsync(request, body.Subscriber, body.MaxWaitMs)))),
         ApiRoute.Pooled<ListChannelsRequest>((request, body) => request.Succeed(new ListChannelsResponse(
             body.Keys.Count > 0
                 ? channels.Count(request, Bounded(body.Keys))

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterLog.Cli.Tests.Backups;
+using ClusterLog.Cli.Tests.Support;
 
 namespace ClusterLog.Cli.Tests.Commands;
 
@@ -23,5 +24,11 @@ public sealed class ChannelCommandTests : BackupTestBase
         Assert.Equal("hello\n", await text);
         Assert.Equal(
             """{"channel":"news.a","pattern":"news.*","value":"hello"}""", JsonNode.Parse(await json)!.ToJsonString());
+    }
+
+    private async Task<string> RunAsync(string line, int exitCode = ExitCode.Success)
+    {
+        var (output, error) = await ClusterCli.RunAsync(Cluster, line, exitCode, Token);
+        return exitCode == ExitCode.Success ? output : error;
     }
 }

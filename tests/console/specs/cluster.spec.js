@@ -2,7 +2,7 @@ import { confirmByName, expect, openSection, row, screenshot, submit, test } fro
 
 const PAGES = {
   b: 'Brokers', p: 'Partitions', t: 'Topics', g: /groups/i, q: 'Queues', d: 'Dead letters',
-  c: 'Connections',
+  c: 'Connections', w: 'Channels',
   x: 'Transactions', u: 'Users', a: 'ACLs', s: 'Quotas', n: 'Tenants', l: 'Audit log', o: 'Overview',
 };
 

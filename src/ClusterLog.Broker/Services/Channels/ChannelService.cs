@@ -13,6 +13,8 @@ namespace ClusterLog.Broker.Services.Channels;
 /// <summary>Publishes to channels, and serves their subscribers. One for each broker.</summary>
 internal sealed class ChannelService
 {
+    private const int WaitMsMax = 60_000;
+
     private static readonly Comparer<ReadOnlyMemory<byte>> ByBytes =
         Comparer<ReadOnlyMemory<byte>>.Create(static (left, right) => left.Span.SequenceCompareTo(right.Span));
 
@@ -69,13 +71,13 @@ internal sealed class ChannelService
     public void Close(ServiceRequest request, long id) => _hub.Close(request.Caller, id);
 
     /// <exception cref="BrokerException">SubscriberDropped, or AccessDenied, which also ends it.</exception>
-    public async Task<IReadOnlyList<ChannelDelivery>> PollAsync(ServiceRequest request, long id, TimeSpan waitMax)
+    public async Task<IReadOnlyList<ChannelDelivery>> PollAsync(ServiceRequest request, long id, int waitMs)
     {
         var subscriber = _hub.Find(request.Caller, id);
         if (_hub.WaitAsync(subscriber) is { IsCompleted: false } news)
         {
             request.Shelve();
-            await request.WaitForNewsAsync(news, waitMax);
+            await request.WaitForNewsAsync(news, TimeSpan.FromMilliseconds(Math.Clamp(waitMs, 0, WaitMsMax)));
         }
 
         if (request.Access.Mode == AuthorizationMode.Enforce

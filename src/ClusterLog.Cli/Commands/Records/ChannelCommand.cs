@@ -57,7 +57,7 @@ internal static class ChannelCommand
             Description = "Also the channels that match a glob with *, ? or [a-z]. Repeatable",
             HelpName = "GLOB",
         };
-        var count = Options.Long("--max", "Stop after N messages", min: 1);
+        var count = Options.Long("--max", "Stop after N messages", min: 1).WithAlias("--limit");
         var subscribe = new CliCommand(
             "subscribe",
             "Print the messages that are published from now on",
