@@ -1,9 +1,14 @@
 using System.Net;
+using ClusterLog.Gateways.Jobs;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.Redis.Channels;
 using ClusterLog.Redis.Commands;
 using ClusterLog.Redis.Connections;
+using ClusterLog.Redis.Groups;
+using ClusterLog.Redis.Keys;
 using ClusterLog.Redis.Sessions;
+using ClusterLog.Redis.Streams;
+using ClusterLog.Redis.Transactions;
 using ClusterLog.Redis.Wire;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
@@ -20,12 +25,18 @@ internal static class RedisSetup
         .. ClientCommands.All,
         .. ChannelCommands.All,
         .. ServerCommands.All,
+        .. StreamCommands.All,
+        .. GroupCommands.All,
+        .. KeyCommands.All,
+        .. TransactionCommands.All,
     ]);
 
     public static void AddServices(IServiceCollection services, RedisOptions options) => services
         .AddSingleton(options)
         .AddSingleton(new MemoryBudget(options.MemoryBytesMax))
         .AddSingleton(Commands)
+        .AddSingleton<IdCache>()
+        .AddSingleton<IBackgroundJob, ExpiryJob>()
         .AddSingleton<RedisGateway>();
 
     /// <summary>Serves connections. TLS and the connection limit are already applied.</summary>

@@ -41,7 +41,7 @@ internal static class QueueCollector
     public static async Task<IReadOnlyDictionary<string, QueueName>> CollectNamesAsync(
         CatalogAdmin catalog, CancellationToken cancellationToken)
     {
-        string[] kinds = [QueueNameEntry.Kind, QueueNameEntry.SqsKind, BindingKind];
+        string[] kinds = [QueueNameEntry.Kind, QueueNameEntry.SqsKind, QueueNameEntry.StreamKind, BindingKind];
         var names = new Dictionary<string, QueueName>(StringComparer.Ordinal);
         foreach (var entries in await ListAsync(catalog, kinds, cancellationToken).ConfigureAwait(false))
         {
@@ -75,7 +75,7 @@ internal static class QueueCollector
     // Version 0.2.0 kept the given name of an AMQP queue only in its bindings.
     private static QueueName? NameIn(CatalogEntry entry) => entry.Key.Kind switch
     {
-        QueueNameEntry.Kind or QueueNameEntry.SqsKind => QueueNameEntry.Read(entry),
+        QueueNameEntry.Kind or QueueNameEntry.SqsKind or QueueNameEntry.StreamKind => QueueNameEntry.Read(entry),
         BindingKind when RouteDefinition.Of(entry) is BindingDefinition { ToExchange: false } binding
             && binding.DestinationResource == entry.OwnerSubscription => new(binding.Destination, binding.VirtualHost),
         _ => null,

@@ -9,7 +9,7 @@ namespace ClusterLog.Client.Producing;
 /// Collects one partition's records into batches: one that is open, and those that wait to be sent. Step 2 of a
 /// record's way. Any thread appends; the partition's sender takes.
 /// </summary>
-internal sealed class BatchAccumulator
+internal sealed partial class BatchAccumulator
 {
     // Bytes are taken from the budget in pieces, so that most records do not touch it.
     private const int ReserveBytesMin = 64;
@@ -256,14 +256,7 @@ internal sealed class BatchAccumulator
             }
 
             mustWake = _open is null;
-            if (_open is null)
-            {
-                var expectedBytes = Math.Max(needed, Math.Max(reserveBytes, _lastBatchBytes));
-                _open = _spares.TryPop(out var spare) ? spare : new ProducerBatch(_time);
-                _open.Open((int)Math.Min(_batchBytesMax, expectedBytes), now);
-                _unsettled.Add(_open);
-            }
-
+            _open ??= OpenLocked(Math.Max(needed, reserveBytes), now);
             _open.ReservedBytes += missing;
             _heldBytes += missing;
         }
@@ -282,6 +275,14 @@ internal sealed class BatchAccumulator
         var hadLingered = _hasLingered;
         _hasLingered = now >= open.OpenedAt + _lingerTicks;
         return _hasLingered && !hadLingered;
+    }
+
+    private ProducerBatch OpenLocked(long expectedBytes, long now)
+    {
+        var batch = _spares.TryPop(out var spare) ? spare : new ProducerBatch(_time);
+        batch.Open((int)Math.Min(_batchBytesMax, Math.Max(expectedBytes, _lastBatchBytes)), now);
+        _unsettled.Add(batch);
+        return batch;
     }
 
     private void CloseLocked()

@@ -3,6 +3,7 @@ using ClusterLog.Client.Producing;
 using ClusterLog.Client.Records;
 using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Text;
 using WireHeader = ClusterLog.Protocol.Batches.RecordHeader;
 
@@ -188,14 +189,20 @@ public sealed partial class Producer
         return queue;
     }
 
-    private TopicProducer? TryAddTopic(WaitingRecord waiting)
-    {
-        if (_lookups.Poll(waiting, asksBroker: false, _stopping.Token) is not { } found)
-        {
-            return null;
-        }
+    private TopicProducer? TryAddTopic(WaitingRecord waiting) =>
+        _lookups.Poll(waiting, asksBroker: false, _stopping.Token) is { } found ? AddTopic(found) : null;
 
-        var (name, count) = (waiting.Record.Topic, found.Partitions.Count);
+    private TopicProducer AddTopic(MetadataTopic found)
+    {
+        lock (_topics)
+        {
+            return FindTopic(found.Name) ?? (_topics[found.Name] = CreateTopic(found));
+        }
+    }
+
+    private TopicProducer CreateTopic(MetadataTopic found)
+    {
+        var count = found.Partitions.Count;
         var sticky = new StickyPartition(_access.Backoff.Choose(count), _access.Time);
         var topic = new TopicProducer(
             found, _identities, sticky, _access.Metadata, Options.Partitioner, (partition, binding, onBatchClosed) =>
@@ -210,9 +217,6 @@ public sealed partial class Producer
             });
 
         topic.RecordBytesMax = found.RecordBytesMax;
-
-        // Only the loop of the line adds topics, so nobody else has added this one meanwhile.
-        _topics[name] = topic;
         return topic;
     }
 

@@ -12,6 +12,14 @@ internal sealed class ClientLease(ClusterLogClient client, Lazy<Producer> produc
     /// <summary>The caller's shared producer, which reports backpressure instead of waiting. Do not dispose it.</summary>
     public Producer Producer => producer.Value;
 
+    /// <summary>
+    /// As <see cref="Producer"/>, for <c>ProduceBatchAsync</c> only. It reports record ids, and waits for quotas.
+    /// </summary>
+    public Producer IdProducer => LazyIdProducer!.Value;
+
+    /// <summary>Null in <see cref="Routing"/>.</summary>
+    public Lazy<Producer>? LazyIdProducer { private get; init; }
+
     /// <summary>The user name, or <c>ANONYMOUS</c>.</summary>
     public string User => caller.Session.User;
 

@@ -45,6 +45,7 @@ internal sealed class ClientPool(GatewayOptions options, ILocalBroker broker, Se
         await (evicted?.CloseAsync() ?? Task.CompletedTask);
         return new(entry.Client, entry.Producer, caller, () => Release(entry), entry.Ended.Token)
         {
+            LazyIdProducer = entry.IdProducer,
             OpenRouting = () => OpenRouting(caller, entry),
         };
     }
@@ -158,6 +159,18 @@ internal sealed class ClientPool(GatewayOptions options, ILocalBroker broker, Se
             ReportsAtOnce = Backpressure.Is,
         }));
 
+        public Lazy<Producer> IdProducer { get; } = new(() => Client.CreateProducer(new()
+        {
+            Name = Options.Producer.Name,
+            Linger = TimeSpan.Zero,
+            BatchBytesMax = 1 << 20,
+            RecordBytesMax = ProtocolLimits.LargeRecordBytesMax,
+            DeliveryTimeout = Client.Options.RequestTimeout,
+            RequestsInFlightPerPartitionMax = 1,
+            ReportIds = true,
+            ReportsAtOnce = static code => code is ErrorCode.QueueFull or ErrorCode.StorageFull,
+        }));
+
         public Entry? Routing { get; set; }
 
         public int InvalidSweeps { get; set; }
@@ -172,6 +185,7 @@ internal sealed class ClientPool(GatewayOptions options, ILocalBroker broker, Se
             await Ended.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await Client.DisposeAsync();
             await (Producer.IsValueCreated ? Producer.Value.DisposeAsync() : default);
+            await (IdProducer.IsValueCreated ? IdProducer.Value.DisposeAsync() : default);
             await (Routing?.CloseAsync() ?? Task.CompletedTask);
         }
     }

@@ -92,6 +92,12 @@ internal interface ILocalBroker
     /// <summary>For the metrics.</summary>
     void AddKinesisSubscriptions(int change);
 
+    /// <summary>For the metrics. The name must come from a fixed set.</summary>
+    void CountRedisCommands(string command, int count);
+
+    /// <inheritdoc cref="CountRedisCommands"/>
+    void CountRedisError(string prefix);
+
     /// <summary>Whether the topic exists and checks keys or values against the schema registry.</summary>
     bool ValidatesSchemas(string topic);
 

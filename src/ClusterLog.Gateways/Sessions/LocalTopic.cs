@@ -7,6 +7,11 @@ internal sealed record LocalTopic(string Name, Guid Id, int Partitions, int Reco
     /// <summary>Whether its cleanup policy applies retention.time.</summary>
     public bool AppliesRetention { get; init; }
 
+    public int Replicas { get; init; }
+
+    /// <summary>The subscriptions that name it, without those to a pattern.</summary>
+    public IEnumerable<string> Subscriptions { get; init; } = [];
+
     /// <summary>Null if records are not deleted by age.</summary>
     public long? RetentionMs { get; init; }
 }

@@ -17,6 +17,17 @@ internal static class QueueNameEntry
     /// <summary>An SQS queue's definition has its name in the same field, so it needs no second entry.</summary>
     public const string SqsKind = "sqs.queue";
 
+    /// <summary>Marks a topic that the Redis gateway has created, and keeps its key.</summary>
+    public const string StreamKind = "redis.stream";
+
+    public static CatalogKey StreamKeyOf(string topic) => new(StreamKind, AclResourceType.Topic, topic);
+
+    public static CatalogEntry ForStream(string key)
+    {
+        var (topic, json) = (QueueNames.Of(key), new JsonObject { ["Name"] = key }.ToJsonString());
+        return new(StreamKeyOf(topic), Encoding.UTF8.GetBytes(json)) { OwnerTopic = topic };
+    }
+
     /// <summary>The entries to create with a queue: none if the stored name shows the given name.</summary>
     public static CatalogEntry[] For(QueueName name)
     {
@@ -36,7 +47,9 @@ internal static class QueueNameEntry
             .TakeWhile(entry => entry.Key.Resource.StartsWith(stored, StringComparison.Ordinal))
             .Select(Read)
             .FirstOrDefault(name => name is not null && QueueNames.PrefixOf(name.VirtualHost) == stored)
-        : Read(catalog.Find(KeyOf(Kind, stored))) ?? Read(catalog.Find(KeyOf(SqsKind, stored)));
+        : Read(catalog.Find(KeyOf(Kind, stored)))
+            ?? Read(catalog.Find(KeyOf(SqsKind, stored)))
+            ?? Read(catalog.Find(StreamKeyOf(stored)));
 
     /// <summary>Null for a missing or malformed entry, and for a name that does not belong to the resource.</summary>
     public static QueueName? Read(CatalogEntry? entry)

@@ -12,17 +12,6 @@ internal static class ChannelCommands
 
     private static readonly byte[] Everything = [(byte)'*'];
 
-    private static readonly string[] Help =
-    [
-        "PUBSUB <subcommand> [<arg> ...]. Subcommands are:",
-        "CHANNELS [<pattern>], SHARDCHANNELS [<pattern>]",
-        "    List the channels that have subscribers.",
-        "NUMSUB [<channel> ...], SHARDNUMSUB [<channel> ...]",
-        "    Count the subscribers of each channel, without those of patterns.",
-        "NUMPAT",
-        "    Count the patterns that have subscribers.",
-    ];
-
     public static Command[] All { get; } =
     [
         Publish("publish", ChannelKind.Channel),
@@ -35,11 +24,6 @@ internal static class ChannelCommands
         new("pubsub|numsub", -2, None, static (session, words) => CountAsync(session, words, ChannelKind.Channel)),
         new("pubsub|shardnumsub", -2, None, static (session, words) => CountAsync(session, words, ChannelKind.Shard)),
         new("pubsub|numpat", 2, None, CountPatternsAsync),
-        Command.Immediate("pubsub|help", 2, None, static (session, _) =>
-        {
-            session.Reply.Array(Help.Length);
-            Array.ForEach(Help, line => session.Reply.Simple(line));
-        }),
     ];
 
     private static Command Publish(string name, ChannelKind kind) => Command.Immediate(

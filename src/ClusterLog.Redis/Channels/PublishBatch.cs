@@ -16,7 +16,7 @@ internal sealed class PublishBatch(ChannelClient channels) : IDeferredReply
 
     public static void Defer(RedisSession session, ChannelKey channel, byte[] value)
     {
-        var batch = session.Deferred is [.., PublishBatch last] ? last : new(session.Lease.Client.Channels);
+        var batch = session.Deferred.Last as PublishBatch ?? new(session.Lease.Client.Channels);
         batch._unsent.Enqueue((channel, value));
         session.Defer(batch);
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using ClusterLog.Protocol.Channels;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Redis.Sessions;
 using ClusterLog.Redis.Wire;
@@ -97,7 +98,8 @@ internal static class ServerCommands
             .Where(at => arguments[at].Length <= PatternBytesMax)
             .Select(at => Encoding.UTF8.GetBytes(arguments.Text(at).ToLowerInvariant()));
         var found = Array.FindAll(
-            Settings, setting => patterns.Any(pattern => Glob.IsMatch(pattern, Encoding.UTF8.GetBytes(setting.Name))));
+            Settings,
+            setting => patterns.Any(pattern => ChannelGlob.IsMatch(pattern, Encoding.UTF8.GetBytes(setting.Name))));
         session.Reply.Map(found.Length);
         Array.ForEach(found, setting => session.Reply.Bulk(setting.Name).Bulk(setting.Value));
     }

@@ -1,4 +1,5 @@
 using ClusterLog.Redis.Sessions;
+using ClusterLog.Redis.Transactions;
 using ClusterLog.Redis.Wire;
 
 namespace ClusterLog.Redis.Connections;
@@ -13,31 +14,29 @@ internal sealed class Dispatcher(RedisSession session)
 
     private int _batchBytes;
 
+    /// <summary>The latest commands, which all have this name and are not in the metrics yet.</summary>
+    private (string Name, int Count) _uncounted = ("", 0);
+
+    private Multi? OpenTransaction => session.FindState<Multi>() is { IsOpen: true } multi ? multi : null;
+
     public async ValueTask RunAsync(Arguments arguments)
     {
+        Command? command = null;
         try
         {
-            var command = Admit(arguments);
+            command = Admit(arguments);
             if (session.Login.Lease is null && !command.Has(CommandTraits.BeforeLogin))
             {
                 await session.Login.AnonymouslyAsync(session.Closing);
             }
 
-            if (!command.Has(CommandTraits.Deferred))
-            {
-                await FinishDeferredAsync();
-            }
-
-            if (command.Has(CommandTraits.Blocks))
-            {
-                session.Outbox.Flush();
-            }
-
-            await command.Handler(session, arguments);
+            await (OpenTransaction is { } multi && !command.Has(CommandTraits.NotQueued)
+                ? multi.QueueAsync(command, arguments)
+                : RunNowAsync(command, arguments));
         }
-        catch (Exception error) when (IsReply(error))
+        catch (Exception error) when (session.CanReplyWith(error))
         {
-            await RefuseAsync(error);
+            await RefuseAsync(error, abortsTransaction: command?.Has(CommandTraits.NotQueued) != true);
         }
 
         if (session.Deferred.Count == 0)
@@ -47,46 +46,28 @@ internal sealed class Dispatcher(RedisSession session)
         else if ((_batchBytes += arguments.Size)
             > (session.Gateway.Budget.IsShort ? MemoryBudget.AllowanceBytes : BatchBytesMax))
         {
-            await FinishDeferredAsync();
+            await FlushAsync();
         }
     }
 
     /// <summary>Answers the current command with an error.</summary>
-    public async ValueTask RefuseAsync(Exception error)
+    public async ValueTask RefuseAsync(Exception error, bool abortsTransaction = true)
     {
-        session.Reply.Truncate(0);
-        await FinishDeferredAsync();
-        session.Reply.Error(RedisException.ReplyTo(error)!);
+        if (abortsTransaction)
+        {
+            OpenTransaction?.Abort();
+        }
+
+        await session.Deferred.RefuseAsync(error);
         session.EndReply();
-        session.IsQuitting |= error is RedisException { IsFatal: true };
     }
 
-    /// <summary>Waits for the deferred commands, and sends their replies.</summary>
-    public async ValueTask FinishDeferredAsync()
+    /// <summary>Waits for the deferred commands, and sends all replies.</summary>
+    public async ValueTask FlushAsync()
     {
-        if (session.Deferred.Count == 0)
-        {
-            return;
-        }
-
-        session.Outbox.Flush();
-        session.Deferred.ForEach(static deferred => deferred.Start());
-        foreach (var deferred in session.Deferred)
-        {
-            var start = session.Reply.Length;
-            try
-            {
-                await deferred.WriteAsync(session.Reply);
-            }
-            catch (Exception error) when (IsReply(error))
-            {
-                session.Reply.Truncate(start);
-                session.Reply.Error(RedisException.ReplyTo(error)!);
-            }
-        }
-
+        await session.Deferred.FinishAsync();
         _batchBytes = 0;
-        session.Deferred.Clear();
+        Count("");
         session.EndReply();
         session.Outbox.Flush();
     }
@@ -105,6 +86,7 @@ internal sealed class Dispatcher(RedisSession session)
         }
 
         var command = session.LastCommand = session.Gateway.Commands.Find(arguments);
+        Count(command.Name);
         return !session.IsSubscribedInResp2 || command.Has(CommandTraits.WhileSubscribed)
             ? command
             : throw new RedisException(
@@ -112,5 +94,24 @@ internal sealed class Dispatcher(RedisSession session)
                 + "are allowed in this context");
     }
 
-    private bool IsReply(Exception error) => !session.IsInsideReply && RedisException.ReplyTo(error) is not null;
+    private async ValueTask RunNowAsync(Command command, Arguments arguments)
+    {
+        var waits = command.Has(CommandTraits.Blocks);
+        if (waits || (session.Deferred.Count > 0 && !command.Has(CommandTraits.Deferred)))
+        {
+            await FlushAsync();
+        }
+
+        await command.Handler(session, arguments);
+    }
+
+    private void Count(string name)
+    {
+        if (_uncounted is { Name.Length: > 0 } && _uncounted.Name != name)
+        {
+            session.Gateway.Broker.CountRedisCommands(_uncounted.Name, _uncounted.Count);
+        }
+
+        _uncounted = (name, _uncounted.Name == name ? _uncounted.Count + 1 : 1);
+    }
 }

@@ -84,8 +84,7 @@ internal sealed class RedisConnection(IDuplexPipe transport, RedisSession sessio
             input = await RunCommandsAsync(parser, input);
             _receivedBytes += read.Buffer.Length - input.Length;
             transport.Input.AdvanceTo(input.Start, input.End);
-            await _dispatcher.FinishDeferredAsync();
-            session.Outbox.Flush();
+            await _dispatcher.FlushAsync();
         }
     }
 
@@ -124,8 +123,7 @@ internal sealed class RedisConnection(IDuplexPipe transport, RedisSession sessio
     /// <summary>Commands that each hold a part of the memory could wait for one another, so the wait ends.</summary>
     private async ValueTask WaitForMemoryAsync(CommandParser parser)
     {
-        await _dispatcher.FinishDeferredAsync();
-        session.Outbox.Flush();
+        await _dispatcher.FlushAsync();
         await Task.Delay(MemoryCheckInterval, _gateway.Time, session.Closing);
         if ((_memoryWait += MemoryCheckInterval) >= Options.MemoryTimeout)
         {

@@ -14,9 +14,11 @@ internal sealed class CommandTable
 
     public CommandTable(IReadOnlyList<Command> commands)
     {
-        All = commands;
+        var families = commands.Where(static one => one.Name.Contains('|', StringComparison.Ordinal))
+            .GroupBy(static one => one.Name.Split('|')[0], static one => one.Name.ToUpperInvariant().Replace('|', ' '));
+        All = [.. commands, .. families.Select(static family => Help(family.Key, [.. family]))];
         _lookup = _commands.GetAlternateLookup<ReadOnlySpan<char>>();
-        foreach (var command in commands)
+        foreach (var command in All)
         {
             _commands.TryAdd(command.Name.Split('|')[0], null);
             _commands[command.Name] = command;
@@ -50,6 +52,13 @@ internal sealed class CommandTable
         var fits = arity < 0 ? arguments.Count >= -arity : arguments.Count == arity;
         return fits ? command : throw RedisException.Arity(command.Name);
     }
+
+    private static Command Help(string name, List<string> subcommands) =>
+        Command.Immediate($"{name}|help", 2, CommandTraits.None, (session, _) =>
+        {
+            session.Reply.Array(subcommands.Count);
+            subcommands.ForEach(line => session.Reply.Simple(line));
+        });
 
     private static int Widen(ReadOnlySpan<byte> word, Span<char> name) =>
         word.Length > NameLengthMax ? 0 : Encoding.Latin1.GetChars(word, name);

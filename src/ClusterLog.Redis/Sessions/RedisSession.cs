@@ -21,6 +21,9 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
     private readonly ConcurrentDictionary<Type, IConnectionState> _states = new(concurrencyLevel: 1, capacity: 2);
     private Task _cancelled = Task.CompletedTask;
 
+    /// <summary>Where the current command's part of <see cref="Reply"/> starts.</summary>
+    private int _keptLength;
+
     /// <param name="gateway">What the connections share.</param>
     /// <param name="ends">The socket's addresses.</param>
     /// <param name="uses">The connection's uses in the broker's registry.</param>
@@ -32,7 +35,7 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
         CancellationToken disconnected)
     {
         (Gateway, Ends, Uses, Id) = (gateway, ends, uses, gateway.NextId());
-        (Login, Outbox) = (new(gateway, ends.Peer.Address), new(gateway.Budget));
+        (Login, Outbox, Deferred) = (new(gateway, ends.Peer.Address), new(gateway.Budget), new(this));
         ConnectedAt = ActiveAt = gateway.Time.GetTimestamp();
         _abandoned = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token, disconnected);
         gateway.Sessions[Id] = this;
@@ -61,8 +64,13 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
     /// <summary>Whether a part of the current reply has left, so that an error can no longer replace it.</summary>
     public bool IsInsideReply { get; private set; }
 
-    /// <summary>The replies that are owed, in order.</summary>
-    public List<IDeferredReply> Deferred { get; } = [];
+    public DeferredReplies Deferred { get; }
+
+    /// <summary>Whether EXEC runs the current command, which then must not block.</summary>
+    public bool IsExecuting { get; set; }
+
+    /// <summary>For WAIT.</summary>
+    public string? LastWrittenTopic { get; set; }
 
     /// <summary>The numbers of its subscriptions. With any, a RESP2 connection may send only a few commands.</summary>
     public (int Channels, int Patterns, int Shards) Subscriptions { get; set; }
@@ -123,7 +131,22 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
     {
         Outbox.Add(Reply.Written);
         Reply.Truncate(0);
-        IsInsideReply = false;
+        KeepReply();
+    }
+
+    /// <summary>Ends one command's reply without sending it, so that an error replaces only what follows.</summary>
+    public void KeepReply() => (_keptLength, IsInsideReply) = (Reply.Length, false);
+
+    public void DiscardReply() => Reply.Truncate(_keptLength);
+
+    /// <summary>If not, the error closes the connection.</summary>
+    public bool CanReplyWith(Exception error) => !IsInsideReply && RedisException.ReplyTo(error) is not null;
+
+    public void WriteError(Exception error)
+    {
+        var message = RedisException.ReplyTo(error)!;
+        Reply.Error(message);
+        Gateway.Broker.CountRedisError(message.Split(' ', 2)[0]);
     }
 
     /// <summary>Sends a part of a long reply and waits for the client. A later error closes the connection.</summary>
@@ -136,7 +159,7 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
 
         Outbox.Add(Reply.Written, isPartial: true);
         Reply.Truncate(0);
-        IsInsideReply = true;
+        (_keptLength, IsInsideReply) = (0, true);
         return Outbox.DrainAsync(Gateway.Budget.IsShort ? MemoryBudget.AllowanceBytes : PartBytesMax, Closing);
     }
 

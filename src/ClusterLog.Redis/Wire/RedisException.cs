@@ -13,6 +13,10 @@ internal sealed class RedisException(string message) : Exception(message)
 
     public static RedisException Arity(string command) => new($"ERR wrong number of arguments for '{command}' command");
 
+    public static RedisException Subcommand(Arguments arguments) => new(
+        $"ERR unknown subcommand or wrong number of arguments for '{arguments.Quote(1)}'. "
+        + $"Try {arguments.Quote(0).ToUpperInvariant()} HELP.");
+
     public static RedisException Protocol(string problem) => new($"ERR Protocol error: {problem}") { IsFatal = true };
 
     /// <summary>The text of the reply for an expected failure; null for any other exception.</summary>
@@ -28,7 +32,7 @@ internal sealed class RedisException(string message) : Exception(message)
         ErrorCode.AccessDenied => "NOPERM",
         ErrorCode.AuthenticationRequired => "NOAUTH",
         ErrorCode.AuthenticationFailed => "WRONGPASS",
-        ErrorCode.StorageFull or ErrorCode.QueueFull => "OOM",
+        ErrorCode.StorageFull or ErrorCode.QueueFull or ErrorCode.TooManyPending => "OOM",
         ErrorCode.ReadOnlyMirror => "READONLY",
         _ => "ERR",
     };

@@ -17,6 +17,9 @@ internal sealed class RespWriter(bool isResp3 = false) : IDisposable
 
     public ReadOnlySpan<byte> Written => _buffer.AsSpan(0, Length);
 
+    /// <summary>As <see cref="Written"/>. Valid until the next change.</summary>
+    public ReadOnlyMemory<byte> Memory => _buffer.AsMemory(0, Length);
+
     public RespWriter Ok() => Raw("+OK\r\n"u8);
 
     public RespWriter Simple(string text) => Line('+', text);

@@ -106,6 +106,8 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
         var (config, deletes) = (topic.Config, topic.Config.Cleanup.Has(CleanupPolicy.Delete));
         return new(topic.Name, topic.Id, topic.Partitions.Length, config.RecordBytesMax(Services.Options.Limits))
         {
+            Replicas = topic.ReplicaCount,
+            Subscriptions = topic.Subscriptions.Where(one => one.Topic == name).Select(static one => one.Name),
             AppliesRetention = deletes,
             RetentionMs = deletes && config.RetentionMs != TopicConfig.Unlimited ? config.RetentionMs : null,
         };
@@ -115,6 +117,10 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
         Services.Metrics.Kinesis.CountRequest(action, result);
 
     public void AddKinesisSubscriptions(int change) => Services.Metrics.Kinesis.AddSubscriptions(change);
+
+    public void CountRedisCommands(string command, int count) => Services.Metrics.Redis.Received(command, count);
+
+    public void CountRedisError(string prefix) => Services.Metrics.Redis.Failed(prefix);
 
     public bool ValidatesSchemas(string topic) =>
         Services.Metadata.Snapshot.Topics.TryGetValue(topic, out var found) && found.Config.ValidatesSchemas;

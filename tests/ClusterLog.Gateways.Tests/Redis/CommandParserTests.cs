@@ -69,15 +69,6 @@ public sealed class CommandParserTests
     [Trait("Category", "Sweep")]
     public void Read_AMillionMutatedFrames_CauseErrorsOnly() => Fuzz(1_000_000);
 
-    [Theory]
-    [InlineData("h?llo*", "hallo", true)]
-    [InlineData("*a*a*a*a*a*a*a*a*a*a*a*a*b", "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa", false)]
-    [InlineData("[^a-c][z-x]\\*", "dy*", true)]
-    [InlineData("[^a-c]", "b", false)]
-    [InlineData("[a", "a", true)]
-    public void Glob_FollowsRedis(string pattern, string text, bool matches) =>
-        Assert.Equal(matches, Glob.IsMatch(Encoding.UTF8.GetBytes(pattern), Encoding.UTF8.GetBytes(text)));
-
     /// <summary>Changes, inserts and removes bytes, with a preference for those that the protocol interprets.</summary>
     internal static string Mutate(string frame, Random random)
     {

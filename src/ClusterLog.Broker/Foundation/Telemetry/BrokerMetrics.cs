@@ -74,6 +74,7 @@ internal sealed partial class BrokerMetrics : IDisposable
         _stalls = Counter("stalls", "{stall}", "Operations that took at least StallThreshold, by cause.");
         _stallTime = _meter.CreateCounter<double>(Prefix + "stalled", "s", "Total duration of stalls, by cause.");
         Kinesis = new KinesisMetrics(_meter, Prefix);
+        Redis = new RedisMetrics(_meter, Prefix);
         Backups = new BackupGauges(_meter, Prefix);
         Links = new LinkMetrics(_meter, Prefix);
         Channels = new ChannelMetrics(_meter, Prefix);
@@ -94,6 +95,8 @@ internal sealed partial class BrokerMetrics : IDisposable
     }
 
     public KinesisMetrics Kinesis { get; }
+
+    public RedisMetrics Redis { get; }
 
     public BackupGauges Backups { get; }
 

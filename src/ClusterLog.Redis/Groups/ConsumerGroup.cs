@@ -1,0 +1,112 @@
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Naming;
+using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Tracking;
+using ClusterLog.Redis.Sessions;
+using ClusterLog.Redis.Streams;
+using ClusterLog.Redis.Wire;
+
+namespace ClusterLog.Redis.Groups;
+
+/// <summary>
+/// A group is a subscription. Its name is scoped by the key as a queue's is by a virtual host, so that streams can
+/// have groups of the same name. Any other subscription to the stream's topic is a group under its own name.
+/// </summary>
+internal sealed record ConsumerGroup(RedisSession Session, RedisStream Stream, string Name, string Subscription)
+{
+    public TopicPartition Partition => Stream.Log.Partition;
+
+    public PendingAdmin Pending => Session.Lease.Client.Admin.Pending;
+
+    /// <summary>Returns null if the stream or the group is missing, but only to a caller with the right.</summary>
+    public static async ValueTask<ConsumerGroup?> FindAsync(
+        RedisSession session, StreamKey key, string name, AclOperation operation)
+    {
+        var stream = await session.FindAsync(key);
+        if (stream is not null && SubscriptionOf(session, key, name) is null)
+        {
+            await session.SyncAsync();
+        }
+
+        var subscription = SubscriptionOf(session, key, name);
+        session.Authorize(AclResourceType.Subscription, subscription ?? QueueNames.Of(name, key.Name), operation);
+        return stream is null || subscription is null ? null : new(session, stream, name, subscription);
+    }
+
+    /// <summary>The group that a command's second and third word name. Fails with NOGROUP.</summary>
+    public static async ValueTask<ConsumerGroup> ReadAsync(
+        RedisSession session, Arguments arguments, AclOperation right)
+    {
+        var (key, name) = (StreamKey.Read(session, arguments, 1, right), StreamNames.Read(arguments, 2));
+        return await FindAsync(session, key, name, right)
+            ?? throw new RedisException($"NOGROUP No such key '{key.Name}' or consumer group '{name}'");
+    }
+
+    public static RedisException Missing(StreamKey key, string name) =>
+        new($"NOGROUP No such consumer group '{name}' for key name '{key.Name}'");
+
+    /// <summary>The groups that the caller may describe, by name.</summary>
+    public static async Task<List<ConsumerGroup>> ListAsync(RedisSession session, RedisStream stream)
+    {
+        await session.SyncAsync();
+        var broker = session.Gateway.Broker;
+        var groups =
+            from subscription in broker.DescribeTopic(stream.Key.Topic)?.Subscriptions ?? []
+            where session.MayDescribe(AclResourceType.Subscription, subscription)
+            let given = QueueNames.Parse(subscription) ?? QueueNameEntry.Find(broker.Catalog, subscription)
+            select new ConsumerGroup(session, stream, given?.Name ?? subscription, subscription);
+        return [.. groups.OrderBy(static group => group.Name, StringComparer.Ordinal)];
+    }
+
+    public NamedConsumer Consumer(string name)
+    {
+        Session.Uses?.Record(ResourceUse.Receiver(Stream.Key.Topic, Subscription));
+        return Session.Lease.Client.GetNamedConsumer(Subscription, name);
+    }
+
+    public Task<PendingSummary> DescribeAsync() =>
+        Pending.DescribePartitionAsync(Subscription, Partition, Session.Closing);
+
+    /// <summary>The position at which the group has received all entries up to an id.</summary>
+    public async Task<Offset> FindStartAsync(RecordId after) =>
+        new(after == RecordId.Min ? 0 : await Stream.Log.FindOffsetAsync(after.Next(), Session.Closing));
+
+    public Task SetPositionAsync(Offset start, long? entriesRead) =>
+        Pending.SetPositionAsync(Subscription, Partition, start, entriesRead, Session.Closing);
+
+    public ValueTask<RecordId[]> IdsOfAsync(IEnumerable<PendingRecord> records) =>
+        Stream.IdsOfAsync(records.Select(static record => record.Offset));
+
+    /// <summary>Writes an array of entries, or only of their ids.</summary>
+    public async ValueTask WriteAsync(IReadOnlyList<PendingRecord> records, RecordId[] ids, bool idsOnly = false)
+    {
+        Session.Reply.Array(records.Count);
+        for (var i = 0; i < records.Count; i++)
+        {
+            if (idsOnly)
+            {
+                Session.Reply.Id(ids[i]);
+            }
+            else
+            {
+                Session.Reply.Entry(ids[i], records[i].Record);
+            }
+
+            await Session.SendPartAsync();
+        }
+    }
+
+    public static string? SubscriptionOf(RedisSession session, StreamKey key, string name)
+    {
+        var broker = session.Gateway.Broker;
+        if (QueueNames.Of(name, key.Name) is var scoped && broker.FindSubscription(scoped)?.Topic == key.Topic)
+        {
+            return scoped;
+        }
+
+        var plain = TopicName.IsValid(name) ? name : QueueNames.Of(name);
+        var isGroup = broker.FindSubscription(plain)?.Topic == key.Topic;
+        return isGroup && session.MayDescribe(AclResourceType.Subscription, plain) ? plain : null;
+    }
+}

@@ -1,0 +1,115 @@
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
+using ClusterLog.Redis.Sessions;
+using ClusterLog.Redis.Streams;
+using ClusterLog.Redis.Wire;
+
+namespace ClusterLog.Redis.Groups;
+
+/// <summary>XREADGROUP's read of one stream.</summary>
+/// <param name="after">The id after which it reads the consumer's pending entries; null for new entries.</param>
+internal sealed class GroupRead(ConsumerGroup group, string consumer, RecordId? after, ReadOptions options)
+{
+    /// <summary>A blocked read starts again after this time, so that the connection's uses stay listed.</summary>
+    private static readonly TimeSpan RoundMax = TimeSpan.FromSeconds(30);
+
+    private IReadOnlyList<PendingRecord> _records = [];
+    private RecordId[] _ids = [];
+
+    /// <summary>A read of pending entries is in the reply even if it has none.</summary>
+    private bool _hasResult;
+
+    private ConsumerGroup Group => group;
+
+    public static async ValueTask RunAsync(RedisSession session, Arguments arguments)
+    {
+        var options = ReadOptions.Parse(session, arguments, isGroup: true);
+        var (time, reads) = (session.Gateway.Time, new List<GroupRead>());
+        var startedAt = time.GetTimestamp();
+        for (var index = 0; index < options.Streams; index++)
+        {
+            reads.Add(await CreateAsync(session, arguments, options, options.FirstKey + index));
+        }
+
+        // Waiting on all streams at once would return only the first that answers, though others have entries.
+        if (reads.Count > 1 || options.Wait == TimeSpan.Zero)
+        {
+            await ReadAllAsync(reads, TimeSpan.Zero, session.Closing);
+        }
+
+        for (var left = options.Wait; left > TimeSpan.Zero && !reads.Exists(static read => read._hasResult);)
+        {
+            await ReadAllAsync(reads, left < RoundMax ? left : RoundMax, session.Abandoned);
+            left = options.Wait - time.GetElapsedTime(startedAt);
+        }
+
+        reads.RemoveAll(static read => !read._hasResult);
+        ReadOptions.WriteHeader(session.Reply, reads.Count);
+        foreach (var read in reads)
+        {
+            ReadOptions.WriteKey(session.Reply, read.Group.Stream.Key);
+            await read.Group.WriteAsync(read._records, read._ids);
+        }
+    }
+
+    private static async ValueTask<GroupRead> CreateAsync(
+        RedisSession session, Arguments arguments, ReadOptions options, int keyAt)
+    {
+        var key = StreamKey.Read(session, arguments, keyAt, AclOperation.Read);
+        var name = StreamNames.Read(arguments, options.GroupAt);
+        var group = await ConsumerGroup.FindAsync(session, key, name, AclOperation.Read) ?? throw new RedisException(
+            $"NOGROUP No such key '{key.Name}' or consumer group '{name}' in XREADGROUP with GROUP option");
+        RecordId? after = arguments[keyAt + options.Streams] switch
+        {
+            [(byte)'>'] => null,
+            [(byte)'$'] => throw new RedisException(
+                "ERR The $ ID is meaningless in the context of XREADGROUP: use > for new entries, or an ID for this "
+                + "consumer's pending entries."),
+            var id => StreamIds.Parse(id),
+        };
+        return new(group, StreamNames.Read(arguments, options.GroupAt + 1), after, options);
+    }
+
+    /// <summary>Delivered entries are pending, so they are returned even if another stream has failed.</summary>
+    private static async Task ReadAllAsync(List<GroupRead> reads, TimeSpan wait, CancellationToken cancellationToken)
+    {
+        using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var running = reads.ConvertAll(read => read.ReadAsync(wait, interrupt.Token));
+        if (wait > TimeSpan.Zero && running.Count > 1)
+        {
+            await Task.WhenAny(running);
+            await interrupt.CancelAsync();
+        }
+
+        var all = Task.WhenAll(running);
+        await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        await (all.IsFaulted && !reads.Exists(static read => read._ids.Length > 0) ? all : Task.CompletedTask);
+    }
+
+    private async Task ReadAsync(TimeSpan wait, CancellationToken interrupt)
+    {
+        var (named, count) = (group.Consumer(consumer), (int)Math.Min(options.CountMax, int.MaxValue));
+        if (after is { } id)
+        {
+            var from = await group.Stream.FirstOffsetAsync(new(id, IsExclusive: true));
+            _records = await named.ReadPendingAsync(group.Partition, from, count, group.Session.Closing);
+        }
+        else
+        {
+            var receive = new NamedReceiveOptions
+            {
+                Partition = group.Partition,
+                RecordsMax = count,
+                BytesMax = options.BytesPerStream,
+                Wait = wait,
+                AutoAck = options.AutoAck,
+            };
+            _records = await named.ReceiveAsync(receive, interrupt);
+        }
+
+        _ids = await group.IdsOfAsync(_records);
+        _hasResult = after is not null || _records.Count > 0;
+    }
+}
