@@ -14,7 +14,10 @@ internal static class PeerOptions
 {
     public static readonly Argument<string> Workload = new Argument<string>("workload")
         .AcceptOnlyFromAmong(
-            "produce", "latency", "turns", "consume", "create", "delete", "produce-rounds", "consume-rounds");
+        [
+            "produce", "latency", "turns", "consume", "create", "delete", "produce-rounds", "consume-rounds",
+            .. LargeStream.Steps,
+        ]);
 
     public static readonly Option<long> Count = Define("--count", "Records to consume", 0L);
 

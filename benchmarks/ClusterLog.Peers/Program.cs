@@ -2,6 +2,7 @@ using System.CommandLine;
 using ClusterLog.Peers;
 using ClusterLog.Peers.Kafka;
 using ClusterLog.Peers.Load;
+using ClusterLog.Peers.Redis;
 
 var command = PeerOptions.CreateCommand();
 command.SetAction(async (parse, _) =>
@@ -17,6 +18,8 @@ command.SetAction(async (parse, _) =>
         "delete" => (peer as KafkaPeer)?.DeleteAsync() ?? throw new NotSupportedException("Only kafka has `delete`."),
         "produce-rounds" => Rounds.ProduceAsync(peer, load, time),
         "consume-rounds" => Rounds.ConsumeAsync(peer, load, count, time),
+        var step when LargeStream.Steps.Contains(step) && peer is RedisPeer redis =>
+            PrintAsync(new LargeStream(redis.Connect().GetDatabase(), count, load.RecordBytes).RunAsync(step, time)),
         _ => Workloads.TurnsAsync(peer, load, time),
     });
 });

@@ -120,8 +120,8 @@ class Peer:
         pass
 
     def answers(self, use=0):
-        """All three take connections."""
-        return all(listens(self.port(server, use)) for server in range(3))
+        """All take connections."""
+        return all(listens(self.port(server, use)) for server in range(self.size))
 
     def ports(self, kind):
         return [self.port(server) for server in range(3)]
@@ -189,7 +189,7 @@ class Redis(Peer):
             return False
         with socket.create_connection(("127.0.0.1", self.port(0))) as connection:
             connection.sendall(b"INFO replication\r\n")
-            return connection.recv(65536).count(b"state=online") == 2
+            return connection.recv(65536).count(b"state=online") == self.size - 1
 
 
 class SyncedRedis(Redis):

@@ -19,7 +19,7 @@ internal sealed class RedisPeer(int port, int waitsFor) : IPeer
     public async Task CreateAsync(int partitions)
     {
         await using var connection = Connect();
-        await connection.GetDatabase().ExecuteAsync("FLUSHALL", "SYNC");
+        await connection.GetDatabase().ExecuteAsync("DEL", [.. Enumerable.Range(0, partitions).Select(Key)]);
     }
 
     /// <inheritdoc/>
@@ -32,7 +32,7 @@ internal sealed class RedisPeer(int port, int waitsFor) : IPeer
             Task[] replies =
             [
                 .. records.Select(record => batch.StreamAddAsync(key, "v", record.Value)),
-                batch.ExecuteAsync("WAIT", waitsFor, 0),
+                waitsFor > 0 ? batch.ExecuteAsync("WAIT", waitsFor, 0) : Task.CompletedTask,
             ];
             batch.Execute();
             flight.CompleteAfter(Task.WhenAll(replies), Array.ConvertAll(records, record => record.Number));
@@ -63,8 +63,8 @@ internal sealed class RedisPeer(int port, int waitsFor) : IPeer
         }
     }
 
-    private static string Key(int partition) => FormattableString.Invariant($"p{partition}");
-
-    private ConnectionMultiplexer Connect() => ConnectionMultiplexer.Connect(FormattableString.Invariant(
+    public ConnectionMultiplexer Connect() => ConnectionMultiplexer.Connect(FormattableString.Invariant(
         $"127.0.0.1:{port},allowAdmin=true,protocol=resp2,asyncTimeout=60000,syncTimeout=60000"));
+
+    private static string Key(int partition) => FormattableString.Invariant($"p{partition}");
 }

@@ -25,6 +25,9 @@ internal sealed record BrokerPlace(int Id, int PortBase, string Folder)
 
     public IPEndPoint KafkaProxy => At(6);
 
+    /// <summary>The ten ports are taken, so it has a second loopback address.</summary>
+    public IPEndPoint Redis => new(IPAddress.Parse("127.0.0.2"), ClientDoor.Port);
+
     public IPEndPoint Amqp => At(7);
 
     public IPEndPoint Aws => At(8);

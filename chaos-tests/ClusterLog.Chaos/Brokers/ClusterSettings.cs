@@ -15,6 +15,8 @@ internal sealed record ClusterSettings(int Brokers, int PortBase, string Folder,
 
     public bool HasKafka { get; init; }
 
+    public bool HasRedis { get; init; }
+
     public bool HasGateways { get; init; }
 
     /// <summary>Keeps the default size limits, and bounds the disk space that consumed messages take.</summary>

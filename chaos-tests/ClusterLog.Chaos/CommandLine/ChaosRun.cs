@@ -80,6 +80,7 @@ internal sealed class ChaosRun
         isGood &= _complaints.Count == 0;
         LeftOvers.Tidy(BrokerFolder, keepData: !isGood);
         var verb = "run" + (_settings.IsSecure ? " --secure" : "") + (_settings.HasKafka ? " --kafka" : "") + (_settings.IsTransfers ? " --transfers" : "")
+            + (_settings.HasRedis ? " --redis" : "")
             + (_settings.HasGateways ? " --gateways" : "") + (_settings.HasLargeMessages ? " --large" : "");
         Console.WriteLine(isGood
             ? "ok: everything held"
@@ -146,6 +147,7 @@ internal sealed class ChaosRun
         new(schedule.Brokers, _settings.PortBase, BrokerFolder, schedule.Seed)
         {
             BrokersMax = _settings.Scenario?.BrokersMax ?? schedule.Brokers,
+            HasRedis = _settings.HasRedis,
             HasKafka = _settings.HasKafka,
             HasGateways = _settings.HasGateways || _settings.HasLargeMessages,
             HasLargeMessages = _settings.HasLargeMessages,
@@ -171,6 +173,7 @@ internal sealed class ChaosRun
         {
             Acks = _settings.Scenario is null ? null : acks,
             HasQueue = _settings.Scenario?.HasQueue ?? true,
+            Redis = _settings.HasRedis ? await GatewayTargets.CreateAsync(cluster, cancellationToken) : null,
             Kafka = _settings.HasKafka ? new(kafka, Path.Combine(folder.Path, "kafka-clients.log")) : null,
             Gateways = _settings.HasGateways ? await GatewayTargets.CreateAsync(cluster, cancellationToken) : null,
             LargeMessages = _settings.HasLargeMessages

@@ -22,6 +22,8 @@ internal sealed record RunSettings(Schedule Schedule, string Report, int Rate, i
 
     public bool HasKafka { get; init; }
 
+    public bool HasRedis { get; init; }
+
     public bool HasGateways { get; init; }
 
     public bool IsTransfers { get; init; }

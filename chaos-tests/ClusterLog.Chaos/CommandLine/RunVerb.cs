@@ -59,6 +59,11 @@ internal static class RunVerb
         Description = "Add Kafka producers, consumer groups and a share group",
     };
 
+    private static readonly Option<bool> Redis = new("--redis")
+    {
+        Description = "Add StackExchange.Redis writers of a stream, and a consumer group",
+    };
+
     private static readonly Option<bool> Gateways = new("--gateways") { Description = "Add RabbitMQ.Client and AWSSDK.SQS senders and consumers" };
 
     private static readonly Option<bool> Large = new("--large")
@@ -86,6 +91,7 @@ internal static class RunVerb
             Minutes, Names, Seed, Report, Brokers, Rate, PortBase, Replayed, Named, Rounds, Secure, Kafka, Gateways, Transfers,
             Large,
         };
+        command.Add(Redis);
         command.SetAction(static (parsed, cancellationToken) => RunAsync(parsed, cancellationToken));
         return command;
     }
@@ -110,6 +116,7 @@ internal static class RunVerb
                 Scenario = scenario,
                 Rounds = parsed.GetValue(Rounds),
                 Duration = TimeSpan.FromMinutes(parsed.GetValue(Minutes)),
+                HasRedis = parsed.GetValue(Redis),
                 HasLargeMessages = parsed.GetValue(Large),
                 HasKafka = parsed.GetValue(Kafka),
                 HasGateways = parsed.GetValue(Gateways),

@@ -36,6 +36,7 @@ internal static class Judge
             .. LogChecks.Run(history),
             .. others,
             .. history.Gateways.Select(GatewayCheck.Run),
+            .. history.RedisStreams.Select(RedisCheck.Run),
             .. history.Shares.Select(ShareCheck.Run),
         ];
         var summary = Summarize(history, checks, all, partitions) with

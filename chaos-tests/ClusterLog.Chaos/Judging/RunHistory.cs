@@ -36,6 +36,8 @@ internal sealed class RunHistory
 
     public List<GatewayAudit> Gateways { get; } = [];
 
+    public List<Workloads.Redis.RedisAudit> RedisStreams { get; } = [];
+
     public List<ShareAudit> Shares { get; } = [];
 
     public List<LeaderSpan> Leaders { get; } = [];

@@ -85,6 +85,9 @@ internal sealed class RunHistoryReader
             case RunFunctions.Elections:
                 _history.Elections = Value<long>(operation);
                 break;
+            case RunFunctions.Redis:
+                _history.RedisStreams.Add(Value<Workloads.Redis.RedisAudit>(operation));
+                break;
             case RunFunctions.Shares:
                 _history.Shares.Add(Value<ShareAudit>(operation));
                 break;

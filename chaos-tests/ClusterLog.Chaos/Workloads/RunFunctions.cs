@@ -17,6 +17,7 @@ namespace ClusterLog.Chaos.Workloads;
 /// grow    the records' topic has this many partitions now: 5
 /// audit   one reader's view of one transfer pipeline, see <see cref="Transfers.LedgerAudit"/>
 /// gateway what one gateway confirmed and delivered, see <see cref="Gateways.GatewayAudit"/>
+/// redis   what the Redis clients saw, see <see cref="Workloads.Redis.RedisAudit"/>
 /// shares  what the share consumers were given, see <see cref="Kafka.ShareAudit"/>
 /// reconnect    why a gateway's client moved to another broker
 /// elections    how many there were after start-up: 0
@@ -41,6 +42,7 @@ internal static class RunFunctions
     public const string Grow = "grow";
     public const string Audit = "audit";
     public const string Gateway = "gateway";
+    public const string Redis = "redis";
     public const string Shares = "shares";
     public const string Reconnect = "reconnect";
     public const string Elections = "elections";

@@ -43,7 +43,7 @@ internal sealed class GatewayWork(RunContext run, IQueueClient client, int broke
         return new AdminWork(run, client.Protocol, (_, finishing, token) => work.RunAsync(finishing, token));
     }
 
-    private async Task RunAsync(CancellationToken finishing, CancellationToken cancellationToken)
+    public async Task RunAsync(CancellationToken finishing, CancellationToken cancellationToken)
     {
         await RetryAsync(0, client.DeclareAsync, finishing);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -75,7 +75,7 @@ internal sealed class GatewayWork(RunContext run, IQueueClient client, int broke
         }
     }
 
-    private async Task RetryAsync(int who, Func<int, CancellationToken, Task> attempt, CancellationToken stop)
+    public async Task RetryAsync(int who, Func<int, CancellationToken, Task> attempt, CancellationToken stop)
     {
         var random = run.NewRandom(6000 + who);
         while (!stop.IsCancellationRequested)
