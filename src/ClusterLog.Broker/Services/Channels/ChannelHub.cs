@@ -167,8 +167,7 @@ internal sealed class ChannelHub(Action<Caller, long> onSlow)
                 Dequeue(subscriber);
             }
 
-            // The array of a burst would otherwise stay, outside of every budget.
-            if (subscriber.Backlog is { Count: 0, Capacity: > 64 })
+            if (SubscriptionTable.IsSparse(subscriber.Backlog.Count, subscriber.Backlog.Capacity))
             {
                 subscriber.Backlog.TrimExcess();
             }

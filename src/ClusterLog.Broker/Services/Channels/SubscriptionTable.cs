@@ -22,6 +22,9 @@ internal sealed class SubscriptionTable(long bytesMax)
     /// <summary>A snapshot, so that publishers match without a lock.</summary>
     public ChannelKey[] Patterns => _patterns;
 
+    /// <summary>Whether to trim a collection. The budgets count items, not the room that a burst has left.</summary>
+    public static bool IsSparse(int count, int capacity) => capacity > 16 + (4L * count);
+
     public HashSet<ChannelMember>? MembersOf(ChannelKey key) => _members.GetValueOrDefault(key);
 
     public List<ChannelCount> List(ChannelKind kind) =>
@@ -32,14 +35,16 @@ internal sealed class SubscriptionTable(long bytesMax)
     {
         var added = keys.Where(key => !subscriber.Members.ContainsKey(key)).Distinct().ToList();
         Charge(subscriber, added.Sum(CostOf));
+        var newPatterns = added.FindAll(key => key.Kind == ChannelKind.Pattern && !_members.ContainsKey(key));
         foreach (var key in added)
         {
-            ref var members = ref CollectionsMarshal.GetValueRefOrAddDefault(_members, key, out var exists);
+            ref var members = ref CollectionsMarshal.GetValueRefOrAddDefault(_members, key, out _);
             (members ??= []).Add(subscriber.Members[key] = new(subscriber, key));
-            if (!exists && key.Kind == ChannelKind.Pattern)
-            {
-                _patterns = [.. _patterns, key];
-            }
+        }
+
+        if (newPatterns.Count > 0)
+        {
+            _patterns = [.. _patterns, .. newPatterns];
         }
     }
 
@@ -53,9 +58,18 @@ internal sealed class SubscriptionTable(long bytesMax)
                 member.HasLeft = true;
                 Charge(subscriber, -CostOf(key));
                 var members = _members[key];
-                members.Remove(member);
+                if (members.Remove(member) && IsSparse(members.Count, members.Capacity))
+                {
+                    members.TrimExcess();
+                }
+
                 hasUnusedPatterns |= members.Count == 0 && _members.Remove(key) && key.Kind == ChannelKind.Pattern;
             }
+        }
+
+        if (IsSparse(subscriber.Members.Count, subscriber.Members.Capacity))
+        {
+            subscriber.Members.TrimExcess();
         }
 
         if (hasUnusedPatterns)
