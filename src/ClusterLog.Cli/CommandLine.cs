@@ -38,6 +38,7 @@ internal sealed class CommandLine
         ("exchange", ExchangeCommand.Create),
         ("binding", BindingCommand.Create),
         ("sns", SnsCommand.Create),
+        ("kinesis", KinesisCommand.Create),
         ("apply", ApplyCommand.Create),
         ("export", ExportCommand.Create),
         ("catalog", CatalogCommand.Create),

@@ -4,6 +4,7 @@
 Needs a Python with boto3. PORT_BASE moves the ports. NO_BUILD=1 skips the Release build.
 """
 import contextlib
+import functools
 import http.server
 import json
 import os
@@ -15,6 +16,8 @@ import sys
 import urllib.request
 
 import boto3
+import botocore.config
+import kinesis_client
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "chaos-tests/harness"))
 import cluster as harness
@@ -65,9 +68,10 @@ def push(sns, ca):
 def exercise(login, key, secret):
     ca = next((value for name, value in login.items() if "_CA" in name), None)
 
-    def client(service, broker):
+    def client(service, broker, **config):
         url = f"{'https' if ca else 'http'}://127.0.0.1:{harness.Cluster.port(broker) + 5}"
-        return boto3.client(service, "eu-west-1", endpoint_url=url, verify=ca, aws_access_key_id=key, aws_secret_access_key=secret)
+        return boto3.client(service, "eu-west-1", endpoint_url=url, verify=ca, config=botocore.config.Config(**config),
+                            aws_access_key_id=key, aws_secret_access_key=secret)
 
     def take():
         [message] = second.receive_message(QueueUrl=queue, WaitTimeSeconds=20, MaxNumberOfMessages=10)["Messages"]
@@ -95,6 +99,9 @@ def exercise(login, key, secret):
     with contextlib.suppress(second.exceptions.QueueDoesNotExist):
         second.get_queue_url(QueueName="orders")
         sys.exit("FAILED: the deleted queue exists")
+
+    unvalidated = client("kinesis", 1, parameter_validation=False)
+    kinesis_client.exercise(client, unvalidated, functools.partial(cli, login), expect)
 
 
 def main():

@@ -81,6 +81,7 @@ internal sealed class ChaosRun
         LeftOvers.Tidy(BrokerFolder, keepData: !isGood);
         var verb = "run" + (_settings.IsSecure ? " --secure" : "") + (_settings.HasKafka ? " --kafka" : "") + (_settings.IsTransfers ? " --transfers" : "")
             + (_settings.HasRedis ? " --redis" : "")
+            + (_settings.HasKinesis ? " --kinesis" : "")
             + (_settings.HasGateways ? " --gateways" : "") + (_settings.HasLargeMessages ? " --large" : "");
         Console.WriteLine(isGood
             ? "ok: everything held"
@@ -149,7 +150,7 @@ internal sealed class ChaosRun
             BrokersMax = _settings.Scenario?.BrokersMax ?? schedule.Brokers,
             HasRedis = _settings.HasRedis,
             HasKafka = _settings.HasKafka,
-            HasGateways = _settings.HasGateways || _settings.HasLargeMessages,
+            HasGateways = _settings.HasKinesis || _settings.HasGateways || _settings.HasLargeMessages,
             HasLargeMessages = _settings.HasLargeMessages,
             IsReal = _settings.Scenario is { IsTimed: true },
         };
@@ -175,6 +176,7 @@ internal sealed class ChaosRun
             HasQueue = _settings.Scenario?.HasQueue ?? true,
             Redis = _settings.HasRedis ? await GatewayTargets.CreateAsync(cluster, cancellationToken) : null,
             Kafka = _settings.HasKafka ? new(kafka, Path.Combine(folder.Path, "kafka-clients.log")) : null,
+            Kinesis = _settings.HasKinesis ? await GatewayTargets.CreateAsync(cluster, cancellationToken) : null,
             Gateways = _settings.HasGateways ? await GatewayTargets.CreateAsync(cluster, cancellationToken) : null,
             LargeMessages = _settings.HasLargeMessages
                 ? await GatewayTargets.CreateAsync(cluster, cancellationToken)

@@ -20,6 +20,8 @@ internal sealed record RunSettings(Schedule Schedule, string Report, int Rate, i
 
     public bool HasLargeMessages { get; init; }
 
+    public bool HasKinesis { get; init; }
+
     public bool HasKafka { get; init; }
 
     public bool HasRedis { get; init; }

@@ -54,6 +54,8 @@ internal static class RunVerb
 
     private static readonly Option<bool> Secure = new("--secure") { Description = "Turn on TLS, SCRAM, ACLs, audit and encryption at rest" };
 
+    private static readonly Option<bool> Kinesis = new("--kinesis") { Description = "Add AWSSDK.Kinesis clients" };
+
     private static readonly Option<bool> Kafka = new("--kafka")
     {
         Description = "Add Kafka producers, consumer groups and a share group",
@@ -88,6 +90,7 @@ internal static class RunVerb
         var command = new Command(
             "run", "Starts brokers and clients, makes faults, and tells what was promised and not kept (exit code 1).")
         {
+            Kinesis,
             Minutes, Names, Seed, Report, Brokers, Rate, PortBase, Replayed, Named, Rounds, Secure, Kafka, Gateways, Transfers,
             Large,
         };
@@ -118,6 +121,7 @@ internal static class RunVerb
                 Duration = TimeSpan.FromMinutes(parsed.GetValue(Minutes)),
                 HasRedis = parsed.GetValue(Redis),
                 HasLargeMessages = parsed.GetValue(Large),
+                HasKinesis = parsed.GetValue(Kinesis),
                 HasKafka = parsed.GetValue(Kafka),
                 HasGateways = parsed.GetValue(Gateways),
                 IsTransfers = parsed.GetValue(Transfers),

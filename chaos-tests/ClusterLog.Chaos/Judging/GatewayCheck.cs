@@ -2,7 +2,7 @@ using ClusterLog.Chaos.Workloads.Gateways;
 
 namespace ClusterLog.Chaos.Judging;
 
-/// <summary>Checks what went through the AMQP or the SQS gateway.</summary>
+/// <summary>Checks what went through a gateway.</summary>
 internal static class GatewayCheck
 {
     public static CheckResult Run(GatewayAudit audit)
@@ -10,6 +10,7 @@ internal static class GatewayCheck
         var findings = new Findings();
         Array.ForEach(audit.Lost, body => findings.Add($"message {body} was confirmed and never consumed"));
         Array.ForEach(audit.Invented, body => findings.Add($"message {body} was delivered and never sent"));
+        Array.ForEach(audit.Disordered, what => findings.Add($"message {what}"));
         if (audit.Confirmed == 0)
         {
             findings.Add($"no message was confirmed");

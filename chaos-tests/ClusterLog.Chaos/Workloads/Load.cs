@@ -144,6 +144,7 @@ internal sealed class Load : IAsyncDisposable
     {
         _writing.AddRange(Enumerable.Range(1, Producers).Select(number => new ProducerWork(_run, number, Producers)));
         _writing.AddRange(_run.Settings.Redis is { } redis ? [Redis.RedisStreamClient.Start(_run, redis)] : []);
+        _writing.AddRange(_run.Settings.Kinesis is { } kinesis ? [Kinesis.KinesisWork.Start(_run, kinesis)] : []);
         _writing.AddRange(_run.Settings.Gateways is { } gateways ? GatewayWork.Start(_run, gateways) : []);
         _writing.AddRange(_run.Settings.LargeMessages is { } large ? [GatewayWork.StartLarge(_run, large)] : []);
         if (_run.Settings.IsTransfers)

@@ -35,6 +35,10 @@ internal sealed record LoadSettings(IReadOnlyList<string> Bootstrap, ulong Seed,
     [JsonIgnore]
     public KafkaClients? Kafka { get; init; }
 
+    /// <summary>Adds Kinesis clients.</summary>
+    [JsonIgnore]
+    public GatewayTargets? Kinesis { get; init; }
+
     /// <summary>Runs only the native producers and the transactional transfer workload.</summary>
     public bool IsTransfers { get; init; }
 

@@ -1,6 +1,7 @@
 using ClusterLog.Aws.Resources;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Aws.Kinesis;
@@ -8,8 +9,7 @@ namespace ClusterLog.Aws.Kinesis;
 /// <summary>Registers the consumers of enhanced fan-out. As in Kinesis, a consumer has no stored position.</summary>
 internal static class ConsumerActions
 {
-    public const int ConsumersMax = 50;
-
+    private const int ConsumersMax = KinesisDefinition.ConsumersMax;
     private const int PageSizeMax = 100;
 
     public static async Task<Reply?> RegisterAsync(AwsCall call)

@@ -38,6 +38,9 @@ internal static class StreamActions
                 [TopicSetting.MaxRecordBytes] = StreamSettings.RecordLimitIn(input),
             },
         };
+
+        // Without this right the topic would be created, and the call would fail afterwards.
+        call.Authorize(name, AclOperation.Describe);
         try
         {
             await call.Admin.CreateTopicAsync(name, options, call.Aborted);

@@ -22,7 +22,8 @@ internal static class StreamSettings
 
     public static async Task ChangeRetentionAsync(AwsCall call, bool isIncrease)
     {
-        var stream = await DataStream.OfAsync(call, AclOperation.Alter);
+        var stream = await DataStream.OfAsync(call);
+        call.Authorize(stream.Name, AclOperation.AlterConfigs);
         var hours = call.Input["RetentionPeriodHours"].RequiredNumber(int.MinValue, int.MaxValue);
         var (requested, current) = ($"Requested retention period ({hours} hours)", stream.RetentionHours);
         var problem = hours switch
@@ -52,7 +53,8 @@ internal static class StreamSettings
 
     public static async Task ChangeRecordSizeAsync(AwsCall call)
     {
-        var stream = await DataStream.OfAsync(call, AclOperation.Alter);
+        var stream = await DataStream.OfAsync(call);
+        call.Authorize(stream.Name, AclOperation.AlterConfigs);
         Require(call.Input["MaxRecordSizeInKiB"]);
         await AlterTopicAsync(call, stream, TopicSetting.MaxRecordBytes, RecordLimitIn(call.Input));
     }

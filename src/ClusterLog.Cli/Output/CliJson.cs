@@ -51,6 +51,7 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(BindingListJson))]
 [JsonSerializable(typeof(SnsTopicListJson))]
 [JsonSerializable(typeof(SnsSubscriptionListJson))]
+[JsonSerializable(typeof(KinesisStreamListJson))]
 [JsonSerializable(typeof(RouteChangedJson))]
 [JsonSerializable(typeof(CatalogListJson))]
 [JsonSerializable(typeof(DeadLetterListJson))]

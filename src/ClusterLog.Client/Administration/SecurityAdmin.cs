@@ -68,7 +68,10 @@ public sealed class SecurityAdmin
     public async Task<IReadOnlyList<KeyValuePair<string, Quota>>> ListQuotasAsync(CancellationToken cancellationToken = default) =>
         (await DescribeAsync(SecuritySection.Quotas, cancellationToken).ConfigureAwait(false)).Quotas;
 
-    /// <summary>Creates credentials for SQS and SNS clients. The secret is sent to a broker, so use TLS; it cannot be read back later.</summary>
+    /// <summary>
+    /// Creates credentials for SQS, SNS and Kinesis clients. The secret is sent to a broker, so use TLS; it cannot be
+    /// read back later.
+    /// </summary>
     public async Task<AccessKey> CreateAccessKeyAsync(string user, CancellationToken cancellationToken = default)
     {
         var (id, secret) = ("CL" + RandomNumberGenerator.GetHexString(AccessKey.IdLength - 2), RandomNumberGenerator.GetHexString(AccessKey.SecretLength, lowercase: true));

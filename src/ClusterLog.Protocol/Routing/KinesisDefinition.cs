@@ -12,6 +12,7 @@ internal sealed record KinesisDefinition(
     IReadOnlyDictionary<string, string> Attributes,
     IReadOnlyDictionary<string, string> Tags)
 {
+    public const int ConsumersMax = 50;
     public const string StreamKind = "kinesis.stream";
     public const string ConsumerKind = "kinesis.consumer";
 

@@ -2,7 +2,7 @@ using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Security;
 
-/// <summary>Credentials that authenticate an SQS or SNS client as a user.</summary>
+/// <summary>Credentials that authenticate an SQS, SNS or Kinesis client as a user.</summary>
 /// <param name="Id">The access key id.</param>
 /// <param name="User">The user whose ACLs and quotas apply.</param>
 /// <param name="Secret">The secret access key. Null in listings.</param>

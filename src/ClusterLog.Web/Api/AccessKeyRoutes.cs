@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace ClusterLog.Web.Api;
 
-/// <summary>The credentials of SQS and SNS clients, and whether credentials and ACLs are checked.</summary>
+/// <summary>The credentials of SQS, SNS and Kinesis clients, and whether credentials and ACLs are checked.</summary>
 internal static class AccessKeyRoutes
 {
     public static void Map(IEndpointRouteBuilder api)

@@ -62,6 +62,7 @@ public sealed class LimitsPageTests
         ["Replicas per partition"] = MetadataLimits.ReplicasMax,
         ["Subscriptions per topic"] = MetadataLimits.SubscriptionsPerTopicMax,
         ["Catalog size"] = CatalogRules.BytesMax,
+        ["Kinesis consumers per stream"] = Protocol.Routing.KinesisDefinition.ConsumersMax,
         ["Users"] = SecurityLimits.UsersMax,
         ["Roles per user"] = SecurityLimits.RolesPerUserMax,
         ["Tenants"] = SecurityLimits.TenantsMax,

@@ -129,18 +129,21 @@ public sealed partial class AwsAccessTests(AccessCluster cluster) : IClassFixtur
         return new(Element(text, "Code") ?? (response.IsSuccessStatusCode ? Answer.Ok : "failed"), text);
     }
 
-    private static void Sign(HttpRequestMessage request, string body, AccessKey key)
+    internal static void Sign(HttpRequestMessage request, string body, AccessKey key)
     {
         var date = $"{TimeProvider.System.GetUtcNow():yyyyMMdd'T'HHmmss'Z'}";
         var scope = $"{date[..8]}/us-east-1/sqs/aws4_request";
-        var canonical = $"POST\n/\n\nhost:{request.RequestUri!.Authority}\n\nhost\n{Hash(body)}";
+        var (names, target) = request.Headers.TryGetValues("X-Amz-Target", out var values)
+            ? ("host;x-amz-target", $"x-amz-target:{values.Single()}\n")
+            : ("host", "");
+        var canonical = $"POST\n/\n\nhost:{request.RequestUri!.Authority}\n{target}\n{names}\n{Hash(body)}";
         var signature = scope.Split('/').Append($"AWS4-HMAC-SHA256\n{date}\n{scope}\n{Hash(canonical)}").Aggregate(
             Encoding.UTF8.GetBytes("AWS4" + key.Secret),
             static (secret, text) => HMACSHA256.HashData(secret, Encoding.UTF8.GetBytes(text)));
         request.Headers.Add("X-Amz-Date", date);
         request.Headers.TryAddWithoutValidation(
             "Authorization",
-            $"AWS4-HMAC-SHA256 Credential={key.Id}/{scope}, SignedHeaders=host, "
+            $"AWS4-HMAC-SHA256 Credential={key.Id}/{scope}, SignedHeaders={names}, "
             + $"Signature={Convert.ToHexStringLower(signature)}");
 
         static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));

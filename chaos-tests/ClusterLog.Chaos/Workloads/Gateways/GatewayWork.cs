@@ -12,9 +12,6 @@ internal sealed class GatewayWork(RunContext run, IQueueClient client, int broke
 {
     private const int DrainSecondsMax = 150;
 
-    private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
-
     private readonly ConcurrentDictionary<string, bool> _isConfirmed = new();
     private readonly ConcurrentDictionary<string, int> _accepted = new();
     private long _sent;
@@ -75,24 +72,6 @@ internal sealed class GatewayWork(RunContext run, IQueueClient client, int broke
         }
     }
 
-    public async Task RetryAsync(int who, Func<int, CancellationToken, Task> attempt, CancellationToken stop)
-    {
-        var random = run.NewRandom(6000 + who);
-        while (!stop.IsCancellationRequested)
-        {
-            using var late = new CancellationTokenSource(ConnectionLifetime, run.Time);
-            using var end = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
-            try
-            {
-                await attempt(random.Next(brokers), end.Token);
-                return;
-            }
-            catch (Exception error)
-            {
-                // Under faults the libraries throw many types. Only the audit decides.
-                run.History.Write(RunFunctions.Reconnect, client.Protocol, Outcome.Ok, $"{error.GetType().Name}: {error.Message}");
-                await Task.Delay(RetryDelay, run.Time, CancellationToken.None);
-            }
-        }
-    }
+    public Task RetryAsync(int who, Func<int, CancellationToken, Task> attempt, CancellationToken stop) =>
+        GatewayRetry.RunAsync(run, client.Protocol, who, brokers, attempt, stop);
 }

@@ -9,7 +9,7 @@ internal static class AccessKeyCommand
 {
     public static Command Create(CliHost host) => new CliCommand(
         "access-key",
-        "Manage the credentials of SQS and SNS clients",
+        "Manage the credentials of SQS, SNS and Kinesis clients",
         new("Create a key for a user", "clusterlog access-key create billing"),
         new("Print a table", "clusterlog access-key list"))
     {
