@@ -33,6 +33,7 @@ internal sealed class CommandLine
         ("group", GroupCommand.Create),
         ("transaction", TransactionCommand.Create),
         ("subscription", SubscriptionCommand.Create),
+        ("snapshot", SnapshotCommand.Create),
         ("queue", QueueCommand.Create),
         ("channel", ChannelCommand.Create),
         ("exchange", ExchangeCommand.Create),

@@ -18,6 +18,9 @@ internal record GatewayOptions
     /// <summary>Maximum pooled clients. When all are in use, further callers get TooManyRequests.</summary>
     public required int ClientsMax { get; init; }
 
+    /// <summary>The Google Pub/Sub project whose names are stored without a prefix.</summary>
+    public string PubSubProject { get; init; } = "default";
+
     /// <summary>How long a login lasts.</summary>
     public required TimeSpan SessionLifetime { get; init; }
 

@@ -1,4 +1,5 @@
 using ClusterLog.Gateways.Jobs;
+using ClusterLog.Gateways.Messages;
 using ClusterLog.Gateways.Push;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol.Push;
@@ -14,7 +15,7 @@ internal static class GatewaySetup
         IServiceCollection services, GatewayOptions options, string pushDestinations, string pushCaFile)
     {
         services.TryAddSingleton(TimeProvider.System);
-        services.AddSingleton(options).AddSingleton<Callers>();
+        services.AddSingleton(options).AddSingleton<Callers>().AddSingleton<PubSubNames>();
         services.AddHostedService(static provider => provider.GetRequiredService<Callers>());
         services.AddHostedService<JobRunner>();
         services.AddSingleton(new PushDestinations(DestinationList.Parse(pushDestinations)!, pushCaFile));

@@ -107,6 +107,24 @@ public static class SubscriptionSetting
     /// </summary>
     public const string Paused = "paused";
 
+    /// <summary>
+    /// How long a topic with <c>cleanup=acked</c> keeps records for this subscription after they are appended, even if
+    /// they are acknowledged, so that a seek can replay them; or <c>none</c>. Listed only when it is set.
+    /// </summary>
+    public const string RetentionAcked = TopicSetting.RetentionAcked;
+
+    /// <summary>
+    /// What is redelivered when one of several leased records of a key fails: <c>one</c> (that record) or <c>rest</c>
+    /// (also the later ones, even if they were acknowledged). Listed only when it is set.
+    /// </summary>
+    public const string KeyRedelivery = "key.redelivery";
+
+    /// <summary>
+    /// Makes the subscription a snapshot, which stays paused and is deleted at this time, in Unix milliseconds; or
+    /// <c>none</c>. Listed only when it is set.
+    /// </summary>
+    public const string SnapshotExpiry = "snapshot.expiry";
+
     // The CLI cannot ask a broker for its help, so each name is listed here with a hint at its values.
     internal static IReadOnlyList<(string Name, string Hint)> Hints { get; } =
     [
@@ -133,6 +151,9 @@ public static class SubscriptionSetting
         (IdleTimeout, "such as 30m"),
         (AutoDelete, "true or false"),
         (Paused, "true or false"),
+        (RetentionAcked, "such as 7d"),
+        (KeyRedelivery, "one or rest"),
+        (SnapshotExpiry, "Unix milliseconds"),
     ];
 
     /// <summary>All setting names, in the order in which brokers list them.</summary>

@@ -145,6 +145,12 @@ public static class TopicSetting
     /// </summary>
     public const string HiddenRetentionTime = "hidden.retention.time";
 
+    /// <summary>
+    /// With <c>cleanup=acked</c>: how long after it is appended a record is kept even if it is acknowledged, or
+    /// <c>none</c>. If set, a topic without subscriptions deletes records at that age. Listed only when it is set.
+    /// </summary>
+    public const string RetentionAcked = "retention.acked";
+
     // The CLI cannot ask a broker for its help, so each name is listed here with a hint at its values.
     internal static IReadOnlyList<(string Name, string Hint)> Hints { get; } =
     [
@@ -175,6 +181,7 @@ public static class TopicSetting
         (KeySchemaValidation, "off, id or payload"),
         (KeySchemaSubject, "topic, record or topic-record"),
         (HiddenRetentionTime, "such as 1d"),
+        (RetentionAcked, "such as 1h"),
     ];
 
     /// <summary>All setting names, in the order in which brokers list them.</summary>

@@ -26,6 +26,8 @@ internal static class GatewayRules
         .. Listener("SchemaRegistry", o => o.SchemaRegistry),
         .. Listener("Redis", o => o.Redis),
         .. Listener("PubSub", o => o.PubSub),
+        new("PubSub.DefaultProject", o => $"\"{o.PubSub.DefaultProject}\"", _ => "1 to 255 characters without a slash",
+            o => o.PubSub.DefaultProject.Length is > 0 and <= 255 && !o.PubSub.DefaultProject.Contains('/')),
         new("Push.AllowedDestinations", o => $"\"{o.Push.AllowedDestinations}\"", _ => DestinationList.Expected,
             o => DestinationList.Parse(o.Push.AllowedDestinations) is not null),
         new("Links.AllowedSources", o => $"\"{o.Links.AllowedSources}\"", _ => DestinationList.Expected,

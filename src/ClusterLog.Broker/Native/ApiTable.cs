@@ -36,6 +36,7 @@ internal sealed class ApiTable
             .. LetterRoutes.Of(new(services)),
             .. Queues(receives, new(services), new(services), new(services), new(services)),
             .. PendingRoutes.Of(new(services, receives), new(services)),
+            LeaseCheckRoutes.Of(new(services)),
             .. Topics(new(services), new(services)),
             .. PreviewRoutes.Of(new(services)),
             .. Moves(new(services)),
@@ -146,7 +147,10 @@ internal sealed class ApiTable
     private static ApiRoute[] Subscriptions(SubscriptionService subscriptions, QueueService queues) =>
     [
         ApiRoute.Command<CreateSubscriptionRequest, CreateSubscriptionResponse>((request, body) =>
-            subscriptions.CreateAsync(request, new(body.Name, body.Topic, body.Starts, body.TopicStarts, body.Settings), body.TimeoutMs)),
+            subscriptions.CreateAsync(
+                request,
+                new(body.Name, body.Topic, body.Starts, body.TopicStarts, body.Settings) { Changes = body.Changes },
+                body.TimeoutMs)),
         ApiRoute.Async<AlterSubscriptionRequest>(async (request, body) => request.Succeed(new AlterSubscriptionResponse(
             await subscriptions.AlterAsync(request, body.Name, body.Settings, body.TimeoutMs, body.Changes)))),
         ApiRoute.Command<DeleteSubscriptionRequest, DeleteSubscriptionResponse>((request, body) =>
@@ -181,7 +185,8 @@ internal sealed class ApiTable
         }),
         ApiRoute.Async<SeekRequest>(async (request, body) => request.Succeed(new SeekResponse(
             await seek.SeekAsync(
-                request, body.Subscription, new(body.Topic, body.Partition, body.TopicId), body.Offset, body.SkipsEarlier, body.TimeoutMs)))),
+                request, body.Subscription, new(body.Topic, body.Partition, body.TopicId),
+                new(body.Offset, body.SkipsEarlier, body.Source), body.TimeoutMs)))),
         ApiRoute.Async<PeekRequest>(async (request, body) =>
         {
             var (batches, records) = await peek.PeekAsync(
@@ -207,6 +212,8 @@ internal sealed class ApiTable
             TopicConfigText.Format(await topics.AlterAsync(request, body.Name, body.TopicId, body.Config, body.TimeoutMs))))),
         ApiRoute.Command<DeleteTopicRequest, DeleteTopicResponse>((request, body) =>
             topics.DeleteAsync(request, body.Name, body.TopicId, body.TimeoutMs)),
+        ApiRoute.Command<RetireTopicRequest, RetireTopicResponse>((request, body) =>
+            topics.RetireAsync(request, body.Name, body.TopicId, body.TimeoutMs)),
         ApiRoute.Async<DescribeTopicRequest>(async (request, body) =>
         {
             var (topic, partitions) = await topics.DescribeAsync(request, body.Name);

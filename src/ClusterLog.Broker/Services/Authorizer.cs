@@ -162,7 +162,10 @@ internal readonly struct Authorizer(ServiceRequest request)
 
     /// <summary>What the ACLs say, whatever the mode. A wildcard on topics alone does not open the internal ones.</summary>
     public bool Allows(AclResourceType type, string name, AclOperation operation) =>
-        FindsLeaders(type, operation) || AclsAllow(type, name, operation);
+        FindsLeaders(type, operation) || AclsAllow(
+            type,
+            type == AclResourceType.Topic ? RetirementRules.AclNameOf(request.Services.Metadata.Snapshot, name) : name,
+            operation);
 
     // A gateway looks up where to send its copies, and shows the publisher nothing of that.
     private bool FindsLeaders(AclResourceType type, AclOperation operation) =>

@@ -66,6 +66,7 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(AccessKeyListJson))]
 [JsonSerializable(typeof(PushSetJson))]
 [JsonSerializable(typeof(PushListJson))]
+[JsonSerializable(typeof(SnapshotListJson))]
 [JsonSerializable(typeof(RoleListJson))]
 [JsonSerializable(typeof(AclListJson))]
 [JsonSerializable(typeof(TransactionListJson))]

@@ -1,6 +1,7 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
@@ -98,11 +99,13 @@ internal sealed class ClusterState
     public bool IsAutomatic(TopicSummary topic) =>
         topic.Name is ['_', '_', ..] or ReplyNames.SharedTopic
         || (topic.Name.StartsWith("sns.", StringComparison.Ordinal) && IsDeadLetterTopic(topic.Name))
+        || RetiredTopics.IsName(topic.Name)
         || OwnsTopic(topic.Name);
 
     /// <summary>Whether a subscription is temporary, or serves a redrive, a gateway or a Kafka share group.</summary>
     public bool IsAutomatic(ListedSubscription queue) =>
         IsRedrive(queue)
+        || SnapshotNames.Parse(queue.Name) is not null || RetiredTopics.IsName(queue.Topic)
         || Catalog.OwnerOf(queue.Name) is not null
         || Catalog.Find(DeadLetterRoute.KeyOf(queue.Name)) is not null
         || _snsQueues.Contains(queue.Name)

@@ -8,6 +8,9 @@ namespace ClusterLog.Client;
 /// <content>Subscriptions.</content>
 public sealed partial class Admin
 {
+    /// <summary>Saves the progress of subscriptions, and returns to it.</summary>
+    public SnapshotAdmin Snapshots => new(_access, this);
+
     /// <summary>
     /// Creates a subscription: a work queue over one or more topics, in which each record goes to one worker at a time
     /// until it is acknowledged. Also creates the dead-letter topic if it does not exist.
@@ -40,6 +43,7 @@ public sealed partial class Admin
                 name, topic, isPattern ? [] : [.. starts.SelectMany(static one => one.Starts)], Ordered(options.Settings), _access.BrokerTimeoutMs)
             {
                 TopicStarts = starts,
+                Changes = options.Changes,
             },
             ErrorCode.SubscriptionAlreadyExists,
             cancellationToken).ConfigureAwait(false);

@@ -1,11 +1,30 @@
 using ClusterLog.Client.Managing;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Client;
 
 /// <content>Deleting records.</content>
 public sealed partial class Admin
 {
+    /// <summary>
+    /// Deletes a topic, but lets its subscriptions finish their records. They then read a read-only topic named
+    /// <c>NAME._deleted-N</c>, which is deleted with the last of them. A new topic of the old name does not feed them.
+    /// </summary>
+    /// <remarks>
+    /// The queue that was created with the topic is deleted. Running workers fail, and can be started again.
+    /// </remarks>
+    /// <exception cref="ClusterLogException">
+    /// <see cref="ErrorCode.UnknownTopic"/>; <see cref="ErrorCode.FeatureLevelTooLow"/>: some brokers are too old.
+    /// </exception>
+    public Task RetireTopicAsync(string name, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        var call = new PinnedTopicCall<RetireTopicRequest, RetireTopicResponse>(
+            _access, name, id => new(name, id, _access.BrokerTimeoutMs));
+        return ChangeAsync(call.AttemptAsync, ErrorCode.UnknownTopic, cancellationToken);
+    }
+
     /// <summary>
     /// Deletes the records before a position, including unfinished and delayed work. Offsets are not reused, and message ids still count.
     /// Partitions are trimmed independently: after a failure, some may be trimmed already.

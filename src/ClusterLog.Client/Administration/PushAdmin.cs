@@ -74,13 +74,17 @@ public sealed class PushAdmin
         Concurrency = target.Concurrency,
         Timeout = TimeSpan.FromMilliseconds(target.TimeoutMs),
         ForwardHeaders = target.ForwardHeaders,
+        Format = target.Format,
     };
 
     private static CatalogEntry ToEntry(string subscription, PushOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
         var timeoutMs = (long)options.Timeout.TotalMilliseconds;
-        var target = new PushTarget(options.Url, options.Concurrency, timeoutMs, options.ForwardHeaders);
+        var target = new PushTarget(options.Url, options.Concurrency, timeoutMs, options.ForwardHeaders)
+        {
+            Format = options.Format,
+        };
         return target.FindError() is { } error
             ? throw new ClusterLogException(ErrorCode.InvalidArgument, error)
             : new(PushTarget.KeyOf(subscription), target.Encode()) { OwnerSubscription = subscription };

@@ -9,10 +9,11 @@ namespace ClusterLog.Client.Administration;
 internal static class QueueCollector
 {
     private const string AmqpKind = "amqp.queue";
+    private const string PubSubKind = "pubsub.subscription";
     private const string BindingKind = BindingDefinition.Kind;
 
     private static readonly string[] Kinds =
-        [QueueNameEntry.Kind, QueueNameEntry.SqsKind, AmqpKind, Attachment.Kind, BindingKind];
+        [QueueNameEntry.Kind, QueueNameEntry.SqsKind, AmqpKind, Attachment.Kind, BindingKind, PubSubKind];
 
     public static async Task<QueueSummary> DescribeAsync(Admin admin, string name, CancellationToken cancellationToken)
     {
@@ -31,7 +32,7 @@ internal static class QueueCollector
             .ToHashSet(StringComparer.Ordinal);
         return
         [
-            .. subscriptions.Where(one => !helpers.Contains(one.Name))
+            .. subscriptions.Where(one => !helpers.Contains(one.Name) && SnapshotNames.Parse(one.Name) is null)
                 .Select(one => Summarize(one, [.. entries[one.Name]]))
                 .OrderBy(static queue => queue.VirtualHost, StringComparer.Ordinal)
                 .ThenBy(static queue => queue.Name, StringComparer.Ordinal),
@@ -86,6 +87,7 @@ internal static class QueueCollector
         var name = QueueNames.Parse(queue.Name) ?? FindName(entries) ?? new(queue.Name);
         var protocol = entries.Any(static entry => entry.Key.Kind == AmqpKind) ? QueueProtocol.Amqp
             : entries.Any(static entry => entry.Key.Kind == QueueNameEntry.SqsKind) ? QueueProtocol.Sqs
+            : entries.Any(static entry => entry.Key.Kind == PubSubKind) ? QueueProtocol.PubSub
             : QueueProtocol.Native;
         var depth = new QueueDepth(
             queue.Partitions.Sum(static one => one.Ready),

@@ -17,6 +17,29 @@ internal static class LeaderCall
         where TResponse : IWireFields<TResponse> =>
         access.RetryAsync(token => AskOnceAsync<TRequest, TResponse>(access, partition, request, token), cancellationToken);
 
+    /// <summary>As <see cref="AskLeaderAsync"/>, but gives the leader a few seconds to learn of a new resource.</summary>
+    public static Task<TResponse> AskInformedLeaderAsync<TRequest, TResponse>(
+        this ClusterAccess access, TopicPartition partition, TRequest request, CancellationToken cancellationToken)
+        where TRequest : IRequest<TRequest, TResponse>
+        where TResponse : IWireFields<TResponse>
+    {
+        var failures = 0;
+        return access.RetryAsync(
+            async token =>
+            {
+                try
+                {
+                    return await AskOnceAsync<TRequest, TResponse>(access, partition, request, token)
+                        .ConfigureAwait(false);
+                }
+                catch (ClusterLogException error) when (error.Code == ErrorCode.UnknownSubscription && ++failures < 8)
+                {
+                    throw new ClusterLogException(error.Code, error.Message, error) { IsTransient = true };
+                }
+            },
+            cancellationToken);
+    }
+
     /// <summary>Completes once the partition is known.</summary>
     /// <exception cref="ClusterLogException">
     /// <see cref="ErrorCode.UnknownTopic"/>; <see cref="ErrorCode.UnknownPartition"/>: its topic has fewer.
@@ -89,7 +112,7 @@ internal static class LeaderCall
     }
 
     /// <summary>Waits for a call. True if it is still open some time after another broker has become leader.</summary>
-    private static async Task<bool> OutlastsLeaderAsync(
+    public static async Task<bool> OutlastsLeaderAsync(
         ClusterAccess access, TopicPartition partition, PartitionLeader? asked, Task call)
     {
         var isReplaced = false;

@@ -1,5 +1,6 @@
 using ClusterLog.Client;
 using ClusterLog.Gateways.Jobs;
+using ClusterLog.Gateways.Messages;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
@@ -8,7 +9,8 @@ using ClusterLog.Protocol.Push;
 namespace ClusterLog.Gateways.Push;
 
 /// <summary>A worker whose handler is an HTTP endpoint. Backoff, dead letters and key order are therefore the subscription's own.</summary>
-internal sealed class PushJob(PushDestinations destinations, ILocalBroker broker, TimeProvider time) : IBackgroundJob
+internal sealed class PushJob(PushDestinations destinations, ILocalBroker broker, PubSubNames names, TimeProvider time)
+    : IBackgroundJob
 {
     public string Kind => PushTarget.Kind;
 
@@ -64,8 +66,14 @@ internal sealed class PushJob(PushDestinations destinations, ILocalBroker broker
         }
 
         var id = PushRequest.IdOf(leased.Record, broker.WasRecovered);
+        var google = target.Format == PushFormat.Raw ? null : new PubSubPush(subscription, names, broker);
         using var request = PushRequest.Create(
-            subscription, target, secret.Value.Span, leased, id, time.GetUtcNow());
+            subscription, target, secret.Value.Span, google?.Wrap(leased, target.Format) ?? leased, id, time.GetUtcNow());
+        if (target.Format == PushFormat.PubSubHeaders)
+        {
+            google!.AddHeaders(request, leased.Record);
+        }
+
         try
         {
             using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token);

@@ -68,6 +68,9 @@ internal static class PushRequest
         return "v1," + Convert.ToBase64String(hmac.GetHashAndReset());
     }
 
+    /// <inheritdoc cref="Escape(ReadOnlyMemory{byte}?)"/>
+    public static string Escape(string text) => Escape(Encoding.UTF8.GetBytes(text));
+
     /// <summary>Percent-encodes '%' and every byte that is not printable ASCII.</summary>
     private static string Escape(ReadOnlyMemory<byte>? value)
     {

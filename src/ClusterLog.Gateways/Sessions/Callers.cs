@@ -23,6 +23,9 @@ internal sealed class Callers : IHostedService, IAsyncDisposable
         _pool = new(options, broker, _sessions, time);
     }
 
+    /// <inheritdoc cref="GatewayOptions.AcceptsLogin"/>
+    public bool AcceptsLogin => _options.AcceptsLogin;
+
     /// <summary>A caller without credentials. Fails with AuthenticationRequired if the broker requires a login.</summary>
     public GatewayCaller Anonymous(IPAddress address) => _options.RequiresLogin
         ? throw new ClusterLogException(ErrorCode.AuthenticationRequired, "The broker requires a login.")

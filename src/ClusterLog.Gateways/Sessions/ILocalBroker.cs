@@ -125,6 +125,9 @@ internal interface ILocalBroker
     /// <summary>A subscription's topic or pattern, and the metadata version that created it.</summary>
     (string Topic, long Version)? FindSubscription(string name);
 
+    /// <summary>Whether a subscription dead-letters records that fail too often.</summary>
+    bool HasFailureLimit(string subscription);
+
     /// <summary>Checks a password, or a token if <paramref name="user"/> is null. Failures count against <paramref name="address"/>.</summary>
     /// <returns>The user, and a function that turns false when the login is revoked or expires.</returns>
     Task<(string User, Func<bool> IsValid)> LogInAsync(IPAddress address, string? user, string secret, CancellationToken cancellationToken);

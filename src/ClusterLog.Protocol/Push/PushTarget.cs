@@ -9,12 +9,15 @@ namespace ClusterLog.Protocol.Push;
 /// <summary>
 /// The catalog entry that makes brokers push a subscription. A second entry, which is never listed, holds the signing key.
 /// <code>
-/// [url, concurrency, timeoutMs, [forwardedHeader ...]]
+/// [url, concurrency, timeoutMs, [forwardedHeader ...], format?]
 /// </code>
 /// </summary>
 internal sealed record PushTarget(Uri Url, int Concurrency, long TimeoutMs, IReadOnlyList<string> ForwardHeaders)
 {
     public const string Kind = "push";
+
+    /// <summary>Other than raw only from feature level 30.</summary>
+    public PushFormat Format { get; init; }
 
     public static CatalogKey KeyOf(string subscription) => new(Kind, AclResourceType.Subscription, subscription);
 
@@ -24,9 +27,12 @@ internal sealed record PushTarget(Uri Url, int Concurrency, long TimeoutMs, IRea
     public static PushTarget? Decode(ReadOnlyMemory<byte> value)
     {
         var reader = new WireReader(value);
-        WireArray.ReadHeader(ref reader, 4);
+        var optional = WireArray.ReadHeader(ref reader, 4);
         var (text, concurrency, timeoutMs, headers) = (reader.ReadString(), reader.ReadInt32(), reader.ReadInt64(), WireList.ReadStrings(ref reader));
-        var target = reader.Ok && Uri.TryCreate(text, UriKind.Absolute, out var url) ? new PushTarget(url, concurrency, timeoutMs, headers) : null;
+        var format = optional > 0 ? (PushFormat)reader.ReadInt32() : PushFormat.Raw;
+        var target = reader.Ok && Uri.TryCreate(text, UriKind.Absolute, out var url)
+            ? new PushTarget(url, concurrency, timeoutMs, headers) { Format = format }
+            : null;
         return target?.FindError() is null ? target : null;
     }
 
@@ -34,11 +40,16 @@ internal sealed record PushTarget(Uri Url, int Concurrency, long TimeoutMs, IRea
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
-        writer.WriteArrayHeader(4);
+        writer.WriteArrayHeader(Format == PushFormat.Raw ? 4 : 5);
         writer.Write(Url.AbsoluteUri);
         writer.Write(Concurrency);
         writer.Write(TimeoutMs);
         WireList.WriteStrings(ref writer, ForwardHeaders);
+        if (Format != PushFormat.Raw)
+        {
+            writer.Write((int)Format);
+        }
+
         writer.Flush();
         return output.WrittenMemory;
     }
@@ -47,6 +58,7 @@ internal sealed record PushTarget(Uri Url, int Concurrency, long TimeoutMs, IRea
     {
         _ when !Url.IsAbsoluteUri || Url is not { Scheme: "http" or "https", UserInfo: "", AbsoluteUri.Length: <= 2048 } || !Url.Host.All(char.IsAscii) =>
             "A push URL must be http or https, with an ASCII host, no user or password, and at most 2048 characters.",
+        { Format: < PushFormat.Raw or > PushFormat.PubSubHeaders } => "The push format is unknown.",
         { Concurrency: < 1 or > 64 } => "Push concurrency must be 1 to 64.",
         { TimeoutMs: < 100 or > 600_000 } => "A push timeout must be 100ms to 10m.",
         _ when ForwardHeaders.Count > 32 || !ForwardHeaders.All(static name => IsCustomHeader(name is [.. var prefix, '*'] ? prefix : name)) =>

@@ -68,6 +68,7 @@ internal static class GatewayHosting
         RequiresLogin = options.Authentication.Mode == AuthenticationMode.Required,
         AcceptsTokens = options.Tls.ClientMode != TlsMode.Off && options.Authentication.Oidc.Issuer.Length > 0,
         ClientsMax = options.Gateways.ClientsMax,
+        PubSubProject = options.PubSub.DefaultProject,
         SessionLifetime = TimeSpan.MaxValue,
         RequestTimeout = options.Gateways.RequestTimeout,
         Producer = ("gateway", TimeSpan.Zero),

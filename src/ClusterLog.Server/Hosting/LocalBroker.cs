@@ -152,6 +152,9 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
     public (string Topic, long Version)? FindSubscription(string name) =>
         Services.Metadata.Snapshot.Subscriptions.TryGetValue(name, out var found) ? (found.Topic, (long)found.Id.Value) : null;
 
+    public bool HasFailureLimit(string subscription) =>
+        Services.Metadata.Snapshot.Subscriptions.GetValueOrDefault(subscription)?.Settings.FailuresMax > 0;
+
     public async Task<(string User, Func<bool> IsValid)> LogInAsync(IPAddress address, string? user, string secret, CancellationToken cancellationToken)
     {
         try

@@ -1,5 +1,7 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.PubSub;
+using ClusterLog.PubSub.Calls;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Server.Hosting;
 
@@ -13,6 +15,8 @@ internal static class PubSubHosting
             return;
         }
 
-        options.PubSub.RequestHandler = static _ => PubSubSetup.CreateHandler();
+        options.AddHttpServices += static services =>
+            PubSubSetup.AddServices(services.AddSingleton<IPubSubHost, PubSubHost>());
+        options.PubSub.RequestHandler = static services => PubSubSetup.CreateHandler(services);
     }
 }

@@ -3,6 +3,7 @@ using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Retention;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Controllers.Metering;
@@ -77,7 +78,7 @@ internal readonly partial record struct TenantBytes(
         var (log, config) = (partition.Replica.Log, partition.Address.Config);
 
         // The start offset and the freed ranges follow the acknowledgements only after a grace period.
-        var queues = config is { HasRetention: true, DeletesAcked: true }
+        var queues = config is { HasRetention: true, DeletesAcked: true } && AckedRetention.Of(partition.Address) == 0
             && !partition.Address.ServedSubscriptions.IsEmpty ? partition.ExistingQueues : null;
         var start = Math.Max(partition.StartOffset, queues?.DoneTo ?? 0);
         if (start > 0 && start >= log.NextOffset)

@@ -23,6 +23,9 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
     private (long Since, long Last)? _watching;
     private (MetadataSnapshot? Source, Watched[] All) _watched = (null, []);
 
+    /// <summary>Runs in the same rounds.</summary>
+    public SnapshotReaper? Snapshots { get; init; }
+
     public void Start() => (_rounds = new(Interval, time, RunOnceAsync, logger.ReaperFailed)).Start();
 
     public ValueTask DisposeAsync() => _rounds?.DisposeAsync() ?? ValueTask.CompletedTask;
@@ -56,6 +59,7 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
 
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
+        await (Snapshots?.RunOnceAsync(cancellationToken) ?? Task.CompletedTask);
         if (metadata.Snapshot is var snapshot && !ReferenceEquals(snapshot, _watched.Source))
         {
             RestartResumed(_watched.Source, snapshot);

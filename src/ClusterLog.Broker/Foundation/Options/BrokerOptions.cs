@@ -128,7 +128,7 @@ internal sealed class BrokerOptions
 
     public GatewayListenerOptions Redis { get; } = new() { ConnectionsMax = 10_000 };
 
-    public GatewayListenerOptions PubSub { get; } = new();
+    public PubSubSettings PubSub { get; } = new();
 
     public GatewaySettings Gateways { get; } = new();
 

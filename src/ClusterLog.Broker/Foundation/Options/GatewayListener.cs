@@ -18,6 +18,12 @@ internal sealed record GatewayListener(
 
     private static readonly byte[] RedisTlsRequired = [.. "-ERR This port requires TLS: use rediss://.\r\n"u8];
 
+    /// <summary>An empty SETTINGS frame, and GOAWAY with INADEQUATE_SECURITY.</summary>
+    private static readonly byte[] Http2TlsRequired =
+    [
+        0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 30, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 12, .. "This port requires TLS"u8,
+    ];
+
     public bool IsOn => Options.Listen is not null;
 
     public HttpProtocols Http { get; init; } = HttpProtocols.Http1;
@@ -42,6 +48,10 @@ internal sealed record GatewayListener(
             HasCertificateLogin = options.Tls.Login.SchemaRegistry,
         },
         new("Redis", "Redis", options.Redis, ConnectionProtocol.Redis) { TlsRequired = RedisTlsRequired },
-        new("PubSub", "Google Pub/Sub", options.PubSub, ConnectionProtocol.PubSub) { Http = HttpProtocols.Http2 },
+        new("PubSub", "Google Pub/Sub", options.PubSub, ConnectionProtocol.PubSub)
+        {
+            Http = HttpProtocols.Http2,
+            TlsRequired = Http2TlsRequired,
+        },
     ];
 }

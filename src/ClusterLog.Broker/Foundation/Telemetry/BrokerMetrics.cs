@@ -75,6 +75,7 @@ internal sealed partial class BrokerMetrics : IDisposable
         _stallTime = _meter.CreateCounter<double>(Prefix + "stalled", "s", "Total duration of stalls, by cause.");
         Kinesis = new KinesisMetrics(_meter, Prefix);
         Redis = new RedisMetrics(_meter, Prefix);
+        PubSub = new PubSubMetrics(_meter, Prefix);
         Backups = new BackupGauges(_meter, Prefix);
         Links = new LinkMetrics(_meter, Prefix);
         Channels = new ChannelMetrics(_meter, Prefix);
@@ -99,6 +100,8 @@ internal sealed partial class BrokerMetrics : IDisposable
     public RedisMetrics Redis { get; }
 
     public BackupGauges Backups { get; }
+
+    public PubSubMetrics PubSub { get; }
 
     public LinkMetrics Links { get; }
 

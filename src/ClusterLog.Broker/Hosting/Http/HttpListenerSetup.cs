@@ -54,5 +54,12 @@ internal static class HttpListenerSetup
         limits.MaxRequestLineSize = 4 << 10;
         limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
         limits.KeepAliveTimeout = TimeSpan.FromMinutes(2);
+
+        // A subscriber keeps several streams open for each subscription, and needs further ones to acknowledge.
+        limits.Http2.MaxStreamsPerConnection = 1000;
+
+        // Otherwise the stream of a vanished client would go on leasing records.
+        limits.Http2.KeepAlivePingDelay = TimeSpan.FromSeconds(30);
+        limits.Http2.KeepAlivePingTimeout = TimeSpan.FromSeconds(60);
     }
 }

@@ -1,4 +1,6 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Push;
@@ -29,6 +31,11 @@ internal static class PushRules
         if (error is not null)
         {
             throw new BrokerException(ErrorCode.InvalidArgument, error);
+        }
+
+        if (PushTarget.Decode(entry.Value)?.Format != PushFormat.Raw)
+        {
+            FeatureGate.Require(FeatureLevel.Streams, "this push format", request.Services.Metadata);
         }
     }
 }

@@ -75,6 +75,16 @@ internal sealed class TopicService(ClientServices services)
         await services.MetadataService.DeleteTopicAsync(name, services.AdminTimeout(timeoutMs), request.Caller.Closed, topicId);
     }
 
+    /// <summary>Deletes a topic, but keeps its records for its subscriptions.</summary>
+    public async Task RetireAsync(ServiceRequest request, string name, Guid topicId, int timeoutMs)
+    {
+        request.Access.Topic(name, AclOperation.Delete);
+        request.AuditChange($"topic:{name}", "delete the topic and keep its subscriptions");
+        await services.MetadataService.DeleteTopicAsync(
+            name, services.AdminTimeout(timeoutMs), request.Caller.Closed, topicId, retires: true);
+        await services.CatalogPeers.SyncAsync(services.Metadata.Snapshot.Version, request.Caller.Closed);
+    }
+
     public async Task<(TopicInfo Topic, DescribedPartition[] Partitions)> DescribeAsync(ServiceRequest request, string name)
     {
         request.Access.Topic(name, AclOperation.Describe);

@@ -11,11 +11,18 @@ namespace ClusterLog.Broker.Services.Queues;
 internal sealed class SeekService(ClientServices services)
 {
     public async Task<long> SeekAsync(
-        ServiceRequest request, string subscription, PartitionKey target, long offset, bool skipsEarlier, int timeoutMs)
+        ServiceRequest request, string subscription, PartitionKey target, SeekGoal goal, int timeoutMs)
     {
+        var (offset, skipsEarlier, source) = goal;
         request.Access.Queue(subscription, target.Topic, AclOperation.Alter);
+        if (source.Length > 0)
+        {
+            request.Access.Subscription(source, AclOperation.Read);
+        }
+
+        var position = source.Length > 0 ? $"the state of '{source}' in" : $"offset {offset} of";
         request.AuditChange(
-            $"subscription:{subscription}", $"seek to offset {offset} of {target.Topic}/{target.Partition}");
+            $"subscription:{subscription}", $"seek to {position} {target.Topic}/{target.Partition}");
         if (offset < 0)
         {
             throw new BrokerException(ErrorCode.InvalidArgument, $"The offset must be 0 or more; found {offset}.");
@@ -34,9 +41,19 @@ internal sealed class SeekService(ClientServices services)
 
         var work = new SeekWork(found.Partition, found.Subscription, offset, skipsEarlier)
         {
+            Source = source.Length > 0 ? FindSource(source, target) : null,
             DeadlineMilliseconds = services.Time.GetMilliseconds() + services.CommitTimeout(timeoutMs),
         };
         found.Post(services, work);
         return await work.Answer;
     }
+
+    private SubscriptionInfo FindSource(string name, PartitionKey target)
+    {
+        FeatureGate.Require(FeatureLevel.Streams, "seeking to a snapshot", services.Metadata);
+        return SubscribedPartition.Find(services, name, target.Topic, target.Partition).Subscription;
+    }
 }
+
+/// <param name="Source">A subscription whose state is copied instead; empty for none.</param>
+internal readonly record struct SeekGoal(long Offset, bool SkipsEarlier, string Source = "");

@@ -38,6 +38,12 @@ internal sealed class SubscriptionService(ClientServices services)
                 ErrorCode.TopicIdMismatch, $"The start offsets belong to another topic named '{stale.Topic}', with id {stale.TopicId}.");
         }
 
+        if (body.Changes.Count > 0)
+        {
+            await CreateWithEntriesAsync(request, body, settings, timeoutMs);
+            return;
+        }
+
         var topicId = body.TopicStarts.FirstOrDefault(start => start.Topic == body.Topic)?.TopicId ?? Guid.Empty;
         await (TopicName.IsPattern(body.Topic)
             ? services.MetadataService.CreatePatternSubscriptionAsync(
@@ -156,6 +162,17 @@ internal sealed class SubscriptionService(ClientServices services)
         return starts.ToImmutable();
     }
 
+    private Task<long> CreateWithEntriesAsync(
+        ServiceRequest request, NewSubscription body, SubscriptionSettings settings, int timeoutMs)
+    {
+        var topicId = body.TopicStarts.FirstOrDefault(start => start.Topic == body.Topic)?.TopicId ?? Guid.Empty;
+        var id = services.MetadataService.NextChangeId();
+        var create = new CreateSubscriptionCommand(body.Name, body.Topic, id, [.. body.Starts], settings);
+        var changes = CatalogService.Admit(request, body.Changes, body.Name);
+        var command = new CreateQueueCommand(null, create, changes) { TopicId = topicId };
+        return new CatalogService(services).CommitAsync(request, command, timeoutMs);
+    }
+
     private async Task<SubscriptionSettings> AlterQueueAsync(
         ServiceRequest request, AlterQueueCommand command, int timeoutMs)
     {
@@ -172,4 +189,8 @@ internal sealed record NewSubscription(
     string Topic,
     IReadOnlyList<long> Starts,
     IReadOnlyList<TopicStart> TopicStarts,
-    IReadOnlyList<KeyValuePair<string, string>> Settings);
+    IReadOnlyList<KeyValuePair<string, string>> Settings)
+{
+    /// <summary>Catalog changes for the same commit.</summary>
+    public IReadOnlyList<CatalogChange> Changes { get; init; } = [];
+}

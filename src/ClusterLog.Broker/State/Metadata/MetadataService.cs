@@ -86,10 +86,11 @@ internal sealed partial class MetadataService
 
     /// <summary>Deletes a topic and waits until this broker knows.</summary>
     /// <exception cref="BrokerException">UnknownTopic, or what <see cref="MetadataProposer.ProposeAsync"/> throws.</exception>
-    public async Task DeleteTopicAsync(string name, TimeSpan timeout, CancellationToken cancellationToken, Guid topicId = default)
+    public async Task DeleteTopicAsync(
+        string name, TimeSpan timeout, CancellationToken cancellationToken, Guid topicId = default, bool retires = false)
     {
         var started = _time.GetTimestamp();
-        var command = new DeleteTopicCommand(name) { Guard = TopicGuard.Of(name, topicId) };
+        var command = new DeleteTopicCommand(name) { Guard = TopicGuard.Of(name, topicId), Retires = retires };
         var (result, mayBeRepeated) = await _proposer.ProposeAsync(command, timeout, cancellationToken);
 
         // A try whose answer was lost may have deleted it: then its repetition finds nothing.

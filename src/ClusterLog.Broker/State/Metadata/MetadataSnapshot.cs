@@ -114,7 +114,7 @@ internal sealed record MetadataSnapshot
         var byGroup = ByGroup.ToBuilder();
         foreach (var topic in Topics.Values)
         {
-            var ofTopic = map.Of(topic.Name, topic.IsInternal);
+            var ofTopic = map.Of(topic.Name, topic.IsInternal || topic.Config.IsRetired);
             if (ofTopic.SequenceEqual(topic.Subscriptions, ReferenceEquals))
             {
                 continue;

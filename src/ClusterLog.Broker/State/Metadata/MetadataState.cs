@@ -86,6 +86,8 @@ internal sealed class MetadataState
         SetFeatureLevelCommand set => ClusterRules.SetLevel(before, set.Level),
 
         CreateTopicCommand create => TopicRules.Create(before, create),
+        DeleteTopicCommand { Retires: true } delete =>
+            CatalogRules.RemoveOrphans(RetirementRules.Retire(before, delete.Name)),
         DeleteTopicCommand delete => CatalogRules.RemoveOrphans(TopicRules.Delete(before, delete.Name)),
         AddPartitionsCommand add => TopicRules.AddPartitions(before, add),
         SetReplicaCountCommand set => TopicRules.SetReplicaCount(before, set),

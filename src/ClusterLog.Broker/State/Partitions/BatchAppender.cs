@@ -51,7 +51,7 @@ internal sealed class BatchAppender
         }
 
         var usesMessageIds = work.MessageIds is not null || _partition.ExistingMessageIds is not null;
-        if (!_partition.Admits(work) || (usesMessageIds && !IsReadyFor(work)))
+        if (!_partition.AdmitsRecords(work) || (usesMessageIds && !IsReadyFor(work)))
         {
             return;
         }

@@ -3,6 +3,7 @@ using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Protocol;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Partitions;
@@ -104,6 +105,18 @@ internal sealed partial class Partition
             Ids.Import(copy);
             ApplyTrim(new TrimCommand(copy.Marks[0].Offset));
         }
+    }
+
+    /// <summary>As <see cref="Admits"/>, for a batch.</summary>
+    public bool AdmitsRecords(Waiting write)
+    {
+        if (Address.Config.IsRetired)
+        {
+            write.Fail(ErrorCode.UnknownTopic, $"Topic '{Address.Config.RetiredFrom}' was deleted.");
+            return false;
+        }
+
+        return Admits(write);
     }
 
     public void Propose(Proposal proposal, ParticipantCommand command) => (Transactions ??= new()).Propose(this, proposal, command);

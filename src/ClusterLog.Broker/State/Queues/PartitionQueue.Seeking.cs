@@ -20,4 +20,17 @@ internal sealed partial class PartitionQueue
 
         Next = skipsEarlier ? offset : Math.Min(Next, offset);
     }
+
+    /// <summary>Makes exactly the records that a queue of the partition has not finished new ones.</summary>
+    public void CopyUnfinished(PartitionQueue source)
+    {
+        var unfinished = source.Aside.Copy();
+        foreach (var run in source.Runs.InOrder.Where(static run => run.State is RunState.Leased or RunState.Waiting))
+        {
+            unfinished.Add(run.First, run.End);
+        }
+
+        Seek(source.Next, skipsEarlier: true);
+        Aside.Add(unfinished);
+    }
 }

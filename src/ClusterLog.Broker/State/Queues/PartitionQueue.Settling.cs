@@ -154,7 +154,8 @@ internal sealed partial class PartitionQueue
                 Bury(run with { Failures = Math.Min(run.Failures, run.Deliveries - 1) }, now, change.Reason);
                 break;
             case SettleVerb.Ack:
-                _counts += new QueueCounts(Acked: run.Count, WorkedMs: run.Count * _leaseTimes.Since(run.Token, now));
+                var acked = change.KeepsKeyOrder && run.Key != 0 ? OrderedAcks.Apply(Runs, run) : run.Count;
+                _counts += new QueueCounts(Acked: acked, WorkedMs: acked * _leaseTimes.Since(run.Token, now));
                 break;
             case SettleVerb.Release or SettleVerb.Return:
                 _counts += new QueueCounts(Released: run.Count);

@@ -102,6 +102,10 @@ internal sealed partial record SettleChange(
     [WireOptional(Max = DeliveryAttributes.PriorityMax, IfNull = NullField.WriteNil)]
     public byte? Priority { get; init; }
 
+    /// <summary>Of Ack: whether it waits for the acks of its key's earlier records. From feature level 30.</summary>
+    [WireOptional]
+    public bool KeepsKeyOrder { get; init; }
+
     private void Validate(ref WireReader reader)
     {
         if (First > long.MaxValue - Count)
@@ -136,4 +140,9 @@ internal sealed partial record CopiedChange(
 /// <param name="SkipsEarlier">Whether what lies before is done.</param>
 [Command(6)]
 internal sealed partial record SeekChange(
-    LogIndex Subscription, [WireField(Min = 0)] long Offset, bool SkipsEarlier = false) : QueueChange(Subscription);
+    LogIndex Subscription, [WireField(Min = 0)] long Offset, bool SkipsEarlier = false) : QueueChange(Subscription)
+{
+    /// <summary>A queue whose unfinished records replace this one's, if it exists. From feature level 30.</summary>
+    [WireOptional]
+    public LogIndex Source { get; init; }
+}

@@ -113,6 +113,9 @@ internal sealed partial class QueueTable
             case CopiedChange copied:
                 queue.Copied(copied.Letter, copied.IsParked);
                 break;
+            case SeekChange seek when Find(seek.Source) is { } source:
+                queue.CopyUnfinished(source);
+                break;
             case SeekChange seek:
                 queue.Seek(Math.Clamp(seek.Offset, bounds.StartOffset, bounds.HighWatermark), seek.SkipsEarlier);
                 break;

@@ -18,6 +18,9 @@ internal sealed class SeekWork(PartitionInfo address, SubscriptionInfo subscript
     /// <exception cref="BrokerException">NotLeader and the like (surely not done), or RequestTimedOut (outcome unknown).</exception>
     public Task<long> Answer => _answer.Task;
 
+    /// <summary>The subscription whose unfinished records replace this one's, in place of the offset.</summary>
+    public SubscriptionInfo? Source { get; init; }
+
     /// <summary>
     /// The token of a lease is the index of its entry: by that alone those who had a record before this are told from those who get it then.
     /// </summary>
@@ -30,9 +33,10 @@ internal sealed class SeekWork(PartitionInfo address, SubscriptionInfo subscript
     public override bool Begin(PartitionQueues queues)
     {
         _queues = queues;
-        if (queues.IsGone(subscription.Id))
+        var checkedOne = Source is not null && queues.IsGone(Source.Id) ? Source : subscription;
+        if (queues.IsGone(checkedOne.Id))
         {
-            Fail(ErrorCode.UnknownSubscription, $"Subscription '{subscription.Name}' was deleted.");
+            Fail(ErrorCode.UnknownSubscription, $"Subscription '{checkedOne.Name}' was deleted.");
         }
 
         return !IsAnswered;
@@ -42,7 +46,20 @@ internal sealed class SeekWork(PartitionInfo address, SubscriptionInfo subscript
     public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes)
     {
         AddOpening(queues, subscription, changes);
-        changes.Add(new SeekChange(subscription.Id, offset, skipsEarlier));
+        if (Source is null)
+        {
+            changes.Add(new SeekChange(subscription.Id, offset, skipsEarlier));
+            return;
+        }
+
+        // Copied records pass no filter again. With another filter, all from the first unfinished one are scanned.
+        var (own, other) = (subscription.Settings, Source.Settings);
+        var isExact = subscription.Filter is null || (own.Filter, own.RoutingKeys) == (other.Filter, other.RoutingKeys);
+        AddOpening(queues, Source, changes);
+        changes.Add(new SeekChange(subscription.Id, queues.QueueOf(Source).LowWatermark, SkipsEarlier: true)
+        {
+            Source = isExact ? Source.Id : default,
+        });
     }
 
     /// <inheritdoc/>

@@ -36,7 +36,7 @@ internal sealed class SettleWork(
     /// </exception>
     public Task<ErrorCode[]> Answer => _answer.Task;
 
-    /// <summary>With the answer: the indexes of the acks that lost their lease and left records in the queue.</summary>
+    /// <summary>With the answer: the indexes of the acks that left records in the queue.</summary>
     public IReadOnlyList<int> Outdated => _outdated ?? (IReadOnlyList<int>)[];
 
     /// <summary>Whether the queue is to remember why records fail; not while a replica may be of a version that cannot.</summary>
@@ -84,7 +84,8 @@ internal sealed class SettleWork(
         {
             ref var error = ref _errors[_itemOf[change]];
             error = error == ErrorCode.None ? outcomes[change].Error : error;
-            if (error == ErrorCode.LeaseLost && items[_itemOf[change]] is { Verb: SettleVerb.Ack } ack
+            var mayBeEarly = error == ErrorCode.None && subscription.Settings.RedeliversRestOfKey;
+            if ((error == ErrorCode.LeaseLost || mayBeEarly) && items[_itemOf[change]] is { Verb: SettleVerb.Ack } ack
                 && _queues!.Table.Find(subscription.Id)?.HasUnfinished(ack.Offset, ack.Offset + ack.Count) is true)
             {
                 (_outdated ??= []).Add(_itemOf[change]);
@@ -186,6 +187,7 @@ internal sealed class SettleWork(
             item.Verb == SettleVerb.Reject ? Shorten(item.Reason) : string.Empty)
         {
             KeepsToken = item.Verb == SettleVerb.Release && _queues!.HasQueueModel,
+            KeepsKeyOrder = item.Verb == SettleVerb.Ack && subscription.Settings.RedeliversRestOfKey,
             Priority = item.Verb == SettleVerb.Redeliver && count == 1 ? PriorityOf(item.Offset) : null,
         });
     }

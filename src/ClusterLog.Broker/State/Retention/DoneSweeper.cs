@@ -16,12 +16,14 @@ internal sealed class DoneSweeper(IRetentionHost partition)
     private const int RangesMax = 10_000;
 
     private List<(long First, long End)> _seen = [];
+    private bool _sawYoung;
     private LogIndex _seenAt;
     private PartitionInfo? _seenOf;
     private UnattendedProposal? _proposal;
 
     /// <summary>Whether another look may come to anything.</summary>
-    public bool HasToLook => IsOn && (_seen.Count > 0 || _seenAt != Replica.Applied || !ReferenceEquals(_seenOf, partition.Address));
+    public bool HasToLook => IsOn
+        && (_seen.Count > 0 || _sawYoung || _seenAt != Replica.Applied || !ReferenceEquals(_seenOf, partition.Address));
 
     private Replica Replica => partition.Replica;
 
@@ -31,10 +33,13 @@ internal sealed class DoneSweeper(IRetentionHost partition)
     public void Reset() => (_seen, _seenOf, _proposal) = ([], null, null);
 
     /// <summary>This replica leads, and the grace of what it saw at the last look is over.</summary>
-    public void Look(long nowMilliseconds)
+    /// <param name="keptFrom">Records from this offset on stay for now, even if they are done.</param>
+    public void Look(long nowMilliseconds, long keptFrom)
     {
         var before = _seen;
-        _seen = HasToLook ? [.. partition.Freed.Admit(partition.Queues.FindDoneBehind())] : [];
+        var done = HasToLook ? partition.Queues.FindDoneBehind() : [];
+        _sawYoung = done is [.., var last] && last.End > keptFrom;
+        _seen = [.. partition.Freed.Admit(OffsetRanges.Intersect([(0, keptFrom)], done))];
         (_seenAt, _seenOf) = (Replica.Applied, IsOn ? partition.Address : null);
         var command = new FreeCommand([.. OffsetRanges.Intersect(before, _seen).Take(RangesMax)]);
         if (command.Ranges.Count > 0 && _proposal is not { IsAnswered: false })

@@ -187,9 +187,10 @@ internal sealed class PartitionRetention(IRetentionHost partition)
             return 0;
         }
 
-        var (before, now) = (_done.Offset, partition.Queues.DoneTo);
+        var keptFrom = AckedRetention.KeptFrom(partition);
+        var (before, now) = (_done.Offset, Math.Min(AckedRetention.DoneTo(partition), keptFrom));
         _done = (now, nowMilliseconds);
-        _sweeper.Look(nowMilliseconds);
+        _sweeper.Look(nowMilliseconds, keptFrom);
         return Math.Min(before, now);
     }
 
@@ -197,7 +198,8 @@ internal sealed class PartitionRetention(IRetentionHost partition)
     {
         // The queues are asked last: there may be many.
         var at = partition.Replica.NowMilliseconds + AckedGraceMilliseconds;
-        if (Config.DeletesAcked && at < partition.Replica.DueAt && (_sweeper.HasToLook || partition.Queues.DoneTo > partition.StartOffset))
+        if (Config.DeletesAcked && at < partition.Replica.DueAt
+            && (_sweeper.HasToLook || AckedRetention.DoneTo(partition) > partition.StartOffset))
         {
             partition.Replica.CallAt(at);
         }

@@ -60,6 +60,7 @@ internal sealed class RecordAges(IRetentionHost partition)
             .SelectMany(static subscription => new[] { subscription.Settings.Depth.AgeMs, subscription.Settings.Policy.TtlMs ?? 0 })
             .Concat([config.Depth.AgeMs, config.HasRetention ? Excess.LimitOf(config.RetentionMs) : 0])
             .Append(Excess.LimitOf(config.LocalRetentionMs))
+            .Append(AckedRetention.Of(partition.Address))
             .Concat(config.Cleanup.Has(CleanupPolicy.Compact)
                 ? [config.CompactionLagMinMs, config.CompactionLagMaxMs]
                 : Array.Empty<long>())

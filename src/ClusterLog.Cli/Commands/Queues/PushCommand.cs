@@ -27,6 +27,7 @@ internal static class PushCommand
         var concurrency = Options.Integer("--concurrency", "Maximum requests in flight. Default: 4", 1, 64);
         var timeout = Options.Duration("--response-timeout", "How long the endpoint has to answer. Default: 15s");
         var headers = new Option<string[]>("--forward-header") { Description = "Send this record header, such as x-tenant or 'x-*'. Repeatable", HelpName = "NAME" };
+        var format = Options.Choice("--request-format", "Form of each request", PushFormat.Raw);
         var secretFile = Options.Text("--secret-file", "FILE", "Read the signing secret from a file. Default: create one and print it");
         var command = new CliCommand(
             "set",
@@ -34,7 +35,7 @@ internal static class PushCommand
             new("Create a signing secret", "clusterlog push set mails https://hooks.example.com/mail"),
             new("Keep a secret", "clusterlog push set mails http://10.0.0.5/mail --secret-file key.txt"))
         {
-            subscription, url, concurrency, timeout, headers, secretFile,
+            subscription, url, concurrency, timeout, headers, format, secretFile,
         };
         return AccountRun.Bind(host, command, async run =>
         {
@@ -43,6 +44,7 @@ internal static class PushCommand
                 ? new PushOptions(parsed) { ForwardHeaders = run.Parse.GetValue(headers) ?? [] }
                 : throw new UsageException("The URL must start with http:// or https:// and a host.");
             options = options with { Concurrency = run.Parse.GetValue(concurrency) ?? options.Concurrency, Timeout = run.Parse.GetValue(timeout) ?? options.Timeout };
+            options = options with { Format = run.Parse.GetValue(format) };
             var secret = await run.Client.Admin.Push.SetAsync(name, options, path is null ? null : await ReadSecretAsync(run, path), run.Cancel);
             var text = $"Pushing {name} to {parsed.AbsoluteUri}\n";
             return path is null

@@ -15,32 +15,47 @@ internal static class TopicDeleteCommand
         var topic = TopicArgument.Existing(host);
         var yes = Confirmation.Option();
         var ifExists = Existence.IfExists("topic");
+        var keeps = new Option<bool>("--keep-subscriptions")
+        {
+            Description = "Let its subscriptions finish the records that it has now",
+        };
         var command = new CliCommand(
             "delete",
             "Delete a topic and all of its records",
             new("Ask for confirmation", "clusterlog topic delete orders"),
             new("In a script", "clusterlog topic delete orders --yes --if-exists"))
         {
-            topic, yes, ifExists,
+            topic, yes, ifExists, keeps,
         };
         command.Aliases.Add("rm");
         command.SetAction((parse, cancellationToken) => RunAsync(
-            new CommandContext(host, parse), parse.GetRequiredValue(topic), parse.GetValue(yes), parse.GetValue(ifExists), cancellationToken));
+            new CommandContext(host, parse), parse.GetRequiredValue(topic), parse.GetValue(yes),
+            parse.GetValue(ifExists), parse.GetValue(keeps), cancellationToken));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, string name, bool confirmed, bool ifExists, CancellationToken cancellationToken)
+        CommandContext context,
+        string name,
+        bool confirmed,
+        bool ifExists,
+        bool keepsSubscriptions,
+        CancellationToken cancellationToken)
     {
+        var question = $"Delete topic '{name}'" + (keepsSubscriptions ? "" : " and all of its records");
         if (!await Confirmation.IsGivenAsync(
-            context, confirmed, $"Deleting topic '{name}'", $"Delete topic '{name}' and all of its records", "Nothing was deleted.", cancellationToken))
+            context, confirmed, $"Deleting topic '{name}'", question, "Nothing was deleted.", cancellationToken))
         {
             return ExitCode.Failed;
         }
 
         await using var cluster = context.Connect();
         var existed = await Existence.TryAsync(
-            () => cluster.DeleteTopicAsync(name, cancellationToken), ErrorCode.UnknownTopic, ifExists);
+            () => keepsSubscriptions
+                ? RetireAsync(context, name, cancellationToken)
+                : cluster.DeleteTopicAsync(name, cancellationToken),
+            ErrorCode.UnknownTopic,
+            ifExists);
         var text = context.Format == OutputFormat.Json
             ? CliJson.Write(new TopicDeletedJson(existed ? name : null))
             : existed ? $"Deleted topic {name}.\n" : $"Topic {name} does not exist.\n";
@@ -56,5 +71,11 @@ internal static class TopicDeleteCommand
         }
 
         return ExitCode.Success;
+    }
+
+    private static async Task RetireAsync(CommandContext context, string name, CancellationToken cancellationToken)
+    {
+        await using var client = context.CreateClient();
+        await client.Admin.RetireTopicAsync(name, cancellationToken);
     }
 }

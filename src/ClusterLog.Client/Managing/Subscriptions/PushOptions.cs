@@ -1,9 +1,14 @@
+using ClusterLog.Protocol;
+
 namespace ClusterLog.Client;
 
 /// <summary>Where and how brokers push a subscription's records.</summary>
 /// <param name="Url">An http or https URL that the brokers' Push.AllowedDestinations allows.</param>
 public sealed record PushOptions(Uri Url)
 {
+    /// <summary>The form of each request; default raw.</summary>
+    public PushFormat Format { get; init; }
+
     /// <summary>Maximum requests in flight, 1 to 64; default 4.</summary>
     public int Concurrency { get; init; } = 4;
 

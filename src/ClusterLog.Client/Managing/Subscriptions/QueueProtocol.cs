@@ -11,4 +11,7 @@ public enum QueueProtocol
 
     /// <summary>The Amazon SQS API.</summary>
     Sqs,
+
+    /// <summary>The Google Pub/Sub API.</summary>
+    PubSub,
 }

@@ -15,4 +15,7 @@ public sealed record SubscriptionOptions
     /// <see cref="Protocol.ErrorCode.InvalidArgument"/>. Default empty.
     /// </summary>
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Catalog changes for the same commit. They need feature level 30.</summary>
+    internal IReadOnlyList<Protocol.Catalog.CatalogChange> Changes { get; init; } = [];
 }

@@ -55,9 +55,9 @@ internal sealed class SettleBatch(IEnumerable<SettlingRecord> records)
             if (outdated < response.Outdated.Count && response.Outdated[outdated] == i)
             {
                 outdated++;
-                if (records is [var only])
+                if (records.Count == 1 || error == ErrorCode.None)
                 {
-                    only.Call.NoteOutdated(only.Index);
+                    records.ForEach(static record => record.Call.NoteOutdated(record.Index));
                 }
             }
 

@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
@@ -24,6 +25,12 @@ internal sealed partial record CreateSubscriptionRequest(
     /// <summary>The same as <c>starts</c> for each topic, for patterns.</summary>
     [WireOptional]
     public IReadOnlyList<TopicStart> TopicStarts { get; init; } = [];
+
+    /// <summary>
+    /// Catalog changes for the same commit. Send them only from feature level 30. The dead-letter topic must exist.
+    /// </summary>
+    [WireOptional]
+    public IReadOnlyList<CatalogChange> Changes { get; init; } = [];
 }
 
 /// <summary>The subscription is committed, and the answering broker knows it.</summary>

@@ -13,6 +13,13 @@ internal sealed partial record SeekRequest(
     /// <summary>The id that the topic must have; all zeros matches any topic.</summary>
     [WireOptional]
     public Guid TopicId { get; init; }
+
+    /// <summary>
+    /// Another subscription of the topic, such as a snapshot, whose unfinished records replace this one's. Send it
+    /// only from feature level 30, with offset 0.
+    /// </summary>
+    [WireOptional]
+    public string Source { get; init; } = "";
 }
 
 /// <summary>The seek is committed.</summary>

@@ -23,7 +23,10 @@ internal sealed partial record SettleRequest(
 [WireRecord]
 internal sealed partial record SettleResponse(IReadOnlyList<ErrorCode> Errors)
 {
-    /// <summary>The indexes, ascending, of Ack items with LeaseLost whose records are still in the queue.</summary>
+    /// <summary>
+    /// The indexes, ascending, of Ack items whose records are still in the queue: with LeaseLost, or without an error
+    /// if they wait for an earlier record of their key.
+    /// </summary>
     [WireOptional]
     public IReadOnlyList<int> Outdated { get; init; } = [];
 }

@@ -28,7 +28,19 @@ internal sealed partial record CreateQueueCommand(
     [WireCodec(typeof(EmbeddedCommand), Read = nameof(EmbeddedCommand.ReadTopic))] CreateTopicCommand? Topic,
     [WireCodec(typeof(EmbeddedCommand), Read = nameof(EmbeddedCommand.ReadSubscription))]
     CreateSubscriptionCommand Subscription,
-    IReadOnlyList<CatalogChange> Changes) : CatalogCommand;
+    IReadOnlyList<CatalogChange> Changes) : CatalogCommand
+{
+    /// <summary>The id of the topic that the start offsets are from; empty for any.</summary>
+    [WireOptional]
+    public Guid TopicId { get; init; }
+
+    // Older brokers expect a subscription with the name of its topic.
+    public override (int Level, string What) NeededByValues() =>
+        Subscription.Name != Subscription.Topic || TopicId != Guid.Empty
+            ? (FeatureLevel.Streams, "creating a subscription together with its definition")
+            : new[] { Subscription.NeededByValues(), Topic?.NeededByValues() ?? FeatureGate.None }
+                .MaxBy(static one => one.Level);
+}
 
 /// <summary>Applies the changes and alters a subscription: all or nothing.</summary>
 [Command(135, Level = FeatureLevel.Compatibility, Feature = "altering a queue together with its definition")]

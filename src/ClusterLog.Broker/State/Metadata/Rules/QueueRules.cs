@@ -38,8 +38,14 @@ internal static class QueueRules
             return Applied.Done(before, (long)existing.Id.Value);
         }
 
+        if (TopicGuard.Of(command.Subscription.Topic, command.TopicId)?.Refuse(before) is { } refusal)
+        {
+            return new(before, refusal);
+        }
+
         var name = command.Subscription.Name;
-        var changes = before.Topics.ContainsKey(name) ? command.Changes : [.. command.Changes, CatalogChange.Put(OwnershipOf(name))];
+        var hasTopic = before.Topics.ContainsKey(command.Subscription.Topic);
+        var changes = hasTopic ? command.Changes : [.. command.Changes, CatalogChange.Put(OwnershipOf(name))];
         var step = command.Topic is { } topic && !before.Topics.ContainsKey(topic.Name) ? TopicRules.Create(before, topic) : Applied.Done(before);
         step = step.Result.IsOk ? SubscriptionRules.Create(step.Snapshot, command.Subscription) : step;
         step = step.Result.IsOk ? CatalogRules.Change(step.Snapshot, changes) : step;

@@ -112,8 +112,8 @@ internal static class SubscriptionRules
     }
 
     public static Applied Delete(MetadataSnapshot before, DeleteSubscriptionCommand command) =>
-        before.Subscriptions.ContainsKey(command.Name)
-            ? Done(before.With(before.Subscriptions.Remove(command.Name)))
+        before.Subscriptions.TryGetValue(command.Name, out var subscription)
+            ? RetirementRules.DeleteIfUnused(before.With(before.Subscriptions.Remove(command.Name)), subscription.Topic)
             : RefuseUnknownSubscription(before, command.Name);
 
     /// <summary>Why a topic cannot have settings that others can, in words: it has subscriptions, or takes their dead letters.</summary>

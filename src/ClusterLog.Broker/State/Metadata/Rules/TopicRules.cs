@@ -36,7 +36,7 @@ internal static class TopicRules
         }
 
         var subscriptions = new SubscriptionMap(before.Subscriptions.Values).Of(
-            command.Name, command.CreationId == InternalTopics.CreationId);
+            command.Name, command.CreationId == InternalTopics.CreationId || command.Config.IsRetired);
         return subscriptions.Length > MetadataLimits.SubscriptionsPerTopicAt(before.FeatureLevel)
             ? Refuse(
                 before,

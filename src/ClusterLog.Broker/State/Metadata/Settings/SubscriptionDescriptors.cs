@@ -184,6 +184,40 @@ internal static class SubscriptionDescriptors
         Level = FeatureLevel.Operations,
     };
 
+    public static readonly Setting<SubscriptionSettings, long> RetentionAcked = new(
+        SubscriptionSetting.RetentionAcked,
+        NumberType.Duration(min: 1).OrNone(),
+        settings => settings.AckedRetentionMs,
+        (settings, value) => settings with { AckedRetentionMs = value })
+    {
+        Level = FeatureLevel.Streams,
+        IsListed = settings => settings.AckedRetentionMs > 0,
+    };
+
+    public static readonly Setting<SubscriptionSettings, bool> KeyRedelivery = new(
+        SubscriptionSetting.KeyRedelivery,
+        Either("one", "rest"),
+        settings => settings.RedeliversRestOfKey,
+        (settings, value) => settings with { RedeliversRestOfKey = value })
+    {
+        Level = FeatureLevel.Streams,
+        IsListed = settings => settings.RedeliversRestOfKey,
+    };
+
+    public static readonly Setting<SubscriptionSettings, long> SnapshotExpiry = new(
+        SubscriptionSetting.SnapshotExpiry,
+        NumberType.LongCount(min: 1).OrNone(),
+        settings => settings.SnapshotExpiresAt,
+        (settings, value) => settings with { SnapshotExpiresAt = value })
+    {
+        Level = FeatureLevel.Streams,
+        IsListed = settings => settings.SnapshotExpiresAt > 0,
+
+        // Otherwise Alter would be enough to have a subscription deleted.
+        ChangeRule = (before, after) =>
+            before == 0 && after != 0 ? "snapshot.expiry can be set only on a new subscription" : null,
+    };
+
     /// <summary>The stored layout. A new setting is a new group at the end.</summary>
     public static readonly SettingTable<SubscriptionSettings> Table = new(
         "subscription",
@@ -197,7 +231,8 @@ internal static class SubscriptionDescriptors
             HasNilForDefault = true,
         },
         new(ShareGroup),
-        new(Paused));
+        new(Paused),
+        new(RetentionAcked, KeyRedelivery, SnapshotExpiry));
 
     private static ChoiceType<bool> Either(string whenFalse, string whenTrue) =>
         new((whenFalse, false), (whenTrue, true));

@@ -92,6 +92,15 @@ internal sealed record SubscriptionSettings
     /// <summary>Whether delivery is stopped.</summary>
     public bool IsPaused { get; init; }
 
+    /// <summary>Milliseconds for which <c>cleanup=acked</c> spares a new record for it; 0 for none.</summary>
+    public long AckedRetentionMs { get; init; }
+
+    /// <summary>Whether an ack in a key batch takes effect only together with those of the earlier records.</summary>
+    public bool RedeliversRestOfKey { get; init; }
+
+    /// <summary>When a snapshot is deleted, in Unix milliseconds; 0 for any other subscription.</summary>
+    public long SnapshotExpiresAt { get; init; }
+
     /// <summary>Which of the records that are ready comes next.</summary>
     public QueueOrder Order => IsByKey ? QueueOrder.Key : IsWeighted ? QueueOrder.Weighted : QueueOrder.Strict;
 
@@ -122,6 +131,7 @@ internal sealed record SubscriptionSettings
             SettingText.FormatTime(BackoffMaxMs)),
         { DeadLetterTopic: "", FailuresMax: not 0 } =>
             $"failures.max={FailuresMax} needs a dead.letter.topic; set one, or set failures.max=0 to retry forever",
+        { SnapshotExpiresAt: > 0, IsPaused: false } => "a snapshot must stay paused",
         { IsParking: true, IsByKey: false } => "dead.keys=park needs order=key",
         { IsParking: true, DeadLetterTopic: "" } => "dead.keys=park needs a dead.letter.topic",
         { Policy.DeadLettersDiscards: true, DeadLetterTopic: "" } => "discards=dead-letter needs a dead.letter.topic",

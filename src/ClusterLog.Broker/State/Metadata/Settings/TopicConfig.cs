@@ -126,6 +126,15 @@ internal sealed record TopicConfig
     /// <summary>The age at which hidden records at the start are deleted, or <see cref="Unlimited"/>.</summary>
     public long HiddenRetentionMs { get; init; } = Unlimited;
 
+    /// <summary>Milliseconds for which <c>cleanup=acked</c> spares a new record; 0 for none.</summary>
+    public long AckedRetentionMs { get; init; }
+
+    /// <summary>The name that a retired topic had; empty for any other topic. Read-only.</summary>
+    public string RetiredFrom { get; init; } = "";
+
+    /// <summary>Whether the topic was deleted, and is kept under another name only for its subscriptions.</summary>
+    public bool IsRetired => RetiredFrom.Length > 0;
+
     /// <summary>Whether only a link writes to the topic.</summary>
     public bool IsMirror => MirrorLink.Length > 0;
 

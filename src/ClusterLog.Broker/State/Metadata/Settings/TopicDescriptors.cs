@@ -212,6 +212,27 @@ internal static class TopicDescriptors
         IsListed = config => config.HiddenRetentionMs != TopicConfig.Unlimited,
     };
 
+    public static readonly Setting<TopicConfig, long> RetentionAcked = new(
+        TopicSetting.RetentionAcked,
+        NumberType.Duration(min: 1).OrNone(),
+        config => config.AckedRetentionMs,
+        (config, value) => config with { AckedRetentionMs = value })
+    {
+        Level = FeatureLevel.Streams,
+        IsListed = config => config.AckedRetentionMs > 0,
+    };
+
+    public static readonly Setting<TopicConfig, string> RetiredFrom = new(
+        "retired.from",
+        new TextType(static _ => null),
+        config => config.RetiredFrom,
+        (config, value) => config with { RetiredFrom = value })
+    {
+        Level = FeatureLevel.Streams,
+        IsReadOnly = true,
+        IsListed = config => config.IsRetired,
+    };
+
     public static readonly KafkaValuesDescriptor KafkaValues = new();
 
     /// <summary>The stored layout. A new setting is a new group at the end.</summary>
@@ -240,7 +261,8 @@ internal static class TopicDescriptors
             SchemaDescriptors.KeyValidation,
             SchemaDescriptors.KeySubject),
         new(MirrorLink),
-        new(HiddenRetentionTime));
+        new(HiddenRetentionTime),
+        new(RetentionAcked, RetiredFrom));
 
     private static int LevelOfRetention(long limit) => limit == 0 ? FeatureLevel.KafkaTools : FeatureLevel.First;
 }

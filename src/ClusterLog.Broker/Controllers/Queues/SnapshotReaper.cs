@@ -1,0 +1,37 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Clocks;
+using ClusterLog.Broker.State.Metadata;
+
+namespace ClusterLog.Broker.Controllers.Queues;
+
+/// <summary>On the metadata leader, deletes the snapshots whose expiry a majority of clocks has reached.</summary>
+internal sealed class SnapshotReaper(IMetadataGroup metadata, MetadataService service, ClusterClock clock)
+{
+    private (object? Source, SubscriptionInfo? First) _next;
+
+    /// <summary>Deletes the snapshot that expires first, if it has expired.</summary>
+    public async Task RunOnceAsync(CancellationToken cancellationToken)
+    {
+        var subscriptions = metadata.Snapshot.Subscriptions;
+        if (!ReferenceEquals(subscriptions, _next.Source))
+        {
+            var snapshots = subscriptions.Values.Where(static one => one.Settings.SnapshotExpiresAt > 0);
+            _next = (subscriptions, snapshots.MinBy(static one => one.Settings.SnapshotExpiresAt));
+        }
+
+        if (_next.First is not { } first || first.Settings.SnapshotExpiresAt > clock.ConfirmedMs
+            || !metadata.IsLeader || !metadata.HasCaughtUp)
+        {
+            return;
+        }
+
+        try
+        {
+            await service.ProposeAsync(new DeleteQueueCommand(first.Name, first.Id, IfIdle: false), cancellationToken);
+        }
+        catch (BrokerException)
+        {
+            // The next round retries.
+        }
+    }
+}

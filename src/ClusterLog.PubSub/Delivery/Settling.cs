@@ -1,0 +1,125 @@
+using ClusterLog.Client;
+using ClusterLog.Client.FrontEnds;
+using ClusterLog.Client.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
+using ClusterLog.PubSub.Calls;
+using ClusterLog.PubSub.Wire;
+using Google.Protobuf.WellKnownTypes;
+
+namespace ClusterLog.PubSub.Delivery;
+
+/// <summary>Acknowledges messages and changes their deadlines. It answers after the commit. Thread safe.</summary>
+internal sealed class Settling(OpenStreams streams)
+{
+    /// <summary>Has the subscription's backoff decide when a failed record is redelivered.</summary>
+    private const int ByRetryPolicy = -1;
+
+    private readonly RecentAcks _recent = new();
+
+    /// <summary>Acknowledge, or ModifyAckDeadline if there is a deadline.</summary>
+    public async Task<Empty> SettleAsync(PubSubCall call, string subscription, IList<string> ackIds, int? seconds)
+    {
+        var name = ResourceName.Parse(subscription, ResourceName.Subscriptions);
+        if (ackIds.Count == 0)
+        {
+            throw Statuses.Invalid("The request has no ack_ids.");
+        }
+
+        (await SettleAsync(call, name, [.. ackIds.Select(id => (id, seconds))]))?.ThrowIfFailed();
+        return new();
+    }
+
+    /// <param name="items">Ack ids, each with its new deadline, or null for an ack.</param>
+    /// <returns>Null without exactly-once delivery, where an id whose lease is over is no error.</returns>
+    public Task<Settlement?> SettleAsync(PubSubCall call, ResourceName name, (string AckId, int? Seconds)[] items) =>
+        call.ReadAsync(name, async subscription =>
+        {
+            var result = call.IsExactlyOnce(subscription) ? new Settlement() : null;
+            var groups = Parse(subscription, items, result).GroupBy(static item => item.Seconds)
+                .Select(static group => group.DistinctBy(static item => item.Id).ToList())
+                .ToList();
+            var settles = groups.ConvertAll(group => ToSettle(subscription, group));
+            var ended = groups.SelectMany(static group => group).Where(static item => item.Seconds is null or 0);
+            streams.Free(subscription.Name, ended.Select(static item => item.Id));
+            await call.Client.SettleAsync(subscription.Name, settles);
+            foreach (var (group, settle) in groups.Zip(settles))
+            {
+                if (settle.Failure is { } failure)
+                {
+                    throw failure;
+                }
+
+                for (var i = 0; result is not null && i < group.Count; i++)
+                {
+                    Classify(result, settle, i, group[i].Id).Add(group[i].Text);
+                }
+            }
+
+            return result;
+        });
+
+    private static List<Item> Parse(
+        StoredSubscription subscription, (string AckId, int? Seconds)[] items, Settlement? result)
+    {
+        var (parsed, fingerprint) = (new List<Item>(items.Length), subscription.Fingerprint);
+        foreach (var (text, seconds) in items)
+        {
+            if (seconds is < 0 or > PubSubLimits.AckDeadlineSecondsMax)
+            {
+                throw Statuses.Invalid($"An ack deadline must be from 0 to 600 seconds; found {seconds}.");
+            }
+
+            var id = AckId.Parse(text);
+            if (id is null && (result is null || text.Length > PrintableText.ValueLengthMax))
+            {
+                throw Statuses.Invalid($"You have passed an invalid ack ID (ack_id={PrintableText.Shorten(text)}).");
+            }
+
+            if (id?.Subscription == fingerprint && id.Value.Partition < subscription.Topic.Partitions)
+            {
+                parsed.Add(new(text, id.Value, seconds));
+            }
+            else
+            {
+                result?.Invalid.Add(text);
+            }
+        }
+
+        return parsed;
+    }
+
+    private static SettleCall ToSettle(StoredSubscription subscription, List<Item> items)
+    {
+        var topic = subscription.Topic;
+        var records = items.ConvertAll(item => new LeasedRecord(
+            new(new(topic.Name, item.Id.Partition), new(item.Id.Offset), default, null, null, []) { TopicId = topic.Id },
+            item.Id.Token,
+            Deliveries: 0,
+            item.Id.Failures));
+        return items[0].Seconds switch
+        {
+            null => new(records, SettleVerb.Ack),
+            0 => new(records, SettleVerb.Fail, ByRetryPolicy, "negatively acknowledged"),
+            { } seconds => new(records, SettleVerb.Extend, seconds * 1_000),
+        };
+    }
+
+    private List<string> Classify(Settlement result, SettleCall settle, int index, AckId id)
+    {
+        var (isAck, isInQueue) = (settle.Verb == SettleVerb.Ack, settle.IsOutdated(index));
+        if (settle.Errors[index] != ErrorCode.None)
+        {
+            return isAck && !isInQueue && (_recent.Contains(id) || settle.MayBeDone) ? result.Done : result.Invalid;
+        }
+
+        if (isAck)
+        {
+            _recent.Add(id);
+        }
+
+        return isInQueue ? result.Unordered : result.Done;
+    }
+
+    private readonly record struct Item(string Text, AckId Id, int? Seconds);
+}

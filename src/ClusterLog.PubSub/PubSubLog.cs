@@ -1,0 +1,9 @@
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.PubSub;
+
+internal static partial class PubSubLog
+{
+    [LoggerMessage(EventId = 9650, Level = LogLevel.Error, Message = "The Google Pub/Sub call {Method} failed.")]
+    public static partial void CallFailed(this ILogger logger, string method, Exception error);
+}

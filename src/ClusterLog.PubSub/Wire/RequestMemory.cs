@@ -1,0 +1,60 @@
+using System.Threading.RateLimiting;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+
+namespace ClusterLog.PubSub.Wire;
+
+/// <summary>Bounds the bytes of the unary requests in progress. Thread safe.</summary>
+internal sealed class RequestMemory : IDisposable
+{
+    private const int PrefixBytes = 5;
+    private const int StepBytes = 16 << 10;
+
+    // Apart, so that publishers cannot keep acknowledgements out.
+    private readonly ConcurrencyLimiter _publishes = new(new() { PermitLimit = PubSubLimits.RequestMemoryBytesMax });
+    private readonly ConcurrencyLimiter _others = new(new() { PermitLimit = PubSubLimits.RequestMemoryBytesMax / 4 });
+
+    /// <summary>
+    /// Waits for the whole body, and leaves it in the pipe. Bytes count as they arrive, so a slow sender cannot reserve
+    /// the budget, and until the response is complete.
+    /// </summary>
+    public async Task BufferAsync(HttpContext context, bool isPublish)
+    {
+        var (budget, bytesMax) = isPublish
+            ? (_publishes, PubSubLimits.PublishBytesMax)
+            : (_others, PubSubLimits.RequestBytesMax);
+        var (reader, counted) = (context.Request.BodyReader, 0);
+        for (var isComplete = false; !isComplete;)
+        {
+            var read = await reader.ReadAtLeastAsync(counted + StepBytes, context.RequestAborted);
+            var (length, isCompressed) = (read.Buffer.Length, read.Buffer.FirstSpan is [1, ..]);
+            reader.AdvanceTo(read.Buffer.Start, read.Buffer.End);
+            if (length > PrefixBytes + bytesMax)
+            {
+                // gRPC's own status for this is one that clients retry.
+                throw Statuses.Invalid($"Request payload size exceeds the limit: {bytesMax} bytes.");
+            }
+
+            isComplete = read.IsCompleted;
+            var needed = isComplete && isCompressed ? PrefixBytes + bytesMax : (int)length;
+            Reserve(context, budget, needed - counted);
+            counted = needed;
+        }
+    }
+
+    public void Dispose()
+    {
+        _publishes.Dispose();
+        _others.Dispose();
+    }
+
+    private static void Reserve(HttpContext context, ConcurrencyLimiter budget, int bytes)
+    {
+        if (bytes > 0)
+        {
+            context.Response.RegisterForDispose(budget.AttemptAcquire(bytes) is { IsAcquired: true } share
+                ? share
+                : throw Statuses.Of(StatusCode.ResourceExhausted, "Too many requests are in progress on this broker."));
+        }
+    }
+}
