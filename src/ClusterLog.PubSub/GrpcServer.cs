@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using ClusterLog.PubSub.Delivery;
 using ClusterLog.PubSub.Wire;
+using Grpc.AspNetCore.Server;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -47,7 +48,10 @@ internal sealed class GrpcServer : IEndpointRouteBuilder, IDisposable
         _services = services.BuildServiceProvider();
         this.MapGrpcService<PublisherService>();
         this.MapGrpcService<SubscriberService>();
+        this.MapGrpcService<SchemaListService>();
         Methods = DataSources.SelectMany(static source => source.Endpoints).OfType<RouteEndpoint>()
+            .Where(static one => one.Metadata.GetMetadata<GrpcMethodMetadata>()?.Method
+                is not { ServiceName: "google.pubsub.v1.SchemaService", Name: not "ListSchemas" })
             .ToFrozenDictionary(static one => one.RoutePattern.RawText!, static one => one.RequestDelegate!);
     }
 

@@ -21,6 +21,7 @@ internal sealed class ContractUser(GatewayCluster cluster, Credentials credentia
             ["native"] = static user => new NativeDriver(user),
             ["http"] = static user => new HttpDriver(user),
             ["amqp"] = static user => new AmqpDriver(user),
+            ["pubsub"] = static user => new PubSubDriver(user),
             ["sqs"] = static user => new SqsDriver(user),
         };
 

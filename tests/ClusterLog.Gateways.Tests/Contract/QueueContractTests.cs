@@ -29,6 +29,7 @@ public sealed class QueueContractTests(SecureCluster secure) : IAsyncLifetime
         { "http", "http", false },
         { "amqp", "native", true },
         { "amqp", "http", false },
+        { "pubsub", "native", true },
         { "sqs", "sqs", true },
         { "sqs", "native", true },
         { "sqs", "http", false },

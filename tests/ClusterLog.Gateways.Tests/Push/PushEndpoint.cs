@@ -28,7 +28,7 @@ internal sealed class PushEndpoint(WebApplication server) : IAsyncDisposable
             var body = await reader.ReadToEndAsync();
             var headers = context.Request.Headers.ToDictionary(static one => one.Key, static one => $"{one.Value}");
             endpoint._requests.Writer.TryWrite(new(body, headers));
-            context.Response.StatusCode = int.Parse(body, CultureInfo.InvariantCulture);
+            context.Response.StatusCode = body is ['{', ..] ? 200 : int.Parse(body, CultureInfo.InvariantCulture);
             context.Response.Headers.Location = "/moved";
         });
         await application.StartAsync(Cancellation);

@@ -30,6 +30,12 @@ internal sealed partial class PartitionQueue
             unfinished.Add(run.First, run.End);
         }
 
+        var pending = source.Pending?.Within(source.Pending.Start, source.Next) ?? [];
+        foreach (var (first, end) in OffsetRanges.Except(pending.Select(static run => (run.First, run.End)), Freed.Ranges))
+        {
+            unfinished.Add(first, end);
+        }
+
         Seek(source.Next, skipsEarlier: true);
         Aside.Add(unfinished);
     }
