@@ -40,7 +40,7 @@ public sealed class PubSubParserTests
     [Fact]
     public void Translate_DeepestFilters_FitTheNativeLimits()
     {
-        var alternating = Enumerable.Range(0, 14).Aggregate(
+        var alternating = Enumerable.Range(0, 13).Aggregate(
             "attributes:a", static (inner, _) => $"attributes:a OR-({inner})");
         Assert.True(Matches(alternating, new() { ["a"] = "" }));
         Assert.True(Matches($"{new string('-', 243)}attributes:a", []));

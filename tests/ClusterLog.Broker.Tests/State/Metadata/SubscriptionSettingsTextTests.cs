@@ -18,7 +18,10 @@ public sealed class SubscriptionSettingsTextTests
 
     [Fact]
     public void Format_NamesEachSettingInOrder() => Assert.Equal(
-        SubscriptionSetting.All, SubscriptionSettingsText.Format(new()).Select(static setting => setting.Key));
+        SubscriptionSetting.All,
+        SubscriptionSettingsText
+            .Format(new() { AckedRetentionMs = 1, RedeliversRestOfKey = true, SnapshotExpiresAt = 1 })
+            .Select(static setting => setting.Key));
 
     [Theory]
     [InlineData("", Defaults)]

@@ -12,6 +12,9 @@ namespace ClusterLog.Broker.Tests.State.Queues;
 
 public sealed class SubscriptionRequestTests
 {
+    private static readonly string[] AlwaysListed =
+        [.. SubscriptionSetting.All.TakeWhile(static name => name != SubscriptionSetting.RetentionAcked)];
+
     private static readonly KeyValuePair<string, string>[] SlowLease = [new(SubscriptionSetting.Lease, "5m")];
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
@@ -35,7 +38,7 @@ public sealed class SubscriptionRequestTests
         Assert.Equal(ErrorCode.SubscriptionAlreadyExists, (await second.TryAskAsync(Create("mails"))).Error);
 
         var altered = await second.AskAsync<AlterSubscriptionRequest, AlterSubscriptionResponse>(new("mails", SlowLease, 0));
-        Assert.Equal(SubscriptionSetting.All, altered.Settings.Select(static setting => setting.Key));
+        Assert.Equal(AlwaysListed, altered.Settings.Select(static setting => setting.Key));
         Assert.Contains(SlowLease[0], altered.Settings);
         Assert.Equal(
             ErrorCode.InvalidArgument,
@@ -62,7 +65,7 @@ public sealed class SubscriptionRequestTests
         var all = await client.AskAsync<DescribeSubscriptionsRequest, DescribeSubscriptionsResponse>(new([]));
         Assert.Equal(["bills", "mails"], all.Subscriptions.Select(static subscription => subscription.Name));
         var bills = all.Subscriptions[0];
-        Assert.Equal(("orders", SubscriptionSetting.All.Count), (bills.Topic, bills.Settings.Count));
+        Assert.Equal(("orders", AlwaysListed.Length), (bills.Topic, bills.Settings.Count));
         Assert.Equal(new SubscriptionPartition(0, 0, 0, 0, 0, 0, 0, -1), bills.Partitions[0]);
         Assert.Equal(new SubscriptionPartition(1, 2, 2, 5, 0, 0, 0, bills.Partitions[1].OldestMs), bills.Partitions[1]);
         Assert.True(bills.Partitions[1].OldestMs >= 0);
