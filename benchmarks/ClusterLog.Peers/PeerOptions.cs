@@ -4,6 +4,7 @@ using ClusterLog.Peers.Kafka;
 using ClusterLog.Peers.Load;
 using ClusterLog.Peers.Nats;
 using ClusterLog.Peers.Own;
+using ClusterLog.Peers.PubSub;
 using ClusterLog.Peers.RabbitMq;
 using ClusterLog.Peers.Redis;
 
@@ -16,14 +17,14 @@ internal static class PeerOptions
         .AcceptOnlyFromAmong(
         [
             "produce", "latency", "turns", "consume", "create", "delete", "produce-rounds", "consume-rounds",
-            .. LargeStream.Steps,
+            .. LargeStream.Steps, "pipeline",
         ]);
 
     public static readonly Option<long> Count = Define("--count", "Records to consume", 0L);
 
     private static readonly Argument<string> Peer = new Argument<string>("peer").AcceptOnlyFromAmong(
         "nats", "redis", "rabbitmq-quorum", "rabbitmq-stream", "kafka", "clusterlog", "clusterlog-memory",
-        "nats-driver", "rabbitmq-stream-driver");
+        "nats-driver", "rabbitmq-stream-driver", "pubsub", "pubsub-api");
 
     private static readonly Argument<string> Servers = new("servers")
     {
@@ -67,6 +68,9 @@ internal static class PeerOptions
         "rabbitmq-stream-driver" => new StreamDriver(ReadPorts(parse), parse.GetValue(BatchBytes)),
         _ => new RedisPeer(ReadPorts(parse)[0], parse.GetValue(WaitFor)),
     };
+
+    public static PubSubPipeline ReadPipeline(ParseResult parse) =>
+        new(ReadPorts(parse), ReadLoad(parse), usesApiClients: parse.GetValue(Peer) == "pubsub-api");
 
     public static PeerLoad ReadLoad(ParseResult parse) => new(
         parse.GetValue(Partitions),

@@ -7,6 +7,12 @@ using ClusterLog.Peers.Redis;
 var command = PeerOptions.CreateCommand();
 command.SetAction(async (parse, _) =>
 {
+    if (parse.GetRequiredValue(PeerOptions.Workload) == "pipeline")
+    {
+        await PrintAsync(PeerOptions.ReadPipeline(parse).RunAsync(TimeProvider.System));
+        return;
+    }
+
     var (peer, load, time) = (PeerOptions.ReadPeer(parse), PeerOptions.ReadLoad(parse), TimeProvider.System);
     var count = parse.GetValue(PeerOptions.Count);
     await (parse.GetRequiredValue(PeerOptions.Workload) switch

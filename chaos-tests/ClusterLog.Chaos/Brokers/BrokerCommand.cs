@@ -63,6 +63,7 @@ internal static class BrokerCommand
             wayIn,
             .. cluster.HasRedis ? [$"Redis.Listen={place.Redis}"] : Array.Empty<string>(),
             .. cluster.HasKafka ? [$"Kafka.Listen={place.Kafka}", $"Kafka.Advertised={place.KafkaProxy}"] : Array.Empty<string>(),
+            .. cluster.HasPubSub ? [$"PubSub.Listen={place.PubSub}"] : Array.Empty<string>(),
             .. cluster.HasGateways ? [$"Amqp.Listen={place.Amqp}", $"Aws.Listen={place.Aws}"] : Array.Empty<string>(),
             .. cluster.HasLargeMessages ? LargeSizes : cluster.IsReal ? [] : SmallSizes,
             .. cluster.Security.BrokerSettings,

@@ -32,6 +32,8 @@ internal sealed record BrokerPlace(int Id, int PortBase, string Folder)
 
     public IPEndPoint Aws => At(8);
 
+    public IPEndPoint PubSub => new(Redis.Address, PeerDoor.Port);
+
     public string Data => Path.Combine(Folder, $"broker-{Id}");
 
     public string Log => Path.Combine(Folder, $"broker-{Id}.log");

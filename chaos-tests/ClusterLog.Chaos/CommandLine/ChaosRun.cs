@@ -80,6 +80,7 @@ internal sealed class ChaosRun
         isGood &= _complaints.Count == 0;
         LeftOvers.Tidy(BrokerFolder, keepData: !isGood);
         var verb = "run" + (_settings.IsSecure ? " --secure" : "") + (_settings.HasKafka ? " --kafka" : "") + (_settings.IsTransfers ? " --transfers" : "")
+            + (_settings.HasPubSub ? " --pubsub" : "")
             + (_settings.HasRedis ? " --redis" : "")
             + (_settings.HasKinesis ? " --kinesis" : "")
             + (_settings.HasGateways ? " --gateways" : "") + (_settings.HasLargeMessages ? " --large" : "");
@@ -148,6 +149,7 @@ internal sealed class ChaosRun
         new(schedule.Brokers, _settings.PortBase, BrokerFolder, schedule.Seed)
         {
             BrokersMax = _settings.Scenario?.BrokersMax ?? schedule.Brokers,
+            HasPubSub = _settings.HasPubSub,
             HasRedis = _settings.HasRedis,
             HasKafka = _settings.HasKafka,
             HasGateways = _settings.HasKinesis || _settings.HasGateways || _settings.HasLargeMessages,
@@ -174,6 +176,7 @@ internal sealed class ChaosRun
         {
             Acks = _settings.Scenario is null ? null : acks,
             HasQueue = _settings.Scenario?.HasQueue ?? true,
+            PubSub = _settings.HasPubSub ? await GatewayTargets.CreateAsync(cluster, cancellationToken) : null,
             Redis = _settings.HasRedis ? await GatewayTargets.CreateAsync(cluster, cancellationToken) : null,
             Kafka = _settings.HasKafka ? new(kafka, Path.Combine(folder.Path, "kafka-clients.log")) : null,
             Kinesis = _settings.HasKinesis ? await GatewayTargets.CreateAsync(cluster, cancellationToken) : null,

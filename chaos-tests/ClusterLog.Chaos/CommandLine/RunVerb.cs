@@ -61,6 +61,11 @@ internal static class RunVerb
         Description = "Add Kafka producers, consumer groups and a share group",
     };
 
+    private static readonly Option<bool> PubSub = new("--pubsub")
+    {
+        Description = "Add Google Pub/Sub publishers with ordering keys, and streaming subscribers",
+    };
+
     private static readonly Option<bool> Redis = new("--redis")
     {
         Description = "Add StackExchange.Redis writers of a stream, and a consumer group",
@@ -94,6 +99,7 @@ internal static class RunVerb
             Minutes, Names, Seed, Report, Brokers, Rate, PortBase, Replayed, Named, Rounds, Secure, Kafka, Gateways, Transfers,
             Large,
         };
+        command.Add(PubSub);
         command.Add(Redis);
         command.SetAction(static (parsed, cancellationToken) => RunAsync(parsed, cancellationToken));
         return command;
@@ -119,6 +125,7 @@ internal static class RunVerb
                 Scenario = scenario,
                 Rounds = parsed.GetValue(Rounds),
                 Duration = TimeSpan.FromMinutes(parsed.GetValue(Minutes)),
+                HasPubSub = parsed.GetValue(PubSub),
                 HasRedis = parsed.GetValue(Redis),
                 HasLargeMessages = parsed.GetValue(Large),
                 HasKinesis = parsed.GetValue(Kinesis),

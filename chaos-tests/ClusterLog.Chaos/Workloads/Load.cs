@@ -143,6 +143,7 @@ internal sealed class Load : IAsyncDisposable
     private void Start()
     {
         _writing.AddRange(Enumerable.Range(1, Producers).Select(number => new ProducerWork(_run, number, Producers)));
+        _writing.AddRange(_run.Settings.PubSub is { } pubSub ? [PubSubQueueClient.Start(_run, pubSub)] : []);
         _writing.AddRange(_run.Settings.Redis is { } redis ? [Redis.RedisStreamClient.Start(_run, redis)] : []);
         _writing.AddRange(_run.Settings.Kinesis is { } kinesis ? [Kinesis.KinesisWork.Start(_run, kinesis)] : []);
         _writing.AddRange(_run.Settings.Gateways is { } gateways ? GatewayWork.Start(_run, gateways) : []);

@@ -19,6 +19,10 @@ internal sealed record LoadSettings(IReadOnlyList<string> Bootstrap, ulong Seed,
     [JsonIgnore]
     public bool HasQueue { get; init; } = true;
 
+    /// <summary>Adds Google Pub/Sub clients.</summary>
+    [JsonIgnore]
+    public GatewayTargets? PubSub { get; init; }
+
     /// <summary>Adds Redis clients.</summary>
     [JsonIgnore]
     public GatewayTargets? Redis { get; init; }

@@ -13,6 +13,9 @@ internal interface IPubSubHost
     /// <summary>Whether new topics may raise the broker's record size limit.</summary>
     bool AllowsLargeRecords { get; }
 
+    /// <summary>The largest request that brokers accept from a native client.</summary>
+    int FrameBytesMax { get; }
+
     /// <exception cref="Client.ClusterLogException">Some brokers lack the features that the gateway uses.</exception>
     void RequireFeatureLevel();
 

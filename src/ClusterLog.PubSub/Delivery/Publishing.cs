@@ -42,7 +42,7 @@ internal sealed class Publishing
         await Task.WhenAll(byPartition.Select(async indexes =>
         {
             // One after the other, so that a failure leaves no gap in the order.
-            foreach (var batch in Split(indexes, request))
+            foreach (var batch in Split(indexes, request, Math.Min(BatchBytesMax, call.Host.FrameBytesMax / 2)))
             {
                 var offset = await call.Client.ProduceBatchAsync(
                     (new(stored, indexes.Key), topic.Id), batch.ConvertAll(i => records[i]), Backpressure.Is, call.Aborted);
@@ -53,13 +53,13 @@ internal sealed class Publishing
         return new() { MessageIds = { ids } };
     }
 
-    private static IEnumerable<List<int>> Split(IEnumerable<int> indexes, PublishRequest request)
+    private static IEnumerable<List<int>> Split(IEnumerable<int> indexes, PublishRequest request, int bytesMax)
     {
         var (batch, bytes) = (new List<int>(), 0);
         foreach (var index in indexes)
         {
             var size = request.Messages[index].CalculateSize();
-            if (batch.Count > 0 && bytes + size > BatchBytesMax)
+            if (batch.Count > 0 && bytes + size > bytesMax)
             {
                 yield return batch;
                 (batch, bytes) = ([], 0);

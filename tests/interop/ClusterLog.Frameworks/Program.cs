@@ -18,6 +18,7 @@ if (args is not [var address, var kafka, var registry, var native]
 (string Name, Func<Uri, Task> Run)[] concurrent =
 [
     ("MassTransit: requests, scheduling, delayed redelivery and faults", MassTransitApplication.RunAsync),
+    ("Google Pub/Sub: ordering, a filter, dead letters and exactly-once", _ => PubSubApplication.RunAsync()),
     ("Rebus: send, publish, retries and the error queue", RebusApplication.RunAsync),
     ("Wolverine: publish, requests, retries and dead letters", WolverineApplication.RunAsync),
     ("Streamiz: an exactly-once word count that restores its store", _ => StreamizApplication.RunAsync(kafka)),

@@ -5,6 +5,9 @@ internal interface IQueueClient
 {
     string Protocol { get; }
 
+    /// <summary>The confirmed messages that overtook an earlier one of their key, if the protocol has keys.</summary>
+    IEnumerable<string> Misordered => [];
+
     Task DeclareAsync(int broker, CancellationToken cancellationToken);
 
     /// <summary>Sends the batches, and reports each message that the gateway confirms.</summary>
