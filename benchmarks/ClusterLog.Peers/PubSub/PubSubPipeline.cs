@@ -32,8 +32,10 @@ internal sealed class PubSubPipeline(int[] ports, PeerLoad load, bool usesApiCli
     public async Task<PeerJson> RunAsync(TimeProvider time)
     {
         var plain = ChannelCredentials.Insecure;
-        var topics = await new PublisherServiceApiClientBuilder { Endpoint = Front, ChannelCredentials = plain }.BuildAsync();
-        var queues = await new SubscriberServiceApiClientBuilder { Endpoint = Back, ChannelCredentials = plain }.BuildAsync();
+        var topics =
+            await new PublisherServiceApiClientBuilder { Endpoint = Front, ChannelCredentials = plain }.BuildAsync();
+        var queues =
+            await new SubscriberServiceApiClientBuilder { Endpoint = Back, ChannelCredentials = plain }.BuildAsync();
         await topics.CreateTopicAsync(Topic);
         await queues.CreateSubscriptionAsync(Subscription, Topic, pushConfig: null, ackDeadlineSeconds: 60);
         using var stop = new CancellationTokenSource();
@@ -43,7 +45,9 @@ internal sealed class PubSubPipeline(int[] ports, PeerLoad load, bool usesApiCli
         await PublishForAsync(publish, load.WarmUp, pulling, time);
         var before = _published;
         var span = await MeasuredSpan.OfAsync(
-            time, () => Volatile.Read(ref _handled) - before, () => PublishForAsync(publish, load.Duration, pulling, time));
+            time,
+            () => Volatile.Read(ref _handled) - before,
+            () => PublishForAsync(publish, load.Duration, pulling, time));
 
         await stop.CancelAsync();
         await pulling;
@@ -71,7 +75,9 @@ internal sealed class PubSubPipeline(int[] ports, PeerLoad load, bool usesApiCli
         return () => Task.WhenAll(batch.Select(publisher.PublishAsync));
     }
 
-    /// <summary>Keeps up to a window of messages between publisher and subscriber, and ends when all are handled.</summary>
+    /// <summary>
+    /// Keeps up to a window of messages between publisher and subscriber, and ends when all are handled.
+    /// </summary>
     private async Task PublishForAsync(Func<Task> publish, TimeSpan duration, Task pulling, TimeProvider time)
     {
         var (started, batches) = (time.GetTimestamp(), new List<Task>());

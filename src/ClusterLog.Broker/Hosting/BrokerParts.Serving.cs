@@ -101,7 +101,8 @@ internal sealed partial class BrokerParts
         var timetables = new Timetables(home.Disk, () => home.State == StorageState.Ok, loggers.CreateLogger(LogCategories.Timetables));
         timetables.Start();
         Sorter = new QueueSorter(Shards, reader, timetables, Time, loggers.CreateLogger(LogCategories.QueueSorter));
-        Reaper = new QueueReaper(Metadata, MetadataService, Clients.CatalogPeers, Time, loggers.CreateLogger(LogCategories.BrokerHost))
+        Reaper = new QueueReaper(
+            Metadata, MetadataService, Clients.CatalogPeers, Time, loggers.CreateLogger(LogCategories.BrokerHost))
         {
             Snapshots = new(Metadata, MetadataService, Clients.Clock),
         };

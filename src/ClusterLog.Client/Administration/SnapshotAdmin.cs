@@ -21,18 +21,22 @@ public sealed class SnapshotAdmin
 
     internal SnapshotAdmin(ClusterAccess access, Admin admin) => (_access, _admin) = (access, admin);
 
-    /// <summary>Takes a snapshot. Needs Read on the subscription and its topic, and Create and Alter on the snapshot.</summary>
+    /// <summary>
+    /// Takes a snapshot. Needs Read on the subscription and its topic, and Create and Alter on the snapshot.
+    /// </summary>
     /// <param name="name">The snapshot's name.</param>
     /// <param name="subscription">A subscription to one topic.</param>
     /// <param name="lifetime">How long the snapshot is kept; default 7 days.</param>
     /// <param name="cancellationToken">Cancels the wait; the snapshot may then exist and hold more records.</param>
     /// <exception cref="ClusterLogException">
-    /// <see cref="ErrorCode.UnknownSubscription"/>; <see cref="ErrorCode.SubscriptionAlreadyExists"/>: the name is taken.
+    /// <see cref="ErrorCode.UnknownSubscription"/>; <see cref="ErrorCode.SubscriptionAlreadyExists"/>: the name is
+    /// taken.
     /// </exception>
     public Task<SnapshotDescription> CreateAsync(
         string name, string subscription, TimeSpan? lifetime = null, CancellationToken cancellationToken = default)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(lifetime ?? DefaultLifetime, TimeSpan.Zero, nameof(lifetime));
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(
+            lifetime ?? DefaultLifetime, TimeSpan.Zero, nameof(lifetime));
         return CreateAsync(
             name, subscription, _access.Time.GetUtcNow() + (lifetime ?? DefaultLifetime), [], cancellationToken);
     }
@@ -48,7 +52,8 @@ public sealed class SnapshotAdmin
     ];
 
     /// <summary>
-    /// Makes the snapshot's records, and only those, new records of a subscription of the same topic. Workers lose their
+    /// Makes the snapshot's records, and only those, new records of a subscription of the same topic. Workers lose
+    /// their
     /// leases. A subscription with a filter of its own replays everything from the snapshot's oldest record.
     /// </summary>
     /// <exception cref="ClusterLogException">
@@ -61,7 +66,8 @@ public sealed class SnapshotAdmin
         if (ExpiryIn(snapshot.Settings) is null || snapshot.Topic != target.Topic)
         {
             throw new ClusterLogException(
-                ErrorCode.InvalidArgument, $"'{name}' is not a snapshot of the topic of subscription '{subscription}'.");
+                ErrorCode.InvalidArgument,
+                $"'{name}' is not a snapshot of the topic of subscription '{subscription}'.");
         }
 
         await CopyAsync(snapshot, subscription, cancellationToken).ConfigureAwait(false);

@@ -14,7 +14,8 @@ internal static class BatchCalls
     private const int UnknownTopicFailuresMax = 6;
 
     /// <summary>The partition that every producer chooses for a key.</summary>
-    public static int PartitionOf(ReadOnlySpan<byte> key, int partitionCount) => KeyHash.PartitionOf(key, partitionCount);
+    public static int PartitionOf(ReadOnlySpan<byte> key, int partitionCount) =>
+        KeyHash.PartitionOf(key, partitionCount);
 
     /// <summary>
     /// Commits records as one batch, so all of them or none, and returns the first offset. Only attempts that surely
@@ -42,7 +43,8 @@ internal static class BatchCalls
                 await access.AwaitPartitionAsync(target.Partition, token).ConfigureAwait(false);
                 var asked = access.Metadata.Current.FindLeader(target.Partition);
                 var sending = DirectProduce.SendAsync(access, request, records.Count, token);
-                return await LeaderCall.OutlastsLeaderAsync(access, target.Partition, asked, sending).ConfigureAwait(false)
+                return await LeaderCall.OutlastsLeaderAsync(access, target.Partition, asked, sending)
+                    .ConfigureAwait(false)
                     ? throw Abandon(access, sending)
                     : (await sending.ConfigureAwait(false)).BaseOffset;
             }
@@ -77,7 +79,10 @@ internal static class BatchCalls
     private static ClusterLogException Abandon(ClusterAccess access, Task sending)
     {
         access.AwaitOnDispose(sending.ContinueWith(static ended => ended.Exception, TaskScheduler.Default));
-        return new(ErrorCode.RequestTimedOut, "The leader was replaced before it answered.") { IsOutcomeUnknown = true };
+        return new(ErrorCode.RequestTimedOut, "The leader was replaced before it answered.")
+        {
+            IsOutcomeUnknown = true,
+        };
     }
 
     private static ClusterLogException WithTransience(ClusterLogException error, bool isTransient) =>

@@ -17,7 +17,9 @@ internal static class LeaderCall
         where TResponse : IWireFields<TResponse> =>
         access.RetryAsync(token => AskOnceAsync<TRequest, TResponse>(access, partition, request, token), cancellationToken);
 
-    /// <summary>As <see cref="AskLeaderAsync"/>, but gives the leader a few seconds to learn of a new resource.</summary>
+    /// <summary>
+    /// As <see cref="AskLeaderAsync"/>, but gives the leader a few seconds to learn of a new resource.
+    /// </summary>
     public static Task<TResponse> AskInformedLeaderAsync<TRequest, TResponse>(
         this ClusterAccess access, TopicPartition partition, TRequest request, CancellationToken cancellationToken)
         where TRequest : IRequest<TRequest, TResponse>

@@ -38,8 +38,11 @@ internal static class PubSubView
         return Utf8.IsValid(span) ? Encoding.UTF8.GetString(span) : Convert.ToBase64String(span);
     }
 
-    /// <summary>Adds a record's headers. As in filters, the last of a name counts, and one without a value is absent.</summary>
-    public static void AddAttributes(in ConsumedRecord record, PubSubNames names, IDictionary<string, string> attributes)
+    /// <summary>
+    /// Adds a record's headers. As in filters, the last of a name counts, and one without a value is absent.
+    /// </summary>
+    public static void AddAttributes(
+        in ConsumedRecord record, PubSubNames names, IDictionary<string, string> attributes)
     {
         var isLetter = false;
         for (var i = 0; i < record.Headers.Count; i++)

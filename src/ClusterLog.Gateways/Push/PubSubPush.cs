@@ -12,7 +12,9 @@ namespace ClusterLog.Gateways.Push;
 /// <summary>Turns a subscription's records into the push requests of Google Pub/Sub.</summary>
 internal sealed class PubSubPush(string subscription, PubSubNames names, ILocalBroker broker)
 {
-    /// <summary>An attribute must not change the request's framing, routing or credentials, nor pose as metadata.</summary>
+    /// <summary>
+    /// An attribute must not change the request's framing, routing or credentials, nor pose as metadata.
+    /// </summary>
     private static readonly FrozenSet<string> ReservedHeaders = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
         "Authorization", "Connection", "Cookie", "Expect", "Forwarded", "Host", "Keep-Alive", "TE", "Trailer",

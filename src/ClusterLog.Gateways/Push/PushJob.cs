@@ -68,7 +68,8 @@ internal sealed class PushJob(PushDestinations destinations, ILocalBroker broker
         var id = PushRequest.IdOf(leased.Record, broker.WasRecovered);
         var google = target.Format == PushFormat.Raw ? null : new PubSubPush(subscription, names, broker);
         using var request = PushRequest.Create(
-            subscription, target, secret.Value.Span, google?.Wrap(leased, target.Format) ?? leased, id, time.GetUtcNow());
+            subscription, target, secret.Value.Span, google?.Wrap(leased, target.Format) ?? leased, id,
+            time.GetUtcNow());
         if (target.Format == PushFormat.PubSubHeaders)
         {
             google!.AddHeaders(request, leased.Record);

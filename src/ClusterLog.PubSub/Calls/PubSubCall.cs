@@ -69,7 +69,9 @@ internal sealed record PubSubCall(
     public bool Allows(string collection, string stored, AclOperation operation = AclOperation.Describe) =>
         Broker.Allows(Lease.Caller, TypeOf(collection), stored, operation);
 
-    /// <summary>Waits until this broker has every change that was committed before, also through other brokers.</summary>
+    /// <summary>
+    /// Waits until this broker has every change that was committed before, also through other brokers.
+    /// </summary>
     public async Task SyncAsync()
     {
         if (!await Broker.TrySyncAsync())

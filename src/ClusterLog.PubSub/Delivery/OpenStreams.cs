@@ -4,7 +4,9 @@ using Grpc.Core;
 
 namespace ClusterLog.PubSub.Delivery;
 
-/// <summary>This broker's streams, so that an ack in another call frees its stream's credit at once. Thread safe.</summary>
+/// <summary>
+/// This broker's streams, so that an ack in another call frees its stream's credit at once. Thread safe.
+/// </summary>
 internal sealed class OpenStreams
 {
     private readonly Lock _gate = new();

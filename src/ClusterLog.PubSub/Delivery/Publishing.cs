@@ -45,8 +45,10 @@ internal sealed class Publishing
             foreach (var batch in Split(indexes, request, Math.Min(BatchBytesMax, call.Host.FrameBytesMax / 2)))
             {
                 var offset = await call.Client.ProduceBatchAsync(
-                    (new(stored, indexes.Key), topic.Id), batch.ConvertAll(i => records[i]), Backpressure.Is, call.Aborted);
-                batch.ForEach(i => ids[i] = PubSubView.IdOf(topic.Id, indexes.Key, offset++, now, call.Broker.WasRecovered));
+                    (new(stored, indexes.Key), topic.Id), batch.ConvertAll(i => records[i]), Backpressure.Is,
+                    call.Aborted);
+                batch.ForEach(
+                    i => ids[i] = PubSubView.IdOf(topic.Id, indexes.Key, offset++, now, call.Broker.WasRecovered));
             }
         }));
         call.Connection?.Record(ResourceUse.Producer(stored));

@@ -67,7 +67,8 @@ internal sealed class PullStream(
 
     private void SetDeadline(int seconds) => _deadlineSeconds = seconds is > 0 and <= PubSubLimits.AckDeadlineSecondsMax
         ? seconds
-        : throw Statuses.Invalid("The value for stream_ack_deadline_seconds is out of bounds. It must be from 1 to 600.");
+        : throw Statuses.Invalid(
+            "The value for stream_ack_deadline_seconds is out of bounds. It must be from 1 to 600.");
 
     /// <summary>Notes the subscription's current properties.</summary>
     private void Follow(PubSubCall call, StoredSubscription subscription)
@@ -113,12 +114,14 @@ internal sealed class PullStream(
             throw Statuses.Invalid("modify_deadline_ack_ids and modify_deadline_seconds must have the same length.");
         }
 
-        var changes = request.ModifyDeadlineAckIds.Zip(request.ModifyDeadlineSeconds, static (id, to) => (id, (int?)to));
+        var changes = request.ModifyDeadlineAckIds.Zip(
+            request.ModifyDeadlineSeconds, static (id, to) => (id, (int?)to));
         if (changes.ToArray() is [_, ..] deadlines && await settling.SettleAsync(call, _name, deadlines) is { } changed)
         {
             var response = new StreamingPullResponse
             {
-                ModifyAckDeadlineConfirmation = new() { AckIds = { changed.Done }, InvalidAckIds = { changed.Invalid } },
+                ModifyAckDeadlineConfirmation =
+                    new() { AckIds = { changed.Done }, InvalidAckIds = { changed.Invalid } },
             };
             await WriteAsync(response, call.Aborted);
         }
@@ -178,7 +181,8 @@ internal sealed class PullStream(
         using (memory)
         {
             // The settings may have changed during the wait.
-            subscription = call.Host.FindSubscription(subscription.Name) is { } now && now.Version == subscription.Version
+            subscription = call.Host.FindSubscription(subscription.Name) is { } now
+                && now.Version == subscription.Version
                 ? now
                 : subscription;
             Follow(call, subscription);

@@ -11,7 +11,9 @@ namespace ClusterLog.PubSub.Delivery;
 /// <summary>Finds the subscription that a caller receives from or settles in.</summary>
 internal static class Reading
 {
-    /// <summary>Authorizes, and runs an action. It runs again if the topic is deleted, which moves the records.</summary>
+    /// <summary>
+    /// Authorizes, and runs an action. It runs again if the topic is deleted, which moves the records.
+    /// </summary>
     public static async Task<T> ReadAsync<T>(
         this PubSubCall call, ResourceName name, Func<StoredSubscription, Task<T>> action)
     {

@@ -50,7 +50,7 @@ internal sealed class Receiving(TimeProvider time) : IDisposable
                 context.GetHttpContext().Response.RegisterForDispose(memory);
             }
 
-            return new PullResponse { ReceivedMessages = { records.Select(one => ToMessage(call, subscription, one)) } };
+            return new() { ReceivedMessages = { records.Select(one => ToMessage(call, subscription, one)) } };
         });
     }
 
@@ -77,7 +77,9 @@ internal sealed class Receiving(TimeProvider time) : IDisposable
         var memory = bytes > SmallBytesMax ? _memory.AttemptAcquire(bytes) : null;
         if (memory is { IsAcquired: false })
         {
-            count = records[0].Record.PayloadBytes > SmallBytesMax ? 0 : Fit(records, demand.Bytes, SmallBytesMax).Count;
+            count = records[0].Record.PayloadBytes > SmallBytesMax
+                ? 0
+                : Fit(records, demand.Bytes, SmallBytesMax).Count;
         }
 
         if (count < records.Count)
@@ -115,7 +117,9 @@ internal sealed class Receiving(TimeProvider time) : IDisposable
         };
     }
 
-    /// <summary>The leader goes by the average record size, so it may have leased more bytes than were asked for.</summary>
+    /// <summary>
+    /// The leader goes by the average record size, so it may have leased more bytes than were asked for.
+    /// </summary>
     private static (int Count, int Bytes) Fit(List<LeasedRecord> records, long demandBytes, int responseBytesMax)
     {
         var (count, bytes) = (0, 0);

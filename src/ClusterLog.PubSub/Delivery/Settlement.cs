@@ -16,7 +16,9 @@ internal sealed class Settlement
     /// <summary>They wait for the ack of an earlier message with their ordering key. The client repeats them.</summary>
     public List<string> Unordered { get; } = [];
 
-    /// <summary>Fails a unary call with the details that Google's clients read. Ids that they omit have succeeded.</summary>
+    /// <summary>
+    /// Fails a unary call with the details that Google's clients read. Ids that they omit have succeeded.
+    /// </summary>
     public void ThrowIfFailed()
     {
         if (Invalid.Count + Unordered.Count == 0)

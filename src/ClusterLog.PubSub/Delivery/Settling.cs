@@ -93,7 +93,10 @@ internal sealed class Settling(OpenStreams streams)
     {
         var topic = subscription.Topic;
         var records = items.ConvertAll(item => new LeasedRecord(
-            new(new(topic.Name, item.Id.Partition), new(item.Id.Offset), default, null, null, []) { TopicId = topic.Id },
+            new(new(topic.Name, item.Id.Partition), new(item.Id.Offset), default, null, null, [])
+            {
+                TopicId = topic.Id,
+            },
             item.Id.Token,
             Deliveries: 0,
             item.Id.Failures));

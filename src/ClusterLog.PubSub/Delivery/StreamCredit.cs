@@ -74,7 +74,8 @@ internal sealed class StreamCredit(int id, Demand limit)
     {
         lock (_gate)
         {
-            return _outstanding.ToLookup(static one => one.Key.Partition, static one => (one.Key.Offset, one.Value.Token));
+            return _outstanding.ToLookup(
+                static one => one.Key.Partition, static one => (one.Key.Offset, one.Value.Token));
         }
     }
 }

@@ -88,7 +88,8 @@ internal static class Fields
         }
 
         static bool IsLabel(KeyValuePair<string, string> label) => label is { Key.Length: <= 63, Value.Length: <= 63 }
-            && (label.Key + label.Value).All(static c => c is '_' or '-' || (char.IsLetterOrDigit(c) && !char.IsUpper(c)));
+            && (label.Key + label.Value).All(
+                static c => c is '_' or '-' || (char.IsLetterOrDigit(c) && !char.IsUpper(c)));
     }
 
     private static ILookup<Treatment, string> Classify(params (Treatment Treatment, string Names)[] rows) =>

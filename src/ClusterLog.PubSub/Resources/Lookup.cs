@@ -72,7 +72,9 @@ internal static class Lookup
             .Where(name => name.Project == project);
     }
 
-    /// <summary>The name of a topic that the caller did not send. It is hidden unless the caller may describe it.</summary>
+    /// <summary>
+    /// The name of a topic that the caller did not send. It is hidden unless the caller may describe it.
+    /// </summary>
     public static string ShowTopic(this PubSubCall call, string stored)
     {
         var shown = call.Allows(ResourceName.Topics, stored) ? stored : NameFilter.Hidden;

@@ -43,7 +43,9 @@ internal static class PushMapping
         };
         var value = target.FindError() is { } error ? throw Statuses.Invalid(error) : target.Encode();
         var put = Put(PushTarget.KeyOf(stored), value);
-        return call.Broker.Catalog.Find(secret) is null ? [put, Put(secret, RandomNumberGenerator.GetBytes(32))] : [put];
+        return call.Broker.Catalog.Find(secret) is null
+            ? [put, Put(secret, RandomNumberGenerator.GetBytes(32))]
+            : [put];
 
         CatalogChange Put(CatalogKey key, ReadOnlyMemory<byte> value) =>
             CatalogChange.Put(new(key, value) { OwnerSubscription = stored });

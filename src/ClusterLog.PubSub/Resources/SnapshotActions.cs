@@ -34,7 +34,8 @@ internal static class SnapshotActions
         var lifetime = LifetimeMax - (progress.Partitions.Max(static one => one.TimeLag) ?? TimeSpan.Zero);
         if (lifetime < LifetimeMin)
         {
-            throw Statuses.Of(StatusCode.FailedPrecondition, "The backlog is too old: the snapshot would expire in an hour.");
+            throw Statuses.Of(
+                StatusCode.FailedPrecondition, "The backlog is too old: the snapshot would expire in an hour.");
         }
 
         var definition = new Snapshot { Name = name.ToString(), Labels = { request.Labels } };
@@ -74,14 +75,16 @@ internal static class SnapshotActions
         Dictionary<string, string> settings = [];
         if (Fields.Update(snapshot, wanted, request.UpdateMask).Contains("expire_time"))
         {
-            var (now, expiry) = (call.Broker.Clock.GetUtcNow().ToUnixTimeMilliseconds(), snapshot.ExpireTime?.ToUnixMs());
+            var (now, expiry) =
+                (call.Broker.Clock.GetUtcNow().ToUnixTimeMilliseconds(), snapshot.ExpireTime?.ToUnixMs());
             settings[SubscriptionSetting.SnapshotExpiry] = expiry > now && expiry - now <= LifetimeMax.TotalMilliseconds
                 ? FormattableString.Invariant($"{expiry}")
                 : throw Statuses.Invalid("The expire_time must be within the next 7 days.");
         }
 
         Fields.CheckLabels(snapshot.Labels);
-        var put = Lookup.Snapshots.Put(catalog, stored.Name, new() { Name = snapshot.Name, Labels = { snapshot.Labels } });
+        var put = Lookup.Snapshots.Put(
+            catalog, stored.Name, new() { Name = snapshot.Name, Labels = { snapshot.Labels } });
         await call.Client.AlterQueueAsync(stored.Name, settings, [put], call.Aborted);
         return await GetAsync(call, wanted.Name);
     }
@@ -108,7 +111,8 @@ internal static class SnapshotActions
             : throw Statuses.Invalid("A seek needs a time or a snapshot.");
         if (snapshot.Topic.Id != subscription.Topic.Id)
         {
-            throw Statuses.Of(StatusCode.FailedPrecondition, "The snapshot and the subscription have different topics.");
+            throw Statuses.Of(
+                StatusCode.FailedPrecondition, "The snapshot and the subscription have different topics.");
         }
 
         await call.Admin.Snapshots.SeekAsync(subscription.Name, SnapshotNames.Parse(snapshot.Name)!, call.Aborted);

@@ -38,7 +38,8 @@ internal static class SubscriptionMapping
             "retry_policy" or Push => MapRetries(subscription, isChanged: field != Push),
             "enable_message_ordering" when subscription.EnableMessageOrdering =>
                 [(SubscriptionSetting.Order, "key"), (SubscriptionSetting.KeyRedelivery, "rest")],
-            "filter" when NativeFilterOf(call, subscription) is [_, ..] filter => [(SubscriptionSetting.Filter, filter)],
+            "filter" when NativeFilterOf(call, subscription) is [_, ..] filter =>
+                [(SubscriptionSetting.Filter, filter)],
             _ => [],
         });
         Dictionary<string, string> settings = [];
@@ -75,7 +76,11 @@ internal static class SubscriptionMapping
         result.TopicMessageRetentionDuration = ToDuration(topicRetentionMs);
         result.DeadLetterPolicy = stored.FailuresMax == 0
             ? null
-            : new() { DeadLetterTopic = call.ShowTopic(stored.DeadLetterTopic), MaxDeliveryAttempts = stored.FailuresMax };
+            : new()
+            {
+                DeadLetterTopic = call.ShowTopic(stored.DeadLetterTopic),
+                MaxDeliveryAttempts = stored.FailuresMax,
+            };
         if (TtlOf(result.MessageRetentionDuration, topicRetentionMs) != stored.TtlMs)
         {
             result.MessageRetentionDuration = ToDuration(stored.TtlMs);
@@ -84,7 +89,9 @@ internal static class SubscriptionMapping
         if (BackoffOf(result) != stored.BackoffMs)
         {
             var (min, max) = stored.BackoffMs;
-            result.RetryPolicy = max == 0 ? null : new() { MinimumBackoff = ToDuration(min), MaximumBackoff = ToDuration(max) };
+            result.RetryPolicy = max == 0
+                ? null
+                : new() { MinimumBackoff = ToDuration(min), MaximumBackoff = ToDuration(max) };
         }
 
         result.Filter = HasFilter(call, result, stored.Filter) ? result.Filter : stored.Filter;
@@ -134,7 +141,8 @@ internal static class SubscriptionMapping
 
     private static (string, string)[] MapDeadLetters(PubSubCall call, Subscription subscription)
     {
-        if (subscription.DeadLetterPolicy is not { } policy || policy is { DeadLetterTopic: "", MaxDeliveryAttempts: 0 })
+        if (subscription.DeadLetterPolicy is not { } policy
+            || policy is { DeadLetterTopic: "", MaxDeliveryAttempts: 0 })
         {
             return [(SubscriptionSetting.FailuresMax, "0"), (SubscriptionSetting.DeadLetterTopic, "none")];
         }
@@ -143,7 +151,8 @@ internal static class SubscriptionMapping
         {
             0 => AttemptsMin,
             >= AttemptsMin and <= AttemptsMax and var given => given,
-            _ => throw Statuses.Invalid("The value for max_delivery_attempts is out of bounds. It must be from 5 to 100."),
+            _ => throw Statuses.Invalid(
+                "The value for max_delivery_attempts is out of bounds. It must be from 5 to 100."),
         };
         var name = ResourceName.Parse(policy.DeadLetterTopic, ResourceName.Topics);
         var topic = call.Host.FindTopic(call.Authorize(name, Protocol.Security.AclOperation.Write));

@@ -14,7 +14,9 @@ namespace ClusterLog.PubSub.Resources;
 /// <summary>Creates, reads, updates and deletes topics.</summary>
 internal static class TopicActions
 {
-    /// <summary>Without a retention, a topic still keeps messages this long, for the readers of other protocols.</summary>
+    /// <summary>
+    /// Without a retention, a topic still keeps messages this long, for the readers of other protocols.
+    /// </summary>
     private const long RetentionMsMin = 10 * Durations.Minute;
 
     private const string RetentionField = "message_retention_duration";

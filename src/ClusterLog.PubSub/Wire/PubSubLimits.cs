@@ -20,7 +20,9 @@ internal static class PubSubLimits
     public const int LabelsMax = 64;
     public const int AckDeadlineSecondsMax = 600;
 
-    /// <summary>Publish requests in progress on one broker. Other requests have a quarter of this for themselves.</summary>
+    /// <summary>
+    /// Publish requests in progress on one broker. Other requests have a quarter of this for themselves.
+    /// </summary>
     public const int RequestMemoryBytesMax = 128 << 20;
 
     /// <summary>Large responses being sent by one broker. Beyond it, responses are small.</summary>

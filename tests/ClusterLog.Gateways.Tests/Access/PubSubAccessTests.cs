@@ -7,7 +7,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Gateways.Tests.Access;
 
-/// <summary>The requests are JSON with single quotes. In them, $ is the name, and T/, S/ and N/ start full names.</summary>
+/// <summary>
+/// The requests are JSON with single quotes. In them, $ is the name, and T/, S/ and N/ start full names.
+/// </summary>
 [Trait("Category", "Sweep")]
 public sealed class PubSubAccessTests(AccessCluster cluster) : IClassFixture<AccessCluster>
 {
@@ -67,7 +69,8 @@ public sealed class PubSubAccessTests(AccessCluster cluster) : IClassFixture<Acc
     [MemberData(nameof(Operations), DisableDiscoveryEnumeration = true)]
     public async Task Method_NeedsItsRights_AndRevealsNoOtherName(string name)
     {
-        await cluster.Host.WaitForFeatureLevelAsync(Broker.Foundation.Features.FeatureLevel.Streams, AccessCluster.Token);
+        await cluster.Host.WaitForFeatureLevelAsync(
+            Broker.Foundation.Features.FeatureLevel.Streams, AccessCluster.Token);
         await Table.CheckAsync(cluster, name);
     }
 
@@ -79,13 +82,15 @@ public sealed class PubSubAccessTests(AccessCluster cluster) : IClassFixture<Acc
             .Replace("\"T/", "\"projects/default/topics/")
             .Replace("\"S/", "\"projects/default/subscriptions/")
             .Replace("\"N/", "\"projects/default/snapshots/");
-        var marshaller = Marshallers.Create<IMessage>(MessageExtensions.ToByteArray, method.OutputType.Parser.ParseFrom);
+        var marshaller = Marshallers.Create<IMessage>(
+            MessageExtensions.ToByteArray, method.OutputType.Parser.ParseFrom);
 
         // On the wire, a stream of one request is also a unary call.
         using var channel = Grpc.Net.Client.GrpcChannel.ForAddress(
             $"https://{call.Cluster.Host.Options.PubSub.Listen}", new() { HttpClient = call.Cluster.Http });
         using var stream = channel.CreateCallInvoker().AsyncServerStreamingCall(
-            new Method<IMessage, IMessage>(MethodType.ServerStreaming, method.Service.FullName, method.Name, marshaller, marshaller),
+            new Method<IMessage, IMessage>(
+                MethodType.ServerStreaming, method.Service.FullName, method.Name, marshaller, marshaller),
             host: null,
             new([new("authorization", AccessCluster.Basic(call.User).ToString())]),
             method.InputType.Parser.ParseJson(filled.ToString()));

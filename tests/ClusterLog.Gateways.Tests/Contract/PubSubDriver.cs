@@ -4,7 +4,9 @@ using Grpc.Core;
 
 namespace ClusterLog.Gateways.Tests.Contract;
 
-/// <summary>A queue is a topic and a subscription of one name. Pub/Sub has no counts or routes: those are native.</summary>
+/// <summary>
+/// A queue is a topic and a subscription of one name. Pub/Sub has no counts or routes: those are native.
+/// </summary>
 internal sealed class PubSubDriver(ContractUser user) : IQueueDriver
 {
     private const int Attempts = 5;
@@ -28,7 +30,8 @@ internal sealed class PubSubDriver(ContractUser user) : IQueueDriver
         });
     }
 
-    public Task SendAsync(string queue, string body) => _clients.PublishAsync(TopicOf(queue), PubSubClients.Message(body));
+    public Task SendAsync(string queue, string body) =>
+        _clients.PublishAsync(TopicOf(queue), PubSubClients.Message(body));
 
     public async Task<QueueMessage[]> ReceiveAsync(string queue, int messagesMax) =>
     [

@@ -54,7 +54,8 @@ internal sealed class PubSubClients : IDisposable
             new() { Subscription = subscription, AckIds = { messages.Select(static one => one.AckId) } });
 
     /// <summary>A deadline of 0 is a nack.</summary>
-    public async Task SetDeadlineAsync(string subscription, int seconds, params IEnumerable<ReceivedMessage> messages) =>
+    public async Task SetDeadlineAsync(
+        string subscription, int seconds, params IEnumerable<ReceivedMessage> messages) =>
         await Subscriber.ModifyAckDeadlineAsync(new()
         {
             Subscription = subscription,

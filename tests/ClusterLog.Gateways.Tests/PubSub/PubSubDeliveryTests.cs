@@ -23,13 +23,15 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
         var sent = new PubsubMessage(Message("from pubsub", "k")) { Attributes = { ["région"] = "eu" } };
         var id = Assert.Single(await Clients.PublishAsync(Topic, sent));
         await using var producer = Cluster.Client.CreateProducer();
-        RecordHeader[] headers = [new("binary", new byte[] { 0xFF }), new("null", null), RecordHeader.Text("text", "é")];
+        RecordHeader[] headers =
+            [new("binary", new byte[] { 0xFF }), new("null", null), RecordHeader.Text("text", "é")];
         await producer.ProduceAsync(new ProducerRecord(Stored("orders")) { Headers = headers }, Token);
 
         var record = (await Admin.PeekAsync(Stored("work"), null, Token))[0].Record;
         var pulled = await PullAsync(2);
 
-        Assert.Equal(("eu", "k"), (record.GetHeader("région"), System.Text.Encoding.UTF8.GetString(record.Key!.Value.Span)));
+        Assert.Equal(
+            ("eu", "k"), (record.GetHeader("région"), System.Text.Encoding.UTF8.GetString(record.Key!.Value.Span)));
         (sent.MessageId, sent.PublishTime) = (id, Timestamp.FromDateTimeOffset(record.Timestamp));
         Assert.Equal(sent, pulled[0].Message);
         Assert.Equal(new() { ["binary"] = "/w==", ["text"] = "é" }, pulled[1].Message.Attributes);
@@ -55,7 +57,8 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
     {
         await SubscribeAsync();
         var data = RandomNumberGenerator.GetBytes(10 << 20);
-        await Clients.PublishAsync(Topic, Message("first"), new() { Data = ByteString.CopyFrom(data) }, Message("last"));
+        await Clients.PublishAsync(
+            Topic, Message("first"), new() { Data = ByteString.CopyFrom(data) }, Message("last"));
         Assert.True((await PullAsync(3))[1].Message.Data.Span.SequenceEqual(data));
 
         var large = new PublishRequest { Topic = Topic, Messages = { Message(new('x', 11 << 20)) } };
@@ -77,7 +80,8 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
         await Clients.PublishAsync(Topic, Message("a4", "a"), Message("b1", "b"));
         var other = await PullAsync(1);
 
-        Func<Task>[] steps = [() => Clients.SetDeadlineAsync(Work, 0, batch[0]), () => Clients.AckAsync(Work, batch[1..])];
+        Func<Task>[] steps =
+            [() => Clients.SetDeadlineAsync(Work, 0, batch[0]), () => Clients.AckAsync(Work, batch[1..])];
         await steps[acksFirst ? 1 : 0]();
         await steps[acksFirst ? 0 : 1]();
         var again = await PullAsync(3);
@@ -113,7 +117,8 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
         var source = letter.Message.Attributes.ToDictionary(
             static one => one.Key["CloudPubSubDeadLetterSource".Length..], static one => one.Value);
         Assert.Equal((4, 0), (source.Count, letter.DeliveryAttempt));
-        Assert.Equal(("work", User.Name, "5"), (source["Subscription"], source["SubscriptionProject"], source["DeliveryCount"]));
+        Assert.Equal(
+            ("work", User.Name, "5"), (source["Subscription"], source["SubscriptionProject"], source["DeliveryCount"]));
         Assert.Equal(
             message.Message.PublishTime.ToDateTimeOffset(),
             DateTimeOffset.Parse(source["TopicPublishTime"], CultureInfo.InvariantCulture));
@@ -131,7 +136,8 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
         Assert.Equal(new() { [current[1].AckId] = "TRANSIENT_FAILURE_UNORDERED_ACK_ID" }, await FailAsync(current[1]));
         await Clients.AckAsync(Work, current[0]);
         await Clients.AckAsync(Work, current);
-        Assert.Equal(new() { [late[0].AckId] = "PERMANENT_FAILURE_INVALID_ACK_ID" }, await FailAsync(late[0], current[0]));
+        Assert.Equal(
+            new() { [late[0].AckId] = "PERMANENT_FAILURE_INVALID_ACK_ID" }, await FailAsync(late[0], current[0]));
         Assert.Equal(0, await CountAsync());
 
         async Task<Google.Protobuf.Collections.MapField<string, string>> FailAsync(params ReceivedMessage[] acks) =>
@@ -146,7 +152,8 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
         await SubscribeAsync();
         await PublishAsync("m1", "m2", "m3", "m4", "m5");
         using var elsewhere = Of(User, broker: 1);
-        using var stream = await OpenAsync(new() { MaxOutstandingMessages = messagesMax, MaxOutstandingBytes = bytesMax });
+        using var stream = await OpenAsync(
+            new() { MaxOutstandingMessages = messagesMax, MaxOutstandingBytes = bytesMax });
         var first = await ReadAsync(stream, 2);
         Assert.Equal(2, (await Admin.Queues.CountAsync(Stored("work"), Token)).InFlight);
 
@@ -169,7 +176,8 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
         await stream.RequestStream.WriteAsync(new(), Token);
         Assert.True((await NextAsync(stream)).SubscriptionProperties.ExactlyOnceDeliveryEnabled);
         await Admin.UntilConnectionsAsync(new() { User = User.Name }, static all => all.Any(static one =>
-            one.Protocol == Protocol.ConnectionProtocol.PubSub && one.Uses.Any(static use => use.Subscription is not null)));
+            one.Protocol == Protocol.ConnectionProtocol.PubSub
+                && one.Uses.Any(static use => use.Subscription is not null)));
 
         await PublishAsync("a");
         var first = await ReadAsync(stream, 1);
@@ -187,7 +195,8 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
     private async Task<PullCall> OpenAsync(StreamingPullRequest first)
     {
         var stream = Subscriber.StreamingPull(cancellationToken: Token);
-        await stream.RequestStream.WriteAsync(new(first) { Subscription = Work, StreamAckDeadlineSeconds = 600 }, Token);
+        await stream.RequestStream.WriteAsync(
+            new(first) { Subscription = Work, StreamAckDeadlineSeconds = 600 }, Token);
         return stream;
     }
 
@@ -201,6 +210,8 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
     {
         var messages = (await NextAsync(stream)).ReceivedMessages;
         Assert.InRange(messages.Count, 1, count);
-        return messages.Count == count ? [.. messages] : [.. messages, .. await ReadAsync(stream, count - messages.Count)];
+        return messages.Count == count
+            ? [.. messages]
+            : [.. messages, .. await ReadAsync(stream, count - messages.Count)];
     }
 }

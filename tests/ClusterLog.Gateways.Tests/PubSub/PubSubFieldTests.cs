@@ -12,7 +12,8 @@ public sealed class PubSubFieldTests
         File.ReadAllText(Path.Combine(RepositoryRoot.Path, "docs/reference/google-pubsub.md"));
 
     [Fact]
-    public void Fields_OfGooglesDescriptors_AreEachClassifiedOnceAndDocumented() => Assert.All(Fields.All, static type =>
+    public void Fields_OfGooglesDescriptors_AreEachClassifiedOnceAndDocumented() =>
+        Assert.All(Fields.All, static type =>
     {
         var names = type.Key.Fields.InDeclarationOrder().Select(static field => field.Name).Order().ToList();
         Assert.Equal(names, type.Value.SelectMany(static group => group).Order());

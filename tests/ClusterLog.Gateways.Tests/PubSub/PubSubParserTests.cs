@@ -35,7 +35,8 @@ public sealed class PubSubParserTests
     [InlineData("attributes:\"\"")]
     [InlineData("data = \"x\"")]
     public void Translate_InvalidFilter_IsAnInvalidArgument(string filter) => Assert.Equal(
-        StatusCode.InvalidArgument, Assert.Throws<RpcException>(() => FilterTranslator.Translate(filter, "")).StatusCode);
+        StatusCode.InvalidArgument,
+        Assert.Throws<RpcException>(() => FilterTranslator.Translate(filter, "")).StatusCode);
 
     [Fact]
     public void Translate_DeepestFilters_FitTheNativeLimits()
@@ -54,7 +55,8 @@ public sealed class PubSubParserTests
         for (var i = 0; i < 2_000; i++)
         {
             var (filter, model) = Generate(random, depth: 2);
-            var attributes = Keys.Where(_ => random.Next(3) > 0).ToDictionary(static key => key, _ => Pick(random, Values));
+            var attributes = Keys.Where(_ => random.Next(3) > 0).ToDictionary(
+                static key => key, _ => Pick(random, Values));
             Assert.True(
                 Encoding.UTF8.GetByteCount(filter) > 256 || model(attributes) == Matches(filter, attributes),
                 $"Seed {seed}: {filter} for {string.Join(' ', attributes)}");
@@ -68,7 +70,8 @@ public sealed class PubSubParserTests
     [Fact]
     [Trait("Category", "Sweep")]
     public void Parsers_ManyMutations_FailCleanlyOrRoundTrip() => Mutate(
-        seed: 2, int.TryParse(Environment.GetEnvironmentVariable("CLUSTERLOG_MUTATIONS"), out var count) ? count : 20_000);
+        seed: 2,
+        int.TryParse(Environment.GetEnvironmentVariable("CLUSTERLOG_MUTATIONS"), out var count) ? count : 20_000);
 
     private static void Mutate(int seed, int count)
     {
@@ -82,7 +85,8 @@ public sealed class PubSubParserTests
             Assert.True(AckId.Parse(text) is not { } parsed || parsed.ToString() == text, $"Seed {seed}: {text}");
             try
             {
-                Assert.True(RecordFilter.Refuse("", FilterTranslator.Translate(filter, "")) is null, $"Seed {seed}: {filter}");
+                Assert.True(
+                    RecordFilter.Refuse("", FilterTranslator.Translate(filter, "")) is null, $"Seed {seed}: {filter}");
                 accepted++;
             }
             catch (RpcException error)
@@ -138,6 +142,7 @@ public sealed class PubSubParserTests
     private static bool Matches(string filter, Attributes attributes)
     {
         var native = FilterParser.Parse(ForeignSyntax.ToSqlOperators(FilterTranslator.Translate(filter, "")));
-        return native.Evaluate([.. attributes.Select(static one => new RecordHeader(one.Key, Encoding.UTF8.GetBytes(one.Value)))]) == true;
+        return native.Evaluate(
+            [.. attributes.Select(static one => new RecordHeader(one.Key, Encoding.UTF8.GetBytes(one.Value)))]) == true;
     }
 }

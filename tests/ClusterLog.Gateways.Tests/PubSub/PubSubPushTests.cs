@@ -22,7 +22,8 @@ public sealed class PubSubPushTests(SecureCluster secure) : PubSubTest(secure)
         message.MessageId = (await Clients.PublishAsync(Topic, message))[0];
         var envelope = JsonNode.Parse((await endpoint.NextAsync()).Body)!;
         var pushed = PubsubMessage.Parser.ParseJson(envelope["message"]!.ToJsonString());
-        Assert.Equal((Work, new(message) { PublishTime = pushed.PublishTime }), ((string?)envelope["subscription"], pushed));
+        Assert.Equal(
+            (Work, new(message) { PublishTime = pushed.PublishTime }), ((string?)envelope["subscription"], pushed));
         await AssertFailsAsync(StatusCode.FailedPrecondition, PullAsync(1));
         await GatewayCluster.UntilAsync(async () => await CountAsync() == 0);
 

@@ -15,7 +15,8 @@ public sealed class PubSubResourceTests(SecureCluster secure) : PubSubTest(secur
         var odd = new Topic { Name = $"{Project}/topics/a+b~c%", Labels = { ["team"] = "shop" } };
         await Publisher.CreateTopicAsync(odd);
         await AssertFailsAsync(StatusCode.AlreadyExists, Publisher.CreateTopicAsync(odd));
-        await AssertFailsAsync(StatusCode.InvalidArgument, Publisher.CreateTopicAsync(new() { Name = $"{Project}/topics/1x" }));
+        await AssertFailsAsync(
+            StatusCode.InvalidArgument, Publisher.CreateTopicAsync(new() { Name = $"{Project}/topics/1x" }));
         await AssertFailsAsync(StatusCode.NotFound, Publisher.GetTopicAsync(new() { Topic = Topic + "2" }));
 
         var first = await Publisher.ListTopicsAsync(new() { Project = Project, PageSize = 1 });
@@ -49,7 +50,8 @@ public sealed class PubSubResourceTests(SecureCluster secure) : PubSubTest(secur
         await Cluster.SyncAsync();
         string[] expected =
         [
-            "lease=10m", "failures.max=5", "backoff=10s", "backoff.max=10m", "order=key", "key.redelivery=rest", "ttl=1h",
+            "lease=10m", "failures.max=5", "backoff=10s", "backoff.max=10m", "order=key", "key.redelivery=rest",
+            "ttl=1h",
             "retention.acked=1h", "idle.timeout=31d", "crash.isolation=false", $"dead.letter.topic={Stored("letters")}",
         ];
         var settings = (await Admin.DescribeSubscriptionAsync(Stored("work"), Token)).Settings;
@@ -60,8 +62,10 @@ public sealed class PubSubResourceTests(SecureCluster secure) : PubSubTest(secur
         created.AckDeadlineSeconds = 42;
         Assert.Equal(created, await Subscriber.GetSubscriptionAsync(new() { Subscription = Work }));
 
-        var wanted = new Subscription { DeadLetterPolicy = new() { MaxDeliveryAttempts = 7 }, ExpirationPolicy = new() };
-        (created.DeadLetterPolicy.MaxDeliveryAttempts, created.RetryPolicy, created.ExpirationPolicy) = (7, null, new());
+        var wanted =
+            new Subscription { DeadLetterPolicy = new() { MaxDeliveryAttempts = 7 }, ExpirationPolicy = new() };
+        (created.DeadLetterPolicy.MaxDeliveryAttempts, created.RetryPolicy, created.ExpirationPolicy) =
+            (7, null, new());
         created.Labels.Clear();
         var mask = "dead_letter_policy.max_delivery_attempts,retry_policy,labels,expiration_policy";
         Assert.Equal(created, await UpdateAsync(wanted, mask));
@@ -144,10 +148,12 @@ public sealed class PubSubResourceTests(SecureCluster secure) : PubSubTest(secur
         foreach (var header in new[] { null, $"Bearer {User.Key.Id}:wrong", "Bearer a.b.c", "Digest x" })
         {
             using var stranger = new PubSubClients(Cluster, 3, User.CreateHttpClient(), header);
-            await AssertFailsAsync(StatusCode.Unauthenticated, stranger.Publisher.GetTopicAsync(new() { Topic = Topic }));
+            await AssertFailsAsync(
+                StatusCode.Unauthenticated, stranger.Publisher.GetTopicAsync(new() { Topic = Topic }));
         }
 
-        using var byKey = new PubSubClients(Cluster, 1, User.CreateHttpClient(), $"Bearer {User.Key.Id}:{User.Key.Secret}");
+        using var byKey = new PubSubClients(
+            Cluster, 1, User.CreateHttpClient(), $"Bearer {User.Key.Id}:{User.Key.Secret}");
         Assert.Equal(Topic, (await byKey.Publisher.GetTopicAsync(new() { Topic = Topic })).Name);
     }
 

@@ -60,7 +60,9 @@ public abstract class PubSubTest(SecureCluster secure) : IAsyncLifetime
     /// <summary>The stored name of a topic or subscription of the project.</summary>
     protected string Stored(string id) => $"{User.Name}._.{id}";
 
-    /// <summary>Creates <see cref="Work"/>, unless the subscription has a name. No deadline expires by itself.</summary>
+    /// <summary>
+    /// Creates <see cref="Work"/>, unless the subscription has a name. No deadline expires by itself.
+    /// </summary>
     protected async Task<Subscription> SubscribeAsync(Subscription? subscription = null)
     {
         var request = new Subscription { Name = Work, Topic = Topic, AckDeadlineSeconds = 600 };
@@ -74,7 +76,9 @@ public abstract class PubSubTest(SecureCluster secure) : IAsyncLifetime
     protected async Task<ReceivedMessage[]> PullAsync(int count, string? subscription = null)
     {
         var messages = await Clients.PullAsync(subscription ?? Work, count, Token);
-        return messages.Count == count ? [.. messages] : [.. messages, .. await PullAsync(count - messages.Count, subscription)];
+        return messages.Count == count
+            ? [.. messages]
+            : [.. messages, .. await PullAsync(count - messages.Count, subscription)];
     }
 
     /// <summary>The unacknowledged messages of a subscription, as the native client counts them.</summary>

@@ -22,7 +22,8 @@ public static class PubSubApplication
             EmulatorDetection = Local,
             Settings = new() { EnableMessageOrdering = true },
         }.BuildAsync();
-        await Task.WhenAll(Enumerable.Range(0, Count).Select(number => publisher.PublishAsync("customer", $"{number}")));
+        await Task.WhenAll(
+            Enumerable.Range(0, Count).Select(number => publisher.PublishAsync("customer", $"{number}")));
         await publisher.PublishAsync(new PubsubMessage { Attributes = { ["test"] = "filtered" } });
         await publisher.PublishAsync("poison");
 
@@ -67,7 +68,8 @@ public static class PubSubApplication
         {
             var name = subscription.SubscriptionName = new("shop", id);
             await subscriptions.CreateSubscriptionAsync(subscription);
-            return await new SubscriberClientBuilder { SubscriptionName = name, EmulatorDetection = Local }.BuildAsync();
+            return await new SubscriberClientBuilder { SubscriptionName = name, EmulatorDetection = Local }
+                .BuildAsync();
         }
     }
 }

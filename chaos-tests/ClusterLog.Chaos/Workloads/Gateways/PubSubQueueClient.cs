@@ -70,7 +70,8 @@ internal sealed class PubSubQueueClient(GatewayTargets targets, string name) : I
         await foreach (var batch in batches)
         {
             var key = $"{sender}-{turn++ % KeysPerSender}";
-            var messages = batch.Select(body => new PubsubMessage { Data = ByteString.CopyFromUtf8(body), OrderingKey = key });
+            var messages = batch.Select(
+                body => new PubsubMessage { Data = ByteString.CopyFromUtf8(body), OrderingKey = key });
             await publisher.PublishAsync(
                 new() { Topic = Topic, Messages = { messages } }, _login, cancellationToken: cancellationToken);
             Array.ForEach(batch, _confirmedByKey.GetOrAdd(key, static _ => []).Enqueue);
@@ -82,7 +83,8 @@ internal sealed class PubSubQueueClient(GatewayTargets targets, string name) : I
     {
         using var channel = Connect(broker);
         using var other = Connect((broker + 1) % targets.Brokers.Count);
-        var (settler, options) = (new Subscriber.SubscriberClient(other), new CallOptions(_login, null, cancellationToken));
+        var (settler, options) =
+            (new Subscriber.SubscriberClient(other), new CallOptions(_login, null, cancellationToken));
         using var stream = new Subscriber.SubscriberClient(channel).StreamingPull(options);
         await stream.RequestStream.WriteAsync(
             new() { Subscription = Subscription, StreamAckDeadlineSeconds = 10, MaxOutstandingMessages = 500 },
@@ -97,14 +99,16 @@ internal sealed class PubSubQueueClient(GatewayTargets targets, string name) : I
 
             if (nacks.Count > 0)
             {
-                await settler.ModifyAckDeadlineAsync(new() { Subscription = Subscription, AckIds = { nacks } }, options);
+                await settler.ModifyAckDeadlineAsync(
+                    new() { Subscription = Subscription, AckIds = { nacks } }, options);
             }
         }
 
         throw new EndOfStreamException("The broker has ended the stream.");
     }
 
-    private (List<string> Acks, List<string> Nacks) Handle(IEnumerable<ReceivedMessage> messages, Func<string, bool> accept)
+    private (List<string> Acks, List<string> Nacks) Handle(
+        IEnumerable<ReceivedMessage> messages, Func<string, bool> accept)
     {
         var (acks, nacks, refusedKeys) = (new List<string>(), new List<string>(), new HashSet<string>());
         foreach (var received in messages)

@@ -15,7 +15,8 @@ internal static class QueueEntryRules
     public static void Check(Authorizer access, CatalogEntry entry, string? newQueue)
     {
         var key = entry.Key;
-        if (key.Kind is not ("amqp.queue" or DeadLetterRoute.Kind or "sqs.queue" or "sqs.move" or "pubsub.subscription"))
+        if (key.Kind is not ("amqp.queue" or DeadLetterRoute.Kind or "sqs.queue" or "sqs.move"
+            or "pubsub.subscription"))
         {
             return;
         }

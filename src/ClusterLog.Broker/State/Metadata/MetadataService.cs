@@ -84,24 +84,6 @@ internal sealed partial class MetadataService
         return after;
     }
 
-    /// <summary>Deletes a topic and waits until this broker knows.</summary>
-    /// <exception cref="BrokerException">UnknownTopic, or what <see cref="MetadataProposer.ProposeAsync"/> throws.</exception>
-    public async Task DeleteTopicAsync(
-        string name, TimeSpan timeout, CancellationToken cancellationToken, Guid topicId = default, bool retires = false)
-    {
-        var started = _time.GetTimestamp();
-        var command = new DeleteTopicCommand(name) { Guard = TopicGuard.Of(name, topicId), Retires = retires };
-        var (result, mayBeRepeated) = await _proposer.ProposeAsync(command, timeout, cancellationToken);
-
-        // A try whose answer was lost may have deleted it: then its repetition finds nothing.
-        if (result.Error != ErrorCode.UnknownTopic || !mayBeRepeated)
-        {
-            ThrowUnlessOk(result);
-        }
-
-        await WaitUntilKnownAsync(result, $"Topic '{name}' is deleted", Left(timeout, started), cancellationToken);
-    }
-
     /// <summary>
     /// Changes settings of a topic and waits until this broker knows; gives all of them, as they are then. Where durability
     /// comes to be disk, waits too until each partition's log says so on the disks of a majority: what is acknowledged from

@@ -14,7 +14,9 @@ internal sealed class SubscriptionMap(IEnumerable<SubscriptionInfo> subscription
 
     /// <summary>The subscriptions to a topic, by their names.</summary>
     /// <param name="topic">The topic's name.</param>
-    /// <param name="isInternal">Whether it is one of the brokers' own or retired, so that no pattern describes it.</param>
+    /// <param name="isInternal">
+    /// Whether it is one of the brokers' own or retired, so that no pattern describes it.
+    /// </param>
     public ImmutableArray<SubscriptionInfo> Of(string topic, bool isInternal) =>
     [
         .. _byTopic[topic]

@@ -31,7 +31,8 @@ internal sealed partial class PartitionQueue
         }
 
         var pending = source.Pending?.Within(source.Pending.Start, source.Next) ?? [];
-        foreach (var (first, end) in OffsetRanges.Except(pending.Select(static run => (run.First, run.End)), Freed.Ranges))
+        foreach (var (first, end)
+            in OffsetRanges.Except(pending.Select(static run => (run.First, run.End)), Freed.Ranges))
         {
             unfinished.Add(first, end);
         }

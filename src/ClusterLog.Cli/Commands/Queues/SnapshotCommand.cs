@@ -69,7 +69,8 @@ internal static class SnapshotCommand
             new("Print JSON", "clusterlog snapshot list -o json"));
         return AccountRun.Bind(host, command, async run =>
         {
-            SnapshotJson[] all = [.. (await run.Client.Admin.Snapshots.ListAsync(run.Cancel)).Select(SnapshotJson.From)];
+            SnapshotJson[] all =
+                [.. (await run.Client.Admin.Snapshots.ListAsync(run.Cancel)).Select(SnapshotJson.From)];
             var rows = all.Select(static one => new[] { one.Name, one.Topic, Format(one.ExpiresAt) });
             return await run.ListAsync(new SnapshotListJson(all), ["SNAPSHOT", "TOPIC", "EXPIRES"], rows);
         });

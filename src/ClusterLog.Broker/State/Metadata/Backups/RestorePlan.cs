@@ -91,7 +91,11 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
         var topics = Topics.Select(topic =>
             new CreateTopicCommand(NameOf(topic.Name), topic.Partitions.Length, Replicas > 0 ? Replicas : Math.Min(topic.ReplicaCount, brokers), Id, [])
             {
-                Config = topic.Config with { IsRestoring = true, RetiredFrom = IsWhole ? topic.Config.RetiredFrom : "" },
+                Config = topic.Config with
+                {
+                    IsRestoring = true,
+                    RetiredFrom = IsWhole ? topic.Config.RetiredFrom : "",
+                },
             });
         var subscriptions = Subscriptions.Where(one => !target.Subscriptions.ContainsKey(one.Name)).ToList();
         var deadLetters = subscriptions.Where(static one => one.Settings.DeadLetterTopic.Length > 0)

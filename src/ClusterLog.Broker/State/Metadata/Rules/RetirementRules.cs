@@ -75,7 +75,8 @@ internal static class RetirementRules
     private static TopicInfo Rename(TopicInfo topic, string name)
     {
         var config = topic.Config with { RetiredFrom = topic.Name };
-        var partitions = ImmutableArray.CreateRange(topic.Partitions, one => one with { Topic = name, Config = config });
+        var partitions = ImmutableArray.CreateRange(
+            topic.Partitions, one => one with { Topic = name, Config = config });
         return topic with { Name = name, Config = config, Partitions = partitions };
     }
 }
