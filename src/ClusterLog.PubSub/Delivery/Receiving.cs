@@ -50,7 +50,8 @@ internal sealed class Receiving(TimeProvider time) : IDisposable
                 context.GetHttpContext().Response.RegisterForDispose(memory);
             }
 
-            return new() { ReceivedMessages = { records.Select(one => ToMessage(call, subscription, one)) } };
+            var messages = records.Select(one => ToMessage(call, subscription, one));
+            return new PullResponse { ReceivedMessages = { messages } };
         });
     }
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace ClusterLog.PubSub;
+namespace ClusterLog.PubSub.Wire;
 
 internal static partial class PubSubLog
 {
