@@ -55,9 +55,10 @@ internal sealed class GatewayWork(RunContext run, IQueueClient client, int broke
         await stop.CancelAsync();
         await receiving;
         run.History.Write(RunFunctions.Gateway, null, Outcome.Ok, new GatewayAudit(
-            client.Protocol, _isConfirmed.Count(static one => one.Value), _accepted.Sum(static one => one.Value - 1), [.. Missing], [.. _accepted.Keys.Except(_isConfirmed.Keys)])
+            client.Protocol, _isConfirmed.Count(static one => one.Value), _accepted.Sum(static one => one.Value - 1),
+            [.. Missing], [.. _accepted.Keys.Except(_isConfirmed.Keys)])
         {
-            Misordered = [.. client.Misordered],
+            Disordered = [.. client.Misordered.Select(static body => $"{body} overtook an earlier one of its key")],
         });
     }
 
