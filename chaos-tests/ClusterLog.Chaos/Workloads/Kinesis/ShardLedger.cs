@@ -29,7 +29,8 @@ internal sealed class ShardLedger(string protocol)
         acknowledged.Where(one => _read.GetValueOrDefault(one.Value) != one.Key).Select(static one => one.Key);
 
     /// <param name="sent">The bodies are the numbers from 1 to this.</param>
-    public GatewayAudit Audit(IReadOnlyDictionary<string, (string Shard, string Number)> acknowledged, long sent) => new(
+    public GatewayAudit Audit(
+        IReadOnlyDictionary<string, (string Shard, string Number)> acknowledged, long sent) => new(
         protocol,
         acknowledged.Count,
         _read.Count - _read.Values.Distinct().Count(),
