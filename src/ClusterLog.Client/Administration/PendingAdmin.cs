@@ -52,31 +52,10 @@ public sealed class PendingAdmin
     {
         filter ??= new PendingFilter();
         ArgumentOutOfRangeException.ThrowIfLessThan(filter.RecordsMax, 1, nameof(filter));
-        var (calls, found) = (CallsOf(subscription), new List<PendingRecord>());
-        var (last, idleMinMs) = (filter.To?.Value ?? long.MaxValue, PendingCalls.ToMilliseconds(filter.IdleMin));
         TopicPartition[] partitions = filter.Partition is { } only
             ? [only]
-            : await calls.FindPartitionsAsync(cancellationToken).ConfigureAwait(false);
-        foreach (var partition in partitions)
-        {
-            for (var from = Math.Max(0, filter.From.Value); found.Count < filter.RecordsMax;)
-            {
-                var count = Math.Min(filter.RecordsMax - found.Count, PendingLimits.RecordsPerRequestMax);
-                var query = new PendingQuery(from, last, count, idleMinMs, filter.Consumer ?? string.Empty, false);
-                var page = await calls.ListAsync(partition, query, cancellationToken).ConfigureAwait(false);
-                var (now, before) = (DateTimeOffset.FromUnixTimeMilliseconds(page.Totals.NowMs), found.Count);
-                found.AddRange(PendingCalls.Expand(partition, page.Records, consumer: null).Select(record =>
-                    record with { Idle = now > record.DeliveredAt ? now - record.DeliveredAt : TimeSpan.Zero }));
-                if (found.Count - before < count)
-                {
-                    break;
-                }
-
-                from = found[^1].Offset.Value + 1;
-            }
-        }
-
-        return found;
+            : await CallsOf(subscription).FindPartitionsAsync(cancellationToken).ConfigureAwait(false);
+        return await ListAsync(subscription, partitions, filter, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Acknowledges pending records, whoever holds them. Returns how many of them were pending.</summary>
@@ -137,6 +116,47 @@ public sealed class PendingAdmin
         var alteration = new PendingAlteration(PendingAction.SetPosition, "", position.Value, recordsRead ?? -1);
         var calls = CallsOf(subscription);
         return new(await calls.AlterAsync(partition, alteration, cancellationToken).ConfigureAwait(false));
+    }
+
+    /// <summary>The subscription's partitions that match a topic and a number, where those are given.</summary>
+    /// <exception cref="ClusterLogException">UnknownPartition: they match none.</exception>
+    internal async Task<TopicPartition[]> FindPartitionsAsync(
+        string subscription, string? topic, int? partition, CancellationToken cancellationToken)
+    {
+        var all = await CallsOf(subscription).FindPartitionsAsync(cancellationToken).ConfigureAwait(false);
+        var found = Array.FindAll(all, one => one == new TopicPartition(topic ?? one.Topic, partition ?? one.Partition));
+        return found.Length > 0 || (topic is null && partition is null)
+            ? found
+            : throw new ClusterLogException(
+                ErrorCode.UnknownPartition, $"Subscription '{subscription}' reads no such topic or partition.");
+    }
+
+    /// <summary>Lists these partitions, instead of the filter's.</summary>
+    internal async Task<IReadOnlyList<PendingRecord>> ListAsync(
+        string subscription, TopicPartition[] partitions, PendingFilter filter, CancellationToken cancellationToken)
+    {
+        var (calls, found) = (CallsOf(subscription), new List<PendingRecord>());
+        var (last, idleMinMs) = (filter.To?.Value ?? long.MaxValue, PendingCalls.ToMilliseconds(filter.IdleMin));
+        foreach (var partition in partitions)
+        {
+            for (var from = Math.Max(0, filter.From.Value); found.Count < filter.RecordsMax;)
+            {
+                var count = Math.Min(filter.RecordsMax - found.Count, PendingLimits.RecordsPerRequestMax);
+                var query = new PendingQuery(from, last, count, idleMinMs, filter.Consumer ?? string.Empty, false);
+                var page = await calls.ListAsync(partition, query, cancellationToken).ConfigureAwait(false);
+                var (now, before) = (DateTimeOffset.FromUnixTimeMilliseconds(page.Totals.NowMs), found.Count);
+                found.AddRange(PendingCalls.Expand(partition, page.Records, consumer: null).Select(record =>
+                    record with { Idle = now > record.DeliveredAt ? now - record.DeliveredAt : TimeSpan.Zero }));
+                if (found.Count - before < count)
+                {
+                    break;
+                }
+
+                from = found[^1].Offset.Value + 1;
+            }
+        }
+
+        return found;
     }
 
     private PendingCalls CallsOf(string subscription) => new(_access, subscription);

@@ -51,6 +51,7 @@ internal static class SubscriptionRoutes
                     subscription, new TopicPartition(call.Names.Resolve(topic), partition), new(offset), call.Aborted))
                 .OnePageAsync())
             .Named("traceRecord", "List one record's leases and failures");
+        PendingRoutes.Map(one);
     }
 
     private static async Task<Created> CreateAsync(ApiCall call, NewSubscription body)

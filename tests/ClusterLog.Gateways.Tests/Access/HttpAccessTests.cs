@@ -16,6 +16,7 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
     private const string Change = "Alter Subscription b-shop, Read Topic b-shop";
     private const string Alter = "Alter Cluster *";
     private const string Describe = "Describe Cluster *";
+    private const string Count = "Describe Subscription b-shop, Describe Topic b-shop";
     private const string Letters = "subscriptions/$-work/dead-letters";
     private const string SeeJobs = "Describe Subscription b-shop-work";
     private const string RunJobs = "Alter Subscription b-shop-work";
@@ -60,6 +61,8 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
         Of("seekSubscription", "POST subscriptions/$/seek {'to':'earliest'}", Change),
         Of("peek", "GET subscriptions/$/records", Work),
         Of("traceRecord", "GET subscriptions/$/trace/0/0", Work),
+        Of("listNamedConsumers", "GET subscriptions/$/consumers", Count),
+        Of("listPending", "GET subscriptions/$/pending", Count),
         Of("receive", "POST subscriptions/$/receive {}", Work),
         Of("ack", "POST subscriptions/$/ack {'receipts':['{receipt}']}", Work),
         Of("nack", "POST subscriptions/$/nack {'receipts':['{receipt}'],'action':'release'}", Work),

@@ -40,6 +40,27 @@ public sealed class QueueProgressTests(TwoSites sites)
     }
 
     [Fact]
+    public async Task Promote_WithPendingRecords_KeepsThemWithTheirConsumer()
+    {
+        await _scene.CreateQueueAsync("");
+        await _scene.ProduceAsync(_scene.Record("acked"), _scene.Record("held"), _scene.Record("new"));
+        var (old, moved) = (_scene.Source.GetNamedConsumer(Name, "a"), _scene.Target.GetNamedConsumer(Name, "a"));
+        var taken = await old.ReceiveAsync(new() { RecordsMax = 2 }, Token);
+        await old.AckAsync([taken[0]], Token);
+        await _scene.LinkAsync();
+        await _scene.UntilUnfinishedAsync(2, end: 3);
+        var refusal = await Assert.ThrowsAsync<ClusterLogException>(() => moved.AckAsync(taken, Token));
+        Assert.Equal(Protocol.ErrorCode.ReadOnlyMirror, refusal.Code);
+        Assert.Empty(await moved.ReceiveAsync(new() { Wait = TimeSpan.Zero }, Token));
+
+        await _scene.PromoteAsync();
+
+        Assert.Equal(2, Assert.Single(await moved.ReceiveAsync(null, Token)).Offset.Value);
+        var held = await moved.ReadAllPendingAsync(Token).ToListAsync(Token);
+        Assert.Equal([(1L, 2), (2L, 2)], held.Select(static one => (one.Offset.Value, one.Deliveries)));
+    }
+
+    [Fact]
     public async Task Failover_AfterAcksAndASeekBack_RepeatsFromTheSeek()
     {
         await _scene.Source.Admin.CreateTopicAsync(Name, 1, cancellationToken: Token);

@@ -22,6 +22,7 @@ internal static class Cluster
         var scenario = Scenario.Of(seed);
         var result = Run(scenario, scenario.All, text);
         var worlds = seed % MirrorWorkload.SeedsPerRun == 0 ? [.. ShortWorlds, MirrorWorkload.Run] : ShortWorlds;
+        worlds = seed % PendingWorkload.SeedsPerRun == 1 ? [.. worlds, PendingWorkload.Run] : worlds;
         foreach (var run in worlds.TakeWhile(_ => result.Violation is null))
         {
             var next = run(seed, text);
@@ -43,6 +44,7 @@ internal static class Cluster
         MigrationWorkload.Name => MigrationWorkload.Run,
         MigrationWorkload.PauseName => MigrationWorkload.RunWithPauses,
         MirrorWorkload.Name => MirrorWorkload.Run,
+        PendingWorkload.Name => PendingWorkload.Run,
         RedriveWorkload.Name => RedriveWorkload.Run,
         SessionWorkload.Name => SessionWorkload.Run,
         TenantWorkload.Name => TenantWorkload.Run,
@@ -52,6 +54,7 @@ internal static class Cluster
             $"Option --world takes {ExpiryWorkload.Name} or {TransactionWorkload.Name} or {TieredWorld.Name} "
             + $"or {FullDiskWorkload.Name} or {ClockWorkload.Name} or {RedriveWorkload.Name} "
             + $"or {MigrationWorkload.Name} or {MigrationWorkload.PauseName} or {MirrorWorkload.Name} "
+            + $"or {PendingWorkload.Name} "
             + $"or {SessionWorkload.Name} or {TenantWorkload.Name} or {SchemaWorkload.Name}, found {other}."),
     };
 

@@ -177,6 +177,12 @@ internal enum Invariant
     /// </summary>
     NoLetterIsLost,
 
+    /// <summary>
+    /// A record stays pending for one named consumer until it is acknowledged, each delivery goes to one request, and
+    /// an ack counts its records also in a retry.
+    /// </summary>
+    PendingRecordsAreKept,
+
     /// <summary>Catalog updates apply once and whole, entries have their owners, and an exclusive consumer is alone.</summary>
     CatalogIsConsistent,
 

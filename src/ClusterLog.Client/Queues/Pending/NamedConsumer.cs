@@ -143,19 +143,11 @@ public sealed class NamedConsumer
     public async IAsyncEnumerable<PendingRecord> ClaimIdleAsync(
         TimeSpan idleMin, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        foreach (var partition in await _calls.FindPartitionsAsync(cancellationToken).ConfigureAwait(false))
+        var partitions = await _calls.FindPartitionsAsync(cancellationToken).ConfigureAwait(false);
+        var claimed = ClaimIdleInAsync(partitions, idleMin, offsetsOnly: false, cancellationToken);
+        await foreach (var record in claimed.ConfigureAwait(false))
         {
-            for (Offset? next = Offset.Zero; next is { } from;)
-            {
-                var options = new ClaimScanOptions { From = from, RecordsMax = PageRecords };
-                var scan = await ScanAndClaimAsync(partition, idleMin, options, cancellationToken)
-                    .ConfigureAwait(false);
-                next = scan.Next;
-                foreach (var record in scan.Claimed)
-                {
-                    yield return record;
-                }
-            }
+            yield return record;
         }
     }
 
@@ -182,5 +174,27 @@ public sealed class NamedConsumer
             records.FindAll(static record => !record.IsGone),
             [.. records.Where(static record => record.IsGone).Select(static record => record.Offset)],
             next < 0 ? null : new Offset(next));
+    }
+
+    internal async IAsyncEnumerable<PendingRecord> ClaimIdleInAsync(
+        TopicPartition[] partitions,
+        TimeSpan idleMin,
+        bool offsetsOnly,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        foreach (var partition in partitions)
+        {
+            for (Offset? next = Offset.Zero; next is { } from;)
+            {
+                var options = new ClaimScanOptions { From = from, RecordsMax = PageRecords, OffsetsOnly = offsetsOnly };
+                var scan = await ScanAndClaimAsync(partition, idleMin, options, cancellationToken)
+                    .ConfigureAwait(false);
+                next = scan.Next;
+                foreach (var record in scan.Claimed)
+                {
+                    yield return record;
+                }
+            }
+        }
     }
 }

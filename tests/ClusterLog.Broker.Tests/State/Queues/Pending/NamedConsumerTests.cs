@@ -102,7 +102,8 @@ public sealed partial class NamedConsumerTests(DefaultBroker broker) : IClassFix
     {
         await _scene.CreateAsync(records: 0);
         await _scene.ProduceAsync(6, bytes: 900_000);
-        await _scene["a"].ClaimAsync(Partition, Offsets(0, 1, 2, 3, 4, 5), new() { Force = true, Deliveries = 0 }, Token);
+        var force = new ClaimOptions { Force = true, Deliveries = 0, OffsetsOnly = true };
+        await _scene["a"].ClaimAsync(Partition, Offsets(0, 1, 2, 3, 4, 5), force, Token);
 
         var all = await _scene["a"].ReadPendingAsync(Partition, Offset.Zero, 10, Token);
 

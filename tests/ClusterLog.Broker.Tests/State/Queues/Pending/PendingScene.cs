@@ -61,9 +61,10 @@ internal sealed class PendingScene(TestCluster cluster) : IAsyncDisposable
     }
 
     public async Task<string> ReceiveAsync(string consumer, int count = 100, bool autoAck = false) => Text(
-        await this[consumer].ReceiveAsync(new() { RecordsMax = count, Wait = TimeSpan.Zero, AutoAck = autoAck }, Token));
+        await this[consumer].ReceiveAsync(new() { RecordsMax = count, Wait = default, AutoAck = autoAck }, Token));
 
-    public async Task<string> ListAsync(PendingFilter? filter = null) => Text(await Admin.ListAsync(Name, filter, Token));
+    public async Task<string> ListAsync(PendingFilter? filter = null) =>
+        Text(await Admin.ListAsync(Name, filter, Token));
 
     public Task<long> AckAsync(params long[] offsets) => Admin.AckAsync(Name, Partition, Offsets(offsets), Token);
 
