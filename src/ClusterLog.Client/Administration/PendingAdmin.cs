@@ -55,7 +55,7 @@ public sealed class PendingAdmin
         TopicPartition[] partitions = filter.Partition is { } only
             ? [only]
             : await CallsOf(subscription).FindPartitionsAsync(cancellationToken).ConfigureAwait(false);
-        return await ListAsync(subscription, partitions, filter, cancellationToken).ConfigureAwait(false);
+        return await ListInAsync(subscription, partitions, filter, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Acknowledges pending records, whoever holds them. Returns how many of them were pending.</summary>
@@ -132,7 +132,7 @@ public sealed class PendingAdmin
     }
 
     /// <summary>Lists these partitions, instead of the filter's.</summary>
-    internal async Task<IReadOnlyList<PendingRecord>> ListAsync(
+    internal async Task<IReadOnlyList<PendingRecord>> ListInAsync(
         string subscription, TopicPartition[] partitions, PendingFilter filter, CancellationToken cancellationToken)
     {
         var (calls, found) = (CallsOf(subscription), new List<PendingRecord>());

@@ -100,7 +100,8 @@ public sealed class RecordLog
     }
 
     /// <summary>
-    /// Hides records from every <see cref="RecordLog"/> of the partition. Consumers and workers still get them.
+    /// Hides records from every <see cref="RecordLog"/> of the partition, and from each
+    /// <see cref="NamedConsumer"/>. Other consumers and workers still get them.
     /// An id that no visible record has is ignored. Each 10,000 ids are one commit.
     /// </summary>
     /// <returns>How many records were visible before. It can be too low if a leader change caused a retry.</returns>

@@ -44,7 +44,7 @@ internal static class PendingRoutes
         var admin = call.Admin.Pending;
         var partitions = await admin.FindPartitionsAsync(
             subscription, call.Names.Resolve(topic), partition, call.Aborted);
-        var records = await admin.ListAsync(subscription, partitions, filter, call.Aborted);
+        var records = await admin.ListInAsync(subscription, partitions, filter, call.Aborted);
         return new([.. records.Select(Pending.From)]);
     }
 

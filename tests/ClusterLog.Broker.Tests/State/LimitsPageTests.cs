@@ -9,6 +9,7 @@ using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Broker.State.Tiering;
@@ -47,6 +48,12 @@ public sealed class LimitsPageTests
         ["`Limits.PeerFrameBytesMax`"] = new LimitOptions().PeerFrameBytesMax,
         ["Departed members remembered per group"] = ConsumerGroup.DepartedMax,
         ["`Limits.QueueRecordsMax`"] = new LimitOptions().QueueRecordsMax,
+        ["Pending records per partition"] = PendingBudget.RecordsPerLease * new LimitOptions().QueueRecordsMax,
+        ["Named consumers per partition"] = new LimitOptions().QueueRecordsMax / PendingBudget.LeasesPerConsumer,
+        ["Name of a consumer"] = Protocol.Messages.PendingLimits.ConsumerNameBytesMax,
+        ["Pending records per request"] = Protocol.Messages.PendingLimits.RecordsPerRequestMax,
+        ["Results remembered for retries, per partition"] =
+            new LimitOptions().QueueRecordsMax / Private(typeof(PendingBudget), "LeasesPerReceipt"),
         ["Sorted records waiting per subscription and partition"] = PartitionQueue.AsideMax,
         ["Dead letters over the life of a subscription, per partition"] = PartitionQueue.LettersMax,
         ["Ranges of deleted records per partition"] = FreedOffsets.RangesMax,

@@ -26,7 +26,9 @@ internal sealed class PageRenderer(IServiceProvider host, Func<Func<Task<bool>>,
         select (route.RoutePattern.RawText!, page.Type)).ToDictionary();
 
     /// <summary>Returns the page after its first load, and why that failed.</summary>
-    public async Task<(string Html, Exception? Error)> RenderAsync(string userName, string password, string url)
+    /// <param name="awaited">A text to wait for, from a part of the page that loads by itself.</param>
+    public async Task<(string Html, Exception? Error)> RenderAsync(
+        string userName, string password, string url, string awaited = "")
     {
         await using var scope = host.CreateAsyncScope();
         var services = scope.ServiceProvider;
@@ -51,6 +53,8 @@ internal sealed class PageRenderer(IServiceProvider host, Func<Func<Task<bool>>,
         var root = await dispatcher.InvokeAsync(
             () => renderer.RenderComponentAsync<LayoutView>(ParameterView.FromDictionary(parameters)));
         await until(() => dispatcher.InvokeAsync(() => page is { IsLoaded: true } or { LoadError: not null }));
+        await until(() =>
+            dispatcher.InvokeAsync(() => root.ToHtmlString().Contains(awaited, StringComparison.Ordinal)));
         return (await dispatcher.InvokeAsync(root.ToHtmlString), page!.LoadError);
     }
 }

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
@@ -10,23 +11,8 @@ namespace ClusterLog.Broker.Services.Queues;
 internal sealed class PendingLookup(ClientServices services)
 {
     /// <summary>Ascending ranges of the offsets that a record can have.</summary>
-    public static List<(long First, long End)> ToRanges(IReadOnlyList<long> offsets)
-    {
-        List<(long First, long End)> ranges = [];
-        foreach (var offset in offsets.Where(static offset => offset is >= 0 and < long.MaxValue).Order())
-        {
-            if (ranges is [.., var last] && offset <= last.End)
-            {
-                ranges[^1] = (last.First, offset + 1);
-            }
-            else
-            {
-                ranges.Add((offset, offset + 1));
-            }
-        }
-
-        return ranges;
-    }
+    public static List<(long First, long End)> ToRanges(IReadOnlyList<long> offsets) =>
+        OffsetRanges.Of(offsets.Where(static offset => offset is >= 0 and < long.MaxValue).Order());
 
     /// <summary>Also finds a subscription that was just created through another broker.</summary>
     /// <exception cref="BrokerException">FeatureLevelTooLow, UnknownSubscription, NotLeader and the like.</exception>

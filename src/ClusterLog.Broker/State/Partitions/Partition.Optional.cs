@@ -95,7 +95,7 @@ internal sealed partial class Partition
     public bool Admits(Waiting write) => (_mirror is null && !Address.Config.IsMirror) || Mirror.Admits(write);
 
     /// <inheritdoc/>
-    public bool IsHidden(long offset) => Ids?.Hidden.Contains(offset) ?? false;
+    public HiddenOffsets? Hidden => Ids?.Hidden;
 
     /// <summary>Applies the record ids that a backup or a link has read in another cluster.</summary>
     public void ImportIds(StoredIds? copy)

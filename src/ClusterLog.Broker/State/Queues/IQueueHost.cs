@@ -48,8 +48,8 @@ internal interface IQueueHost
     /// <summary>The current time in Unix milliseconds.</summary>
     long UnixNow { get; }
 
-    /// <summary>Whether reads by record id skip an offset. Replicated; takes O(log n).</summary>
-    bool IsHidden(long offset);
+    /// <summary>The offsets that named consumers and reads by record id skip; null without record ids.</summary>
+    HiddenOffsets? Hidden { get; }
 
     /// <summary>The manifest, if an offset is below the local log of a tiered partition; otherwise null.</summary>
     RemoteManifest? RemoteAt(long offset);

@@ -18,9 +18,6 @@ internal sealed partial class PartitionQueues
 
     public IQueueShedder Shedder => _shedder;
 
-    /// <inheritdoc cref="IQueueHost.StableOffset"/>
-    public long StableEnd => _partition.StableOffset;
-
     /// <summary>Below this offset every subscription is done; the partition's start where there is none.</summary>
     public long DoneTo
     {
@@ -98,6 +95,13 @@ internal sealed partial class PartitionQueues
         var (passed, fresh) = (queue.WaitingBelow(queue.Next), _partition.Records.Find(queue.Next, end));
         return new WaitingRecords(passed.Count + fresh.Count, passed.Count > 0 ? passed.First : fresh.First);
     }
+
+    /// <summary>How many waiting records a named consumer could get, now or when they are due.</summary>
+    public long CountUndelivered(SubscriptionInfo subscription) => _partition.Hidden is { Count: > 0 } hidden
+        ? WaitingRanges(subscription, _partition.StableOffset)
+            .SelectMany(range => hidden.Gaps(range.First, range.End))
+            .Sum(range => _partition.Records.Count(range.First, range.End))
+        : WaitingOf(subscription, _partition.StableOffset).Count;
 
     /// <summary>The offset after the oldest <paramref name="count"/> waiting records; 0 if there are fewer.</summary>
     public long SkipWaiting(SubscriptionInfo subscription, long count)

@@ -38,7 +38,8 @@ internal sealed partial class PartitionQueues
     public bool HasUncommitted(long first, long end) => end > _partition.StableOffset || _partition.Aborted.Overlaps(first, end);
 
     /// <summary>Whether an offset holds a committed record, or held one before it was deleted.</summary>
-    public bool MayBePending(long offset) => offset < StableEnd && !HasUncommitted(offset, offset + 1)
+    public bool MayBePending(long offset) =>
+        offset < _partition.StableOffset && !HasUncommitted(offset, offset + 1)
         && _partition.Records.Empty?.CountIn(offset, offset + 1) is null or 0;
 
     /// <summary>Picks records of a sorted queue, until <see cref="Settle"/>; null where the queue is none.</summary>

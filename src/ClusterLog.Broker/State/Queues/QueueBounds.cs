@@ -6,6 +6,9 @@ namespace ClusterLog.Broker.State.Queues;
 /// <param name="DeliveriesFrom">See <see cref="State.Partitions.Partition.DeliveriesFrom"/>.</param>
 internal readonly record struct QueueBounds(long StartOffset, long HighWatermark, long DeliveriesFrom = long.MaxValue)
 {
+    /// <inheritdoc cref="IQueueHost.Hidden"/>
+    public HiddenOffsets? Hidden { get; init; }
+
     /// <summary>One past the last new record that may be delivered without looking at it.</summary>
     public long PlainEnd => Math.Min(HighWatermark, DeliveriesFrom);
 }

@@ -61,7 +61,7 @@ internal static class PendingCommands
                 From = new Offset(run.Parse.GetValue(from) ?? 0),
                 RecordsMax = run.Parse.GetValue(limit) ?? LimitDefault,
             };
-            var records = await run.Client.Admin.Pending.ListAsync(
+            var records = await run.Client.Admin.Pending.ListInAsync(
                 target.NameIn(run), await target.FindAsync(run), filter, run.Cancel);
             var exitCode = await WriteAsync(run, target.NameIn(run), records);
             if (run.Parse.GetValue(limit) is null && records.Count == LimitDefault)

@@ -17,7 +17,7 @@ internal sealed record PendingListing(
             pending.Lowest,
             pending.End - 1,
             queue.WaitingBelow(queue.Next).First,
-            queues.WaitingOf(subscription, queues.StableEnd).Count,
+            query.ListsConsumers ? queues.CountUndelivered(subscription) : -1,
             pending.RecordsRead,
             now);
         var consumers = (query.ListsConsumers ? pending.Holders : []).Select(holder =>

@@ -43,13 +43,11 @@ internal readonly struct PendingRules(PartitionQueue queue, QueueBounds bounds, 
             return new QueueOutcome(ErrorCode.TooManyPending, []);
         }
 
-        List<QueueLease> leases = [];
-        queue.Lease(change.Lease with { RecordsMax = room }, token, now, bounds.PlainEnd, leases);
+        var leases = queue.Take(change.Lease with { RecordsMax = room }, token, now, bounds);
         List<PendingRange> ranges = new(leases.Count);
         for (var i = 0; i < leases.Count; i++)
         {
             var (first, count, _, deliveries, _) = leases[i];
-            queue.Runs.Remove(first, first + count);
             _pending.Put(new PendingRun(first, first + count, holder, now, deliveries));
             var read = _pending.RecordsRead < 0 ? first : _pending.RecordsRead;
             _pending.RecordsRead = Math.Min(read, long.MaxValue - count) + count;

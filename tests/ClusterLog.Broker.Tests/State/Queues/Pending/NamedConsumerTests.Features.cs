@@ -138,6 +138,27 @@ public sealed partial class NamedConsumerTests
         Assert.Equal("", await _scene.ReceiveAsync("a"));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task HiddenRecords_InAPlainOrSortedQueue_AreSkippedOrGone(byte priority)
+    {
+        await _scene.CreateAsync(records: 0);
+        await _scene.ProduceAsync(8, record => record with { Priority = priority });
+        Assert.Equal("0:a:1", Text(await _scene["a"].ReceiveAsync(new() { RecordsMax = 1 }, Token)));
+        var log = _scene.Client.GetLog(Name);
+        var ids = await log.GetIdsAsync([0, 1, 2, 3, 5, 7], Token);
+        await log.HideAsync([.. ids.Select(static id => id!.Value)], Token);
+
+        Assert.Equal(2, (await _scene.DescribeAsync()).Lag);
+        Assert.Equal("4:a:1 6:a:1", await _scene.ReceiveAsync("a", 2));
+        Assert.Equal("", await _scene.ReceiveAsync("a"));
+
+        Assert.Equal("0:a:1:gone 4:a:1 6:a:1", await _scene.ListAsync());
+        Assert.Empty(await _scene["b"].ClaimAsync(Partition, Offsets(0, 1), new() { Force = true }, Token));
+        Assert.Equal(new QueueDepth(0, 0, 0, 2, 0), await Admin.Queues.CountAsync(Name, Token));
+    }
+
     [Fact]
     public async Task Receive_WithKeyOrder_IsRefused()
     {

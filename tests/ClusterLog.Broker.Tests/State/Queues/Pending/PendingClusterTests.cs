@@ -1,8 +1,11 @@
 using System.Text;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Broker.Tests.Native;
+using ClusterLog.Broker.Tests.Services.Queues;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Storage.Foundation;
 using static ClusterLog.Broker.Tests.State.Queues.Pending.PendingScene;
 
 namespace ClusterLog.Broker.Tests.State.Queues.Pending;
@@ -52,5 +55,20 @@ public sealed class PendingClusterTests
             var acked = await access.AskLeaderAsync<AckPendingRequest, AckPendingResponse>(scene.Partition, ack, Token);
             return (string.Join(' ', received.Values()), acked.Count);
         }
+    }
+
+    [Fact]
+    public async Task ReceiveClaimAndAck_OnAFullDisk_Work()
+    {
+        await using var cluster = await TestCluster.StartAsync(1, Token);
+        await using var scene = new PendingScene(cluster);
+        await scene.CreateAsync(records: 1);
+        var disk = ((ShardSet)cluster[1].Shards).Services.Storage.Engines[0];
+        disk.Options.MinFreeBytes = disk.Disk.FreeBytes * 3 / 2;
+        await TestQueue.UntilAsync(() => Task.FromResult(disk.Space == DiskSpace.Full));
+
+        Assert.Equal("0:a:1", await scene.ReceiveAsync("a"));
+        Assert.Equal("0:b:2", Text(await scene["b"].ClaimAsync(scene.Partition, Offsets(0), null, Token)));
+        Assert.Equal(1, await scene.AckAsync(0));
     }
 }
