@@ -26,7 +26,7 @@ internal sealed class PageRenderer(IServiceProvider host, Func<Func<Task<bool>>,
         select (route.RoutePattern.RawText!, page.Type)).ToDictionary();
 
     /// <summary>Returns the page after its first load, and why that failed.</summary>
-    /// <param name="awaited">A text to wait for, from a part of the page that loads by itself.</param>
+    /// <remarks>It also waits for the text <paramref name="awaited"/>, from a part that loads by itself.</remarks>
     public async Task<(string Html, Exception? Error)> RenderAsync(
         string userName, string password, string url, string awaited = "")
     {

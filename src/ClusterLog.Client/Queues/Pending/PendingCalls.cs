@@ -51,7 +51,17 @@ internal sealed class PendingCalls
     {
         List<TopicPartition> partitions = [];
         var lookup = new SubscriptionLookup(_access);
-        foreach (var name in await lookup.FindTopicsAsync(Subscription, cancellationToken).ConfigureAwait(false))
+        var names = await lookup.FindTopicsAsync(Subscription, cancellationToken).ConfigureAwait(false);
+        if (names.Length == 0
+            && await lookup.FindAsync(Subscription, cancellationToken).ConfigureAwait(false) is var listed
+            && !TopicName.IsPattern(listed.Topic))
+        {
+            // Brokers omit the topics that the caller may not describe.
+            throw new ClusterLogException(
+                ErrorCode.AccessDenied, $"Access to the topic of subscription '{Subscription}' is denied.");
+        }
+
+        foreach (var name in names)
         {
             var topic = await _access
                 .RetryAsync(token => _access.Metadata.GetTopicAsync(name, token), cancellationToken)
