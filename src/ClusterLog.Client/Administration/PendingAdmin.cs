@@ -124,7 +124,8 @@ public sealed class PendingAdmin
         string subscription, string? topic, int? partition, CancellationToken cancellationToken)
     {
         var all = await CallsOf(subscription).FindPartitionsAsync(cancellationToken).ConfigureAwait(false);
-        var found = Array.FindAll(all, one => one == new TopicPartition(topic ?? one.Topic, partition ?? one.Partition));
+        var found = Array.FindAll(all, one =>
+            one == new TopicPartition(topic ?? one.Topic, partition ?? one.Partition));
         return found.Length > 0 || (topic is null && partition is null)
             ? found
             : throw new ClusterLogException(

@@ -54,7 +54,9 @@ internal sealed partial class BrokerMetrics
         _queueCopied = Counter("queue.copied", "{record}", "Records copied to a dead-letter topic.");
         _queueTrimmed = Counter("queue.trimmed", "{record}", "Unfinished records deleted by retention.");
         _queueFiltered = Counter(
-            "queue.filtered", "{record}", "Records skipped by a subscription's filter or routing keys, or as hidden.");
+            "queue.filtered",
+            "{record}",
+            "Records skipped by a subscription's filter or routing keys, or as hidden.");
         _queueDropped = Counter("queue.dropped", "{record}", "Parked records dropped to unblock their key.");
         _queueShed = Counter("queue.shed", "{record}", "Unfinished records dropped at a queue depth limit.");
         _queueOutlived = Counter("queue.ttl_expired", "{record}", "Records dropped or dead-lettered at their expiry time or a subscription's TTL.");

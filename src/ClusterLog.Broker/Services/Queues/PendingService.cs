@@ -111,7 +111,7 @@ internal sealed class PendingService(ClientServices services, ReceiveService rec
         }
     }
 
-    /// <summary>Applies the limits, and what only the leader may decide: which offsets hold committed records.</summary>
+    /// <summary>Applies the limits. Only the leader may decide which offsets hold committed records.</summary>
     private static PendingClaim Restrict(PendingClaim claim, PartitionQueues queues)
     {
         var fitting = claim.OffsetsOnly ? long.MaxValue : Math.Max(1, ScanBytesMax / queues.RecordBytes);

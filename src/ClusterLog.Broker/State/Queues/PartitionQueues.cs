@@ -50,8 +50,10 @@ internal sealed partial class PartitionQueues
     public long RecordBytes => Math.Max(1, _partition.SizeBytes / Math.Max(1, _partition.SizedOffsets));
 
     /// <summary>Which records queues may deliver, as of the entry that was applied last.</summary>
-    public QueueBounds Bounds =>
-        new(_partition.StartOffset, _partition.HighWatermark, _partition.DeliveriesFrom) { Hidden = _partition.Hidden };
+    public QueueBounds Bounds => new(_partition.StartOffset, _partition.HighWatermark, _partition.DeliveriesFrom)
+    {
+        Hidden = _partition.Hidden,
+    };
 
     /// <summary>The current time in Unix milliseconds.</summary>
     public long UnixNow => _partition.UnixNow;

@@ -42,7 +42,7 @@ internal static class PendingCommands
         var consumer = Options.Text("--consumer", "NAME", "Only this consumer's records");
         var idle = IdleOption();
         var from = Options.Long("--from", "Start at this offset", 0);
-        var limit = Options.Integer("--limit", $"Stop after N records. Default: {LimitDefault}", 1);
+        var limit = Options.Integer("--limit", $"Stop after N records. Default: {LimitDefault}", 1).WithAlias("--max");
         var command = new CliCommand(
             "pending",
             "List the records that named consumers hold",

@@ -26,7 +26,7 @@ internal sealed record NamedReceive(string Consumer, long RequestId, bool AutoAc
         lease.Subscription, RequestId, AutoAcks ? budget with { RecordsMax = long.MaxValue } : budget, Consumer, lease);
 
     /// <summary>The message of <see cref="Protocol.ErrorCode.TooManyPending"/>.</summary>
-    public static string DescribeLimit(PartitionQueues queues, SubscriptionInfo subscription, PartitionInfo partition) =>
+    public static string DescribeLimit(PartitionQueues queues, SubscriptionInfo subscription, PartitionInfo place) =>
         $"Subscription '{subscription.Name}' has {queues.QueueOf(subscription).Pending?.Count} pending records in "
-        + $"{partition}; the limit is {queues.BudgetOf(subscription).RecordsMax}. Acknowledge some of them.";
+        + $"{place}; the limit is {queues.BudgetOf(subscription).RecordsMax}. Acknowledge some of them.";
 }

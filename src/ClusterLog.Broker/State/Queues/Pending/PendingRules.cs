@@ -154,7 +154,7 @@ internal readonly struct PendingRules(PartitionQueue queue, QueueBounds bounds, 
             end = Math.Max(end, range.Offset + range.Count);
             if (first < end)
             {
-                leases.Add(new QueueLease(first, (int)(end - first), token, range.Deliveries, 0) { Consumer = consumer });
+                leases.Add(new(first, (int)(end - first), token, range.Deliveries, 0) { Consumer = consumer });
             }
         }
 
