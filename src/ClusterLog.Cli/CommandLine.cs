@@ -29,6 +29,7 @@ internal sealed class CommandLine
         ("produce", ProduceCommand.Create),
         ("consume", ConsumeCommand.Create),
         ("get", GetCommand.Create),
+        ("record", RecordCommand.Create),
         ("schema", SchemaCommand.Create),
         ("group", GroupCommand.Create),
         ("transaction", TransactionCommand.Create),

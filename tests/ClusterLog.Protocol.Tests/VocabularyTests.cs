@@ -62,7 +62,7 @@ public class VocabularyTests
         int[] numbers =
         [
             .. Enumerable.Range(0, 39), .. Enumerable.Range(41, 24), 67, 71, 72, 73, 124, 125, 126, 173,
-            .. Enumerable.Range(180, 17), .. Enumerable.Range(200, 5), 208,
+            .. Enumerable.Range(180, 17), .. Enumerable.Range(200, 5), 208, 212,
             216, 217,
         ];
         Assert.Equal(numbers, codes.Select(code => (int)code));

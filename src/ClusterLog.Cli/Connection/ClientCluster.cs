@@ -18,6 +18,9 @@ internal sealed class ClientCluster : ICluster
     public LinkAdmin Links => _client.Admin.Links;
 
     /// <inheritdoc/>
+    public RecordLog GetLog(string topic, int partition) => _client.GetLog(topic, partition);
+
+    /// <inheritdoc/>
     public Task<TopicDescription> CreateTopicAsync(
         string name, CreateTopicOptions options, CancellationToken cancellationToken) =>
         _client.Admin.CreateTopicAsync(name, options, cancellationToken);

@@ -15,6 +15,9 @@ internal interface ICluster : IAsyncDisposable
     /// <summary>The links, whose names the shell completes.</summary>
     LinkAdmin Links { get; }
 
+    /// <summary>A partition's records by id.</summary>
+    RecordLog GetLog(string topic, int partition);
+
     /// <summary>Creates a topic.</summary>
     Task<TopicDescription> CreateTopicAsync(
         string name, CreateTopicOptions options, CancellationToken cancellationToken);

@@ -17,6 +17,8 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(AppliedJson))]
 [JsonSerializable(typeof(TopicAlteredJson))]
 [JsonSerializable(typeof(TopicTrimmedJson))]
+[JsonSerializable(typeof(RecordLogJson))]
+[JsonSerializable(typeof(RecordsHiddenJson))]
 [JsonSerializable(typeof(TopicDeletedJson))]
 [JsonSerializable(typeof(MovesJson))]
 [JsonSerializable(typeof(TopicResizedJson))]

@@ -35,6 +35,9 @@ internal sealed class JsonRecordWriter : IRecordWriter
         _json = new Utf8JsonWriter(output, Options);
     }
 
+    /// <summary>If set, has the id of each record that is still to be written.</summary>
+    public Queue<RecordId>? Ids { get; init; }
+
     /// <inheritdoc/>
     public void Write(in ConsumedRecord record) => Write(record, null, null);
 
@@ -48,6 +51,11 @@ internal sealed class JsonRecordWriter : IRecordWriter
     {
         _json.Reset(_output);
         _json.WriteStartObject();
+        if (Ids is not null)
+        {
+            _json.WriteString("id", Ids.Dequeue().ToString());
+        }
+
         _json.WriteNumber("partition", record.Partition.Partition);
         _json.WriteNumber("offset", record.Offset.Value);
         _json.WriteString(

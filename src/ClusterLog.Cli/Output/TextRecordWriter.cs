@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Output;
 
@@ -26,9 +27,17 @@ internal sealed class TextRecordWriter : IRecordWriter
         _showMetadata = showMetadata;
     }
 
+    /// <summary>If set, has the id of each record that is still to be written.</summary>
+    public Queue<RecordId>? Ids { get; init; }
+
     /// <inheritdoc/>
     public void Write(in ConsumedRecord record)
     {
+        if (Ids is not null)
+        {
+            _output.Write(Encoding.ASCII.GetBytes($"{Ids.Dequeue()}\t"));
+        }
+
         if (_showMetadata)
         {
             WriteNumber(record.Partition.Partition);

@@ -106,7 +106,8 @@ internal sealed class LogReader(ClusterAccess access, LogAddress address)
         }
 
         var decoder = new BatchDecoder();
-        var cursor = new PartitionCursor(Partition, StartPosition.AtOffset(0)) { TopicId = address.TopicId };
+        var topicId = address.TopicId == Guid.Empty ? access.Metadata.Current.FindTopicId(address.Topic) : null;
+        var cursor = new PartitionCursor(Partition, StartPosition.AtOffset(0)) { TopicId = topicId ?? address.TopicId };
         foreach (var (time, batch) in batches)
         {
             var count = decoder.Decode(new FetchedBatch(cursor, batch, From: 0, Next: 0));

@@ -4,6 +4,7 @@ using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Services.Links;
+using ClusterLog.Broker.Services.Logs;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
@@ -58,6 +59,8 @@ public sealed class LimitsPageTests
         ["Dead letters over the life of a subscription, per partition"] = PartitionQueue.LettersMax,
         ["Ranges of deleted records per partition"] = FreedOffsets.RangesMax,
         ["Ranges of markers and aborted records that counts leave out, per partition"] = EmptyOffsets.RangesMax,
+        ["Ranges of hidden records per partition"] = HiddenOffsets.RangesMax,
+        ["Records, offsets or ids in one request or response"] = LogReadService.CountMax,
         ["Ranges of delayed records per partition"] = DelayedRanges.RangesMax,
         ["Append time marks per partition"] = AppendTimes.MarksMax,
         ["Tiered objects per partition"] = RemoteManifest.SegmentsMax,

@@ -205,6 +205,7 @@ internal static partial class GoldenMessages
         .. LinkSource(),
         .. LinkQueues(),
         .. Pending(),
+        .. RecordIds(),
     ];
 
     /// <summary>The names, for theories.</summary>

@@ -48,6 +48,7 @@ internal static class Cluster
         RedriveWorkload.Name => RedriveWorkload.Run,
         SessionWorkload.Name => SessionWorkload.Run,
         TenantWorkload.Name => TenantWorkload.Run,
+        RecordIdWorkload.Name => RecordIdWorkload.Run,
         SchemaWorkload.Name => SchemaWorkload.Run,
         TieredWorld.Name => static (seed, text) => RunTiered(seed, text).Result,
         var other => throw new UsageException(
@@ -55,6 +56,7 @@ internal static class Cluster
             + $"or {FullDiskWorkload.Name} or {ClockWorkload.Name} or {RedriveWorkload.Name} "
             + $"or {MigrationWorkload.Name} or {MigrationWorkload.PauseName} or {MirrorWorkload.Name} "
             + $"or {PendingWorkload.Name} "
+            + $"or {RecordIdWorkload.Name} "
             + $"or {SessionWorkload.Name} or {TenantWorkload.Name} or {SchemaWorkload.Name}, found {other}."),
     };
 

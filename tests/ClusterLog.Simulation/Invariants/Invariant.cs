@@ -208,6 +208,12 @@ internal enum Invariant
     /// <summary>A copied group offset replaces neither a newer copy nor a commit that followed its choice.</summary>
     CopiedOffsetsKeepTheirOrder,
 
+    /// <summary>Record ids increase with the offset, and are the same on every leader and after every trim.</summary>
+    RecordIdsNeverChange,
+
+    /// <summary>A record stays hidden once that was acknowledged, and the length leaves it out.</summary>
+    HiddenRecordsStayHidden,
+
     /// <summary>Once faults have stopped, the logs of a group become equal.</summary>
     Convergence,
 

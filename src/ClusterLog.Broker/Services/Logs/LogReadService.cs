@@ -95,6 +95,7 @@ internal sealed class LogReadService(ClientServices services)
     {
         const int PollBytes = 1024;
         var address = LogView.Find(request, key, AclOperation.Describe);
+        await LogView.TrackAsync(services, address);
         var (waiter, woken) = (new FetchWaiter(services.Time), new Wakeup());
         var wait = TimeSpan.FromMilliseconds(maxWaitMs);
 

@@ -33,6 +33,7 @@ internal static class CommandSamples
         .With(static s => Ranges(s, s.Next<long>()))
         .With<UploadedCommand>("Key", Key)
         .With<DataKeyCommand>("Key", Key)
+        .With(static s => new TrackIdsCommand([new(s.Next<long>(), Count(s))]))
         .With(Segment)
         .With(Import);
 
