@@ -106,8 +106,8 @@ internal sealed class LogReader(ClusterAccess access, LogAddress address)
         }
 
         var decoder = new BatchDecoder();
-        var topicId = address.TopicId == Guid.Empty ? access.Metadata.Current.FindTopicId(address.Topic) : null;
-        var cursor = new PartitionCursor(Partition, StartPosition.AtOffset(0)) { TopicId = topicId ?? address.TopicId };
+        var topicId = address.TopicId != default ? address.TopicId : access.Metadata.Current.FindTopicId(address.Topic);
+        var cursor = new PartitionCursor(Partition, StartPosition.AtOffset(0)) { TopicId = topicId };
         foreach (var (time, batch) in batches)
         {
             var count = decoder.Decode(new FetchedBatch(cursor, batch, From: 0, Next: 0));

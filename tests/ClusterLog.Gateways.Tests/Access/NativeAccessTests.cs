@@ -13,7 +13,7 @@ using static ClusterLog.Protocol.ErrorCode;
 
 namespace ClusterLog.Gateways.Tests.Access;
 
-public sealed class NativeAccessTests(AccessCluster cluster) : IClassFixture<AccessCluster>
+public sealed partial class NativeAccessTests(AccessCluster cluster) : IClassFixture<AccessCluster>
 {
     private const string Work = "Read Subscription b-shop, Read Topic b-shop";
     private const string Alter = "Alter Cluster *";
@@ -58,15 +58,7 @@ public sealed class NativeAccessTests(AccessCluster cluster) : IClassFixture<Acc
         Of(n => new DescribeTopicRequest(n), "Describe Topic b-shop"),
         Of(n => new ResizeTopicRequest(n, 0, 1, 0), "Alter Topic b-shop"),
         Of(n => new TrimPartitionRequest(n, 0, 0, 0), "Delete Topic b-shop"),
-        Of(n => new ReadRangeRequest(new(n, 0, default), default, new(9, 9), 0, 9, false, 1, 99), "Read Topic b-shop"),
-        Of(n => new ReadRangeRequest(new(n, 0, default), default, new(9, 9), 0, 9, false, 0, 99),
-            "Describe Topic b-shop", variant: "position"),
-        Of(n => new ReadOffsetsRequest(new(n, 0, default), [0], 99), "Read Topic b-shop"),
-        Of(n => new ReadOffsetsRequest(new(n, 0, default), [0], 0), "Describe Topic b-shop", variant: "ids"),
-        Of(n => new DescribeLogRequest(new(n, 0, default)), "Describe Topic b-shop"),
-        Of(n => new AwaitRecordsRequest(new(n, 0, default), 0, 0), "Describe Topic b-shop"),
-        Of(n => new HideRecordsRequest(new(n, 0, default), [new(1, 0)]), "Delete Topic b-shop"),
-        Of(n => new TrimLogRequest(new(n, 0, default), 99, default, false, 99), "Delete Topic b-shop"),
+        .. RecordIdRows(),
         Of(n => new PreviewChangeRequest(PreviewKind.Topic, n, [], 0, 0, false), "Describe Topic b-shop"),
         Of(n => new PreviewChangeRequest(PreviewKind.Queue, n, [], 0, 0, false), "Describe Subscription b-shop",
             variant: "queue"),

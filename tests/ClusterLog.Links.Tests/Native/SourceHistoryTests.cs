@@ -26,7 +26,7 @@ public sealed class SourceHistoryTests(TwoSites sites)
         Assert.Equal(("0=old", false), (before.Text(), before.HasCompactedGap));
 
         await producer.ProduceAsync(ProducerRecord.Deletion(topic, "k"u8.ToArray()), Cancelled);
-        await UntilAsync(async () => await source.FetchAsync(topic, 0) is { Batches: [], NextOffset: 2 });
+        await UntilAsync(async () => await source.FetchAsync(topic, 0) is { NextOffset: 2 } read && read.Text() == "");
 
         var after = await source.FetchAsync(topic, before.NextOffset, before.Mark);
         Assert.Equal((FetchOutcome.Read, true, 2), (after.Outcome, after.HasCompactedGap, after.TombstoneHorizon));

@@ -41,7 +41,7 @@ public sealed class RestoreCoverageTests
         "Id CreationId ProducerIds HasTokensByGroup TokenEpoch")]
     [InlineData(
         typeof(PartitionState),
-        "HighWatermark StartOffset SizeBytes Queues DeliveriesFrom MessageIds ExpiredTo AppendTimes Mirror",
+        "HighWatermark StartOffset Ids SizeBytes Queues DeliveriesFrom MessageIds ExpiredTo AppendTimes Mirror",
         "Producers Transactions",
         "Checksum Horizon AssignedAt Durability Remote Holds Empty")]
     public void ReplicatedState_EveryProperty_IsRestoredNamedOrRebuilt(
