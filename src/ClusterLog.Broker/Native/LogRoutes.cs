@@ -33,7 +33,8 @@ internal static class LogRoutes
         ApiRoute.Async<DescribeLogRequest>(async (request, body) =>
         {
             var (length, first, end, last, hidden) = await reads.DescribeAsync(request, KeyOf(body.Log));
-            request.Succeed(new DescribeLogResponse(length, first, end, WireRecordId.Of(last), WireRecordId.Of(hidden)));
+            request.Succeed(
+                new DescribeLogResponse(length, first, end, WireRecordId.Of(last), WireRecordId.Of(hidden)));
         }),
         ApiRoute.Async<AwaitRecordsRequest>(async (request, body) => request.Succeed(new AwaitRecordsResponse(
             await reads.AwaitAsync(request, KeyOf(body.Log), body.Offset, body.MaxWaitMs)))),

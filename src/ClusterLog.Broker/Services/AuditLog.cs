@@ -20,7 +20,7 @@ internal sealed class AuditLog(bool isEnabled, IReadOnlyList<AuditBuffer> buffer
     /// <param name="action"><see cref="Login"/> or an API's name.</param>
     /// <param name="resource">Such as "topic:orders" or "cluster".</param>
     /// <param name="detail">Never a password, verifier or token.</param>
-    /// <param name="countsRepeats">Whether repeats of a successful change are counted, like those of other events.</param>
+    /// <param name="countsRepeats">Whether repeats of a successful change are only counted, like other events.</param>
     public void Record(
         Caller caller,
         string action,

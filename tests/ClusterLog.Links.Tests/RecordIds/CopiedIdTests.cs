@@ -23,7 +23,8 @@ public sealed class CopiedIdTests(TwoSites sites)
         await model.RunAsync(steps: 60);
         await link.StartAsync(topic);
         var copy = sites.Target.Native.GetLog(topic);
-        var refusal = await Assert.ThrowsAnyAsync<ClusterLogException>(() => copy.TrimToLengthAsync(0, default, Cancelled));
+        var refusal = await Assert.ThrowsAnyAsync<ClusterLogException>(
+            () => copy.TrimToLengthAsync(0, default, Cancelled));
         Assert.Equal(ErrorCode.ReadOnlyMirror, refusal.Code);
         await model.RunAsync(steps: 60);
 

@@ -36,8 +36,8 @@ internal sealed class LogModel(ClusterLogClient client, string topic, int seed) 
     public async Task CheckAsync(RecordLog log)
     {
         var described = await log.DescribeAsync(Cancellation);
-        var expected = new RecordLogDescription(_visible.Count, described.FirstOffset, _all.Count, _all[^1], _lastHidden);
-        Assert.Equal(expected, described);
+        var first = described.FirstOffset;
+        Assert.Equal(new(_visible.Count, first, _all.Count, _all[^1], _lastHidden), described);
 
         var range = new RecordRange
         {
@@ -54,10 +54,10 @@ internal sealed class LogModel(ClusterLogClient client, string topic, int seed) 
             read.Select(static one => one.Id));
         Assert.All(read, static one => Assert.Equal(one.Id.Offset, one.Record.Offset.Value));
 
-        var position = Math.Max(described.FirstOffset, _all.Count(id => id < range.From));
+        var position = Math.Max(first, _all.Count(id => id < range.From));
         Assert.Equal(position, await log.FindOffsetAsync(range.From, Cancellation));
 
-        long[] offsets = [.. Enumerable.Range(0, 8).Select(_ => _random.NextInt64(described.FirstOffset, _all.Count + 2))];
+        long[] offsets = [.. Enumerable.Range(0, 8).Select(_ => _random.NextInt64(first, _all.Count + 2))];
         var ids = offsets.Select(offset => offset < _all.Count ? _all[(int)offset] : (RecordId?)null).ToList();
         Assert.Equal(ids, await log.GetIdsAsync(offsets, Cancellation));
         Assert.Equal(

@@ -104,7 +104,8 @@ public sealed class RecordLogTests(TwoSites sites) : IAsyncLifetime
     [Fact]
     public async Task HiddenRecords_AreDeletedOnlyWithTheSettingAndOnceSubscriptionsAreDone()
     {
-        var ids = (await ProduceAsync(new() { ReportIds = true }, [1, 2, 3, 4])).ConvertAll(static one => one.Id!.Value);
+        var reports = await ProduceAsync(new() { ReportIds = true }, [1, 2, 3, 4]);
+        var ids = reports.ConvertAll(static one => one.Id!.Value);
         await Client.Admin.CreateSubscriptionAsync(_topic, _topic, new() { From = StartPosition.Earliest }, Cancelled);
         Assert.Equal(3, await Log.HideAsync(ids[..3], Cancelled));
         Assert.Equal(4, (await sites.Source.DumpAsync(_topic)).Length);

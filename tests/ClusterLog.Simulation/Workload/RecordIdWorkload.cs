@@ -94,7 +94,7 @@ internal sealed class RecordIdWorkload : IWorkload
     private static void Fail(string problem) =>
         throw new ViolationException(nameof(Invariant.RecordIdsNeverChange), problem);
 
-    /// <summary>Computes an id's time from a mark and the stored batches. Null if those were deleted meanwhile.</summary>
+    /// <summary>Computes an id's time from a mark and the stored batches. Null if those are gone.</summary>
     private static async Task<long?> ReadTimeAsync(TransactionRequests at, IdMark mark, long offset)
     {
         var (next, time) = mark;

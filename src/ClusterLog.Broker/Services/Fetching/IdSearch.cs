@@ -16,10 +16,11 @@ internal sealed class IdSearch(ClientServices services, PartitionInfo address)
 
     /// <summary>Reads the state of a partition that has ids, on its shard.</summary>
     /// <exception cref="BrokerException">NotLeader.</exception>
-    public Task<T> AskAsync<T>(Func<Partition, PartitionIds, T> read) => services.Shards.AskAsync(address.Group, shard =>
-        shard.Find(address.Group) is { IsReadyToServe: true, Machine: Partition { Ids: { } ids } partition }
-            ? read(partition, ids)
-            : throw new BrokerException(ErrorCode.NotLeader, $"This broker does not lead {address}."));
+    public Task<T> AskAsync<T>(Func<Partition, PartitionIds, T> read) =>
+        services.Shards.AskAsync(address.Group, shard =>
+            shard.Find(address.Group) is { IsReadyToServe: true, Machine: Partition { Ids: { } ids } partition }
+                ? read(partition, ids)
+                : throw new BrokerException(ErrorCode.NotLeader, $"This broker does not lead {address}."));
 
     /// <summary>The first offset whose id is at least this one. It can be below the start or beyond the end.</summary>
     public async Task<long> FindOffsetAsync(RecordId id)
@@ -54,7 +55,7 @@ internal sealed class IdSearch(ClientServices services, PartitionInfo address)
         return isExact ? offset : (await _batches.FindBatchAsync(address, time, offset))?.BaseOffset ?? long.MaxValue;
     }
 
-    /// <summary>An exponential search, then a binary one. Each probe asks for the first batch with a later time.</summary>
+    /// <summary>An exponential search, then a binary one. Each probe finds the first later batch.</summary>
     private async Task<long> NarrowAsync(IdBounds bounds, long offset, long timestamp)
     {
         var (low, high) = (bounds.IsExact ? bounds.Low : Math.Max(bounds.Low, timestamp), bounds.High);

@@ -75,7 +75,8 @@ internal sealed class BatchScan(ClientServices services, LogView view, IReadOnly
         }
 
         using var memory = new RecordMemory();
-        var (kept, opened) = (new List<(long, long)>(), RecordBatchReader.TryOpen(batch.Entry.Payload, memory, out var reader));
+        var kept = new List<(long, long)>();
+        var opened = RecordBatchReader.TryOpen(batch.Entry.Payload, memory, out var reader);
         while (opened.IsValid && reader.TryRead(out var record))
         {
             OffsetRanges.Append(kept, record.Offset, record.Offset + 1);

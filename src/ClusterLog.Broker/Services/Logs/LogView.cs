@@ -22,7 +22,7 @@ internal sealed record LogView(PartitionInfo Address, long First, long End, Abor
 
     /// <summary>A linearizable read. The first one of a partition makes it track its ids.</summary>
     public static async Task<LogView> OpenAsync(ClientServices services, PartitionInfo address) =>
-        await services.AskLeaderAsync(address, static (Partition partition) => partition.Ids is null ? null : Of(partition))
+        await services.AskLeaderAsync(address, static (Partition led) => led.Ids is null ? null : Of(led))
         ?? await TrackAsync(services, address);
 
     /// <summary>Makes the partition track its ids, unless it does. The view may then be stale.</summary>

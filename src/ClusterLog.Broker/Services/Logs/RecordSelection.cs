@@ -12,7 +12,7 @@ internal sealed class RecordSelection
 
     public long Bytes { get; private set; }
 
-    /// <summary>The first wanted offset that it has not covered; <see cref="long.MaxValue"/> if there is none.</summary>
+    /// <summary>The first wanted offset that it has not covered; <see cref="long.MaxValue"/> for none.</summary>
     public long Next { get; private set; }
 
     /// <param name="needsOne">Whether the first record is taken whatever its size.</param>
@@ -33,7 +33,8 @@ internal sealed class RecordSelection
     }
 
     /// <summary>The first so many offsets of some ranges, and the offset after them if there are more.</summary>
-    private static (List<(long First, long End)> Taken, long? Next) Split(List<(long First, long End)> ranges, long count)
+    private static (List<(long First, long End)> Taken, long? Next) Split(
+        List<(long First, long End)> ranges, long count)
     {
         var taken = new List<(long First, long End)>();
         foreach (var (first, end) in ranges)

@@ -16,7 +16,7 @@ namespace ClusterLog.Broker.State.Partitions;
 [Command(102, Capacity = 256)]
 internal sealed partial record ProgressCommand(ImportCommand State) : IPartitionCommand
 {
-    /// <summary>Names the record ids among the parts that a link asks for. No subscription can have this name.</summary>
+    /// <summary>Names the record ids among the parts that a link asks for. No subscription has this name.</summary>
     public const string IdsPart = "#ids";
 
     /// <summary>Between clusters, a queue is known by its subscription's name. This stands for its id.</summary>

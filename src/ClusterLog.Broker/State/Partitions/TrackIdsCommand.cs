@@ -29,12 +29,13 @@ internal sealed partial record TrackIdsCommand(IReadOnlyList<IdMark> Marks) : IP
             .Select(static point => new IdMark(point.Offset, Math.Max(1, point.Time)))
             .ToList();
         var kept = Math.Min(marks.Count, IdMarks.MarksMax);
-        var sample = Enumerable.Range(0, kept).Select(i => marks[(int)(i * (marks.Count - 1L) / Math.Max(1, kept - 1))]);
+        var sample = Enumerable.Range(0, kept)
+            .Select(i => marks[(int)(i * (marks.Count - 1L) / Math.Max(1, kept - 1))]);
         var command = new TrackIdsCommand([.. sample]).Encode();
         partition.Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command);
     }
 
-    /// <summary>Logs the command ahead of another proposal, if the partition lacks ids and the cluster has them.</summary>
+    /// <summary>Logs the command ahead of another proposal, if it is needed and the feature level allows.</summary>
     public static void ProposeBefore(Partition partition, Proposal next)
     {
         if (partition.Ids is null && partition.Replica.Services.FeatureLevel() >= FeatureLevel.Streams)
@@ -51,7 +52,7 @@ internal sealed partial record TrackIdsCommand(IReadOnlyList<IdMark> Marks) : IP
         return new IdMarks(marks, Marks[^1].Time);
     }
 
-    /// <summary>Offsets with the highest stored timestamp before them, from the object store and the local log.</summary>
+    /// <summary>Offsets with the highest stored timestamp before them, from all tiers.</summary>
     private static IEnumerable<(long Offset, long Time)> ReadIndexes(Partition partition)
     {
         var (log, newest, next) = (partition.Replica.Log, long.MinValue, 0L);

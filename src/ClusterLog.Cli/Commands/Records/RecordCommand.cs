@@ -112,8 +112,9 @@ internal static class RecordCommand
             var (context, name) = (new CommandContext(host, parse), parse.GetRequiredValue(topic));
             var wanted = Array.ConvertAll(parse.GetRequiredValue(ids), ParseId);
             var what = $"{HumanFormat.Count(wanted.Length, "record")} of topic '{name}'";
+            var isConfirmed = parse.GetValue(yes);
             if (!await Confirmation.IsGivenAsync(
-                context, parse.GetValue(yes), $"Hiding {what}", $"Hide {what}", "Nothing was hidden.", cancellationToken))
+                context, isConfirmed, $"Hiding {what}", $"Hide {what}", "Nothing was hidden.", cancellationToken))
             {
                 return ExitCode.Failed;
             }

@@ -88,7 +88,8 @@ public sealed class PartitionIdTests
     public void HiddenOffsets_AtTheLimit_TakeOnlyRangesThatJoinOthers()
     {
         var hidden = new HiddenOffsets();
-        Assert.True(hidden.TryAdd([.. Enumerable.Range(0, HiddenOffsets.RangesMax).Select(i => (4L * i, (4L * i) + 1))]));
+        var ranges = Enumerable.Range(0, HiddenOffsets.RangesMax).Select(static i => (4L * i, (4L * i) + 1));
+        Assert.True(hidden.TryAdd([.. ranges]));
 
         Assert.False(hidden.TryAdd([(1, 2), (6, 7)]));
         Assert.False(hidden.Contains(1));
