@@ -1,5 +1,4 @@
 using ClusterLog.Client.Metadata;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Client.Logs;

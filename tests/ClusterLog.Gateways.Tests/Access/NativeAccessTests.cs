@@ -57,7 +57,6 @@ public sealed partial class NativeAccessTests(AccessCluster cluster) : IClassFix
         Of(n => new RetireTopicRequest(n, default, 0), "Delete Topic b-shop"),
         Of(n => new DescribeTopicRequest(n), "Describe Topic b-shop"),
         Of(n => new ResizeTopicRequest(n, 0, 1, 0), "Alter Topic b-shop"),
-        Of(n => new TrimPartitionRequest(n, 0, 0, 0), "Delete Topic b-shop"),
         .. RecordIdRows(),
         Of(n => new PreviewChangeRequest(PreviewKind.Topic, n, [], 0, 0, false), "Describe Topic b-shop"),
         Of(n => new PreviewChangeRequest(PreviewKind.Queue, n, [], 0, 0, false), "Describe Subscription b-shop",

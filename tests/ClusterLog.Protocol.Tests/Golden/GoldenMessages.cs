@@ -204,8 +204,8 @@ internal static partial class GoldenMessages
         .. LinkAdmin(),
         .. LinkSource(),
         .. LinkQueues(),
-        .. Pending(),
         .. RecordIds(),
+        .. Pending(),
     ];
 
     /// <summary>The names, for theories.</summary>
