@@ -172,6 +172,12 @@ internal static partial class GoldenMessages
         Response(ApiKey.RetireTopic, 242, new RetireTopicResponse()),
         new GoldenRequest<CheckLeasesRequest>("CheckLeasesRequest", 243, new(Mails, Topic, 3, TopicId, [new(7, 9)])),
         Response(ApiKey.CheckLeases, 243, new CheckLeasesResponse([0])),
+        new GoldenRequest<CreateSubscriptionRequest>(
+            "CreateSubscriptionRequest.Pattern.Changes",
+            27,
+            new(Mails, Topic, [], [], 5) { Changes = [CatalogChange.Put(Binding, 3)] }),
+        new GoldenRequest<SeekRequest>(
+            "SeekRequest.Ids.Source", 1, new(Mails, Topic, 3, 5, 7, true) { TopicId = TopicId, Source = "s" }),
         new GoldenRequest<CountQueueRequest>("CountQueueRequest", 68, new(Mails, Topic, 3, true, 5)),
         Response(ApiKey.CountQueue, 68, new CountQueueResponse(1, 2, 3, 4, 5, 6)),
         new GoldenRequest<DeadLettersRequest>("DeadLettersRequest", 112, new(Mails, Topic, 7, true, [new(1, 3)])),

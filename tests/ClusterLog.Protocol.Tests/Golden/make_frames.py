@@ -270,6 +270,8 @@ FRAMES = {
     "RetireTopicResponse": [242, 0],
     "CheckLeasesRequest": [243, 1, 243, "mails", TOPIC, 3, TOPIC_ID, [[7, 9]]],
     "CheckLeasesResponse": [243, 0, [0]],
+    "CreateSubscriptionRequest.Pattern.Changes": [27, 1, 27, "mails", TOPIC, [], {}, 5, [], [[1, BINDING, 3]]],
+    "SeekRequest.Ids.Source": [33, 1, 1, "mails", TOPIC, 3, 5, 7, True, TOPIC_ID, "s"],
     "CountQueueRequest": [68, 1, 68, "mails", TOPIC, 3, True, 5],
     "CountQueueResponse": [68, 0, 1, 2, 3, 4, 5, 6],
     "DeadLettersRequest": [112, 1, 112, "mails", TOPIC, 7, True, [[1, 3]]],
