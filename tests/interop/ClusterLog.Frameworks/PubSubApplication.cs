@@ -27,13 +27,16 @@ public static class PubSubApplication
         await publisher.PublishAsync(new PubsubMessage { Attributes = { ["test"] = "filtered" } });
         await publisher.PublishAsync("poison");
 
-        // The order in the middle fails once, and must still be billed before all later ones.
+        // Order 150 fails once. The client still hands over the rest of its batch, which is acknowledged without being
+        // billed. As at Google, those orders must come again after 150.
+        var next = 0;
         var (billed, letters, attempts) = (Channel.CreateUnbounded<string>(), Channel.CreateUnbounded<string>(), 0);
         var billingRun = billing.StartAsync((message, _) => Reply(message.Data.ToStringUtf8() switch
         {
             "poison" => false,
             "150" when Interlocked.Increment(ref attempts) == 1 => false,
-            var text => billed.Writer.TryWrite(text),
+            var text when text != $"{next}" => true,
+            _ => billed.Writer.TryWrite($"{next++}"),
         }));
         var supportRun = support.StartAsync((message, _) => Reply(letters.Writer.TryWrite(
             $"{message.Data.ToStringUtf8()} from {message.Attributes["CloudPubSubDeadLetterSourceSubscription"]}")));
