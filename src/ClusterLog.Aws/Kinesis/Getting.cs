@@ -66,16 +66,20 @@ internal static class Getting
         AwsCall call, DataStream stream, string type, Parameters sequenceNumber, Parameters timestamp)
     {
         var position = new ShardPosition(stream.Name, stream.Topic.Id, stream.ShardIn(call), 0);
+        var checkpoint = Checkpoint.From(type, sequenceNumber, position.Shard);
         position = type switch
         {
             "TRIM_HORIZON" or "LATEST" => position,
             "AT_TIMESTAMP" => position with { NotBefore = timestamp.Milliseconds(call.Request) },
-            "AT_SEQUENCE_NUMBER" => At(position, sequenceNumber, isAfter: false),
-            "AFTER_SEQUENCE_NUMBER" => At(position, sequenceNumber, isAfter: true),
+            _ when checkpoint is not null => position,
             _ => throw KinesisErrors.Invalid($"Invalid ShardIteratorType: {type}"),
         };
         call.Input.StopIfDryRun();
         await stream.OpenAsync(call);
+        if (checkpoint is not null)
+        {
+            return position with { Offset = await checkpoint.FindOffsetAsync(call, stream) };
+        }
 
         // A read that starts before the oldest record continues there, so TRIM_HORIZON needs no lookup.
         if (type != "LATEST" && position.NotBefore == 0)
@@ -88,18 +92,6 @@ internal static class Getting
             : StartPosition.AtTimestamp(DateTimeOffset.FromUnixTimeMilliseconds(position.NotBefore));
         var offsets = await call.Lease.Client.FindOffsetsAsync(stream.Name, [position.Shard], start, call.Aborted);
         return position with { Offset = offsets[0] };
-    }
-
-    private static ShardPosition At(ShardPosition shard, Parameters number, bool isAfter)
-    {
-        var text = number.Text ?? throw KinesisErrors.Invalid($"This type of position needs a {number.Name}.");
-        var offset = new SequenceNumber(shard.TopicId, shard.Shard).FindStart(text, isAfter);
-        return shard with
-        {
-            Offset = offset ?? throw KinesisErrors.Invalid(
-                $"{number.Name} {text} is invalid because it did not come from shard {ShardMap.IdOf(shard.Shard)} of "
-                + $"this stream {shard.Stream}."),
-        };
     }
 
     private static bool Has(DataStream stream, ShardPosition position) =>

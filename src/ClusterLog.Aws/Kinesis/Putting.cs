@@ -108,11 +108,15 @@ internal static class Putting
 
     private static async Task<Reply> StoreAsync(AwsCall call, DataStream stream, ProducerRecord record)
     {
-        var (stored, shard) = (await call.Lease.Producer.ProduceAsync(record, call.Aborted), record.Partition!.Value);
+        var shard = record.Partition!.Value;
+        var stored = await call.Lease.StreamProducer.ProduceAsync(record, call.Aborted);
+
+        // The id is unknown only if the record has been deleted already.
+        var id = stored.Id ?? new(0, stored.Offset.Value);
         return new()
         {
             ["ShardId"] = ShardMap.IdOf(shard),
-            ["SequenceNumber"] = new SequenceNumber(stream.Topic.Id, shard).Of(stored.Offset.Value),
+            ["SequenceNumber"] = SequenceNumber.StartOf(stream.Name, shard).Of(id).ToString(),
         };
     }
 

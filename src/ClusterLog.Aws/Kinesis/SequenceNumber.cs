@@ -1,34 +1,47 @@
 using System.Globalization;
+using System.Text;
 using ClusterLog.Aws.Wire;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Aws.Kinesis;
 
-/// <summary>The sequence numbers of one shard. They have a fixed width, so they sort as text and as numbers.</summary>
+/// <summary>A place in a shard. Its text has a fixed width, so it sorts as text and as a number.</summary>
 /// <remarks>
-/// <code>4 | checksum of the topic's id (10 digits) | shard (5) | position (20)</code>
+/// <code>4 | shard (5 digits) | time of a record id (20) | position (20) | checksum of the stream's name (10)</code>
+/// Backups and links keep record ids, so a record has the same number in a copy. The time comes first because a copy
+/// reuses the offsets that it missed, and the KCL drops records whose numbers are not above its checkpoint.
 /// A record's position is 2 × offset + 1. An even position lies between two records, so reading at it and after it
-/// are the same: a continuation number works with both. The checksum keeps a checkpoint of a deleted stream from
-/// skipping records of the next stream of that name.
+/// are the same: a continuation number works with both.
 /// </remarks>
-internal readonly struct SequenceNumber(Guid topicId, int shard)
+internal readonly record struct SequenceNumber(int Shard, long Time, long Position, uint Stream)
 {
-    private const int PositionDigits = 20;
+    private const int Length = 56;
 
-    private readonly string _prefix =
-        string.Create(CultureInfo.InvariantCulture, $"4{EventStream.Crc32(topicId.ToByteArray()):D10}{shard:D5}");
+    /// <summary>The id of the record that it names or follows. The offset is -1 at the start of a shard.</summary>
+    public RecordId Record => new(Time, (Position - 1) >> 1);
 
-    public string Of(long offset) => Format((2 * (ulong)offset) + 1);
+    public static SequenceNumber StartOf(string stream, int shard) =>
+        new(shard, 0, 0, EventStream.Crc32(Encoding.UTF8.GetBytes(stream)));
 
-    public string Before(long offset) => Format(2 * (ulong)offset);
-
-    /// <summary>The offset at which a read at or after the number starts; null unless it is of this shard.</summary>
-    public long? FindStart(string text, bool isAfter) =>
-        text.Length == _prefix.Length + PositionDigits
-        && text.StartsWith(_prefix, StringComparison.Ordinal)
-        && text.All(char.IsAsciiDigit)
-        && long.TryParse(text.AsSpan(_prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var position)
-            ? (position / 2) + (isAfter ? position % 2 : 0)
+    /// <summary>Null if it is malformed.</summary>
+    public static SequenceNumber? Parse(string text) =>
+        text is ['4', ..] && text.Length == Length && text.All(char.IsAsciiDigit)
+        && int.TryParse(text[1..6], CultureInfo.InvariantCulture, out var shard)
+        && long.TryParse(text[6..26], CultureInfo.InvariantCulture, out var time)
+        && long.TryParse(text[26..46], CultureInfo.InvariantCulture, out var position)
+        && uint.TryParse(text[46..], CultureInfo.InvariantCulture, out var stream)
+            ? new SequenceNumber(shard, time, position, stream)
             : null;
 
-    private string Format(ulong position) => string.Create(CultureInfo.InvariantCulture, $"{_prefix}{position:D20}");
+    /// <summary>The number of a record of the same shard.</summary>
+    public SequenceNumber Of(RecordId id) => this with { Time = id.Time, Position = (2 * id.Offset) + 1 };
+
+    /// <summary>The place between a record of the same shard and the next.</summary>
+    public SequenceNumber After(RecordId id) => this with { Time = id.Time, Position = (2 * id.Offset) + 2 };
+
+    /// <summary>The lowest id that a read at or after the number returns.</summary>
+    public RecordId FirstId(bool isAfter) => new(Time, (Position / 2) + (isAfter ? Position % 2 : 0));
+
+    public override string ToString() =>
+        string.Create(CultureInfo.InvariantCulture, $"4{Shard:D5}{Time:D20}{Position:D20}{Stream:D10}");
 }

@@ -64,7 +64,7 @@ internal static class ShardActions
             },
             ["SequenceNumberRange"] = new Reply
             {
-                ["StartingSequenceNumber"] = new SequenceNumber(stream.Topic.Id, shard).Before(0),
+                ["StartingSequenceNumber"] = SequenceNumber.StartOf(stream.Name, shard).ToString(),
             },
         };
     }

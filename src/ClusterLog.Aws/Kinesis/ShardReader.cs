@@ -34,12 +34,12 @@ internal sealed class ShardReader(AwsCall call, DataStream stream, ShardPosition
     private static readonly TimeSpan TurnWaitMax = TimeSpan.FromMilliseconds(500);
     private static readonly ConditionalWeakTable<ClusterLogClient, SemaphoreSlim> WaitingFetches = [];
 
-    private readonly SequenceNumber _numbers = new(start.TopicId, start.Shard);
-
     public ShardPosition Position { get; private set; } = start;
 
-    /// <summary>Where a new subscription continues.</summary>
-    public string Continuation => _numbers.Before(Position.Offset);
+    public bool TracksContinuation { get; init; }
+
+    /// <summary>Where a new subscription continues, if <see cref="TracksContinuation"/> is set.</summary>
+    public SequenceNumber Continuation { get; private set; } = SequenceNumber.StartOf(start.Stream, start.Shard);
 
     /// <summary>0 if the last read reached the end of the shard.</summary>
     public long MillisBehind { get; private set; }
@@ -79,10 +79,27 @@ internal sealed class ShardReader(AwsCall call, DataStream stream, ShardPosition
             }
         }
 
-        return Finish(page);
+        return Finish(page, await FindIdsAsync(page));
     }
 
-    private List<Reply> Finish(PartitionPage page)
+    /// <summary>The ids of the records, and then that of the last offset passed if the continuation needs it.</summary>
+    private async Task<IReadOnlyList<RecordId?>> FindIdsAsync(PartitionPage page)
+    {
+        var offsets = page.Records.ConvertAll(static record => record.Offset);
+        var last = page.NextOffset - 1;
+        if (TracksContinuation && last > (offsets.Count > 0 ? offsets[^1] : Continuation.Record.Offset))
+        {
+            offsets.Add(last);
+        }
+
+        var log = call.Lease.Client.GetLog(stream.Name, Position.Shard, Position.TopicId);
+        var ids = offsets.Count == 0 ? [] : await log.GetIdsAsync(offsets, call.Aborted);
+        return ids.Take(page.Records.Count).Contains(null)
+            ? throw new ClusterLogException(ErrorCode.TooManyRequests, "Records were deleted while they were read.")
+            : ids;
+    }
+
+    private List<Reply> Finish(PartitionPage page, IReadOnlyList<RecordId?> ids)
     {
         var records = page.Records;
         if (records.Count == 0 && page.RefusedTimestamp is not null)
@@ -95,7 +112,13 @@ internal sealed class ShardReader(AwsCall call, DataStream stream, ShardPosition
         var reached = page.RefusedTimestamp ?? (records.Count > 0 ? records[^1].Timestamp : long.MaxValue);
         MillisBehind = page.IsAtEnd ? 0 : Math.Max(1, (long)(now - TimeOf(reached)).TotalMilliseconds);
         Position = Position with { Offset = page.NextOffset, NotBefore = records.Count > 0 ? 0 : Position.NotBefore };
-        return records.ConvertAll(Describe);
+        if (ids.Count > 0)
+        {
+            // Without an id the position is at or before the oldest record, where any earlier time leads too.
+            Continuation = Continuation.After(ids[^1] ?? new(Continuation.Time, page.NextOffset - 1));
+        }
+
+        return [.. records.Select((record, i) => Describe(record, ids[i]!.Value))];
     }
 
     // A caller with more idle subscriptions than waiting fetches polls for the rest.
@@ -129,9 +152,9 @@ internal sealed class ShardReader(AwsCall call, DataStream stream, ShardPosition
         }
     }
 
-    private Reply Describe(PartitionPage.Entry record) => new()
+    private Reply Describe(PartitionPage.Entry record, RecordId id) => new()
     {
-        ["SequenceNumber"] = _numbers.Of(record.Offset),
+        ["SequenceNumber"] = Continuation.Of(id).ToString(),
         ["ApproximateArrivalTimestamp"] = TimeOf(record.Timestamp),
         ["Data"] = new Blob(record.Value.GetValueOrDefault()),
         ["PartitionKey"] = PartitionKeyOf(record),

@@ -26,7 +26,7 @@ internal sealed class Subscribing(TimeProvider time, SubscriptionTimes? shorter 
             call, stream, from["Type"].Required, from["SequenceNumber"], from["Timestamp"]);
 
         // The first read comes before the response starts, so that its error is an ordinary one.
-        var reader = new ShardReader(call, stream, start);
+        var reader = new ShardReader(call, stream, start) { TracksContinuation = true };
         var records = await ReadAsync(call, reader, mayWait: false);
         using var claim = _registry.Open(start.TopicId, consumer.Key.Name, start.Shard, _times.Exclusive);
         call.Connection?.Hold(call.Response, ResourceUse.Consumer(stream.Name));
@@ -59,7 +59,7 @@ internal sealed class Subscribing(TimeProvider time, SubscriptionTimes? shorter 
                 await call.Kinesis.WriteEventAsync("SubscribeToShardEvent", new()
                 {
                     ["Records"] = records,
-                    ["ContinuationSequenceNumber"] = reader.Continuation,
+                    ["ContinuationSequenceNumber"] = reader.Continuation.ToString(),
                     ["MillisBehindLatest"] = reader.MillisBehind,
                 });
                 sentAt = time.GetTimestamp();

@@ -20,6 +20,12 @@ internal sealed class ClientLease(ClusterLogClient client, Lazy<Producer> produc
     /// <summary>Null in <see cref="Routing"/>.</summary>
     public Lazy<Producer>? LazyIdProducer { private get; init; }
 
+    /// <summary>As <see cref="Producer"/>, but it reports record ids.</summary>
+    public Producer StreamProducer => LazyStreamProducer!.Value;
+
+    /// <summary>Null in <see cref="Routing"/>.</summary>
+    public Lazy<Producer>? LazyStreamProducer { private get; init; }
+
     /// <summary>The user name, or <c>ANONYMOUS</c>.</summary>
     public string User => caller.Session.User;
 

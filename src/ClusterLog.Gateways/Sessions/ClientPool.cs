@@ -46,6 +46,7 @@ internal sealed class ClientPool(GatewayOptions options, ILocalBroker broker, Se
         return new(entry.Client, entry.Producer, caller, () => Release(entry), entry.Ended.Token)
         {
             LazyIdProducer = entry.IdProducer,
+            LazyStreamProducer = entry.StreamProducer,
             OpenRouting = () => OpenRouting(caller, entry),
         };
     }
@@ -148,16 +149,9 @@ internal sealed class ClientPool(GatewayOptions options, ILocalBroker broker, Se
         // Never disposed: it has no timer, and leases may outlive the entry.
         public CancellationTokenSource Ended { get; } = new();
 
-        // One request per partition, so that a refused batch does not fail those behind it with sequence errors.
-        public Lazy<Producer> Producer { get; } = new(() => Client.CreateProducer(new()
-        {
-            Name = Options.Producer.Name,
-            Linger = Options.Producer.Linger,
-            DeliveryTimeout = Client.Options.RequestTimeout,
-            RequestsInFlightPerPartitionMax = 1,
-            AllowDuplicateHeaders = true,
-            ReportsAtOnce = Backpressure.Is,
-        }));
+        public Lazy<Producer> Producer { get; } = new(() => CreateProducer(Client, Options, reportsIds: false));
+
+        public Lazy<Producer> StreamProducer { get; } = new(() => CreateProducer(Client, Options, reportsIds: true));
 
         public Lazy<Producer> IdProducer { get; } = new(() => Client.CreateProducer(new()
         {
@@ -186,7 +180,21 @@ internal sealed class ClientPool(GatewayOptions options, ILocalBroker broker, Se
             await Client.DisposeAsync();
             await (Producer.IsValueCreated ? Producer.Value.DisposeAsync() : default);
             await (IdProducer.IsValueCreated ? IdProducer.Value.DisposeAsync() : default);
+            await (StreamProducer.IsValueCreated ? StreamProducer.Value.DisposeAsync() : default);
             await (Routing?.CloseAsync() ?? Task.CompletedTask);
         }
+
+        // One request per partition, so that a refused batch does not fail those behind it with sequence errors.
+        private static Producer CreateProducer(ClusterLogClient client, GatewayOptions options, bool reportsIds) =>
+            client.CreateProducer(new()
+            {
+                Name = options.Producer.Name,
+                Linger = options.Producer.Linger,
+                DeliveryTimeout = client.Options.RequestTimeout,
+                RequestsInFlightPerPartitionMax = 1,
+                AllowDuplicateHeaders = true,
+                ReportIds = reportsIds,
+                ReportsAtOnce = Backpressure.Is,
+            });
     }
 }

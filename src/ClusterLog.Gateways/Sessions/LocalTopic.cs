@@ -7,6 +7,9 @@ internal sealed record LocalTopic(string Name, Guid Id, int Partitions, int Reco
     /// <summary>Whether its cleanup policy applies retention.time.</summary>
     public bool AppliesRetention { get; init; }
 
+    /// <summary>Whether new records get the time of their append as their timestamp.</summary>
+    public bool HasAppendTime { get; init; }
+
     public int Replicas { get; init; }
 
     /// <summary>The subscriptions that name it, without those to a pattern.</summary>

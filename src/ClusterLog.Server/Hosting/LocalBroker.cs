@@ -109,6 +109,7 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
             Replicas = topic.ReplicaCount,
             Subscriptions = topic.Subscriptions.Where(one => one.Topic == name).Select(static one => one.Name),
             AppliesRetention = deletes,
+            HasAppendTime = config.TimestampType == TimestampType.Append,
             RetentionMs = deletes && config.RetentionMs != TopicConfig.Unlimited ? config.RetentionMs : null,
         };
     }

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using ClusterLog.Aws.Kinesis;
 using ClusterLog.Aws.Wire;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Aws.Tests.Kinesis;
 
@@ -70,17 +71,19 @@ public sealed class ParserPropertyTests
 
     private static void CheckSequenceNumber(Random random)
     {
-        var (topic, shard) = (Guid.NewGuid(), random.Next(10_000));
-        var (numbers, offset) = (new SequenceNumber(topic, shard), random.NextInt64(1L << 61) >> random.Next(62));
-        string[] ascending = [numbers.Before(offset), numbers.Of(offset), numbers.Before(offset + 1)];
+        var start = SequenceNumber.StartOf(random.GetString("aZ0._-", 9), random.Next(10_000));
+        var id = new RecordId(random.NextInt64() >> random.Next(63), random.NextInt64(1L << 61) >> random.Next(62));
+        var (record, after) = (start.Of(id), start.After(id));
+        SequenceNumber[] numbers = [start, record, after, start.Of(id.Next()), start.Of(new(id.Time + 1, 0))];
+        var texts = Array.ConvertAll(numbers, static one => one.ToString());
 
-        Assert.Equal([offset, offset, offset + 1], ascending.Select(one => numbers.FindStart(one, isAfter: false)));
-        Assert.Equal([offset, offset + 1, offset + 1], ascending.Select(one => numbers.FindStart(one, isAfter: true)));
-        Assert.Equal(ascending, ascending.Distinct().Order(StringComparer.Ordinal));
-        Assert.Null(new SequenceNumber(topic, shard + 1).FindStart(ascending[1], isAfter: false));
-        var damaged = Damage(ascending[1], random);
-        Assert.True(numbers.FindStart(damaged, isAfter: false) is not { } start
-            || damaged == numbers.Before(start) || damaged == numbers.Of(start));
+        Assert.Equal(numbers, texts.Select(static one => SequenceNumber.Parse(one)!.Value));
+        Assert.Equal(texts, texts.Distinct().Order(StringComparer.Ordinal));
+        Assert.Equal((id, id), (record.Record, after.Record));
+        Assert.Equal((id, id.Next()), (record.FirstId(isAfter: false), record.FirstId(isAfter: true)));
+        Assert.Equal((id.Next(), id.Next()), (after.FirstId(isAfter: false), after.FirstId(isAfter: true)));
+        var damaged = Damage(texts[1], random);
+        Assert.True(SequenceNumber.Parse(damaged) is not { } parsed || parsed.ToString() == damaged);
     }
 
     private static void CheckShardMap(Random random)

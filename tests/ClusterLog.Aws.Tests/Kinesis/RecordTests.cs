@@ -99,18 +99,17 @@ public sealed class RecordTests(AwsCluster cluster)
     }
 
     [Fact]
-    public async Task Positions_OfAnEarlierStream_AreRefused()
+    public async Task Iterator_OfAnEarlierStream_IsRefused()
     {
         var stream = await CreateAsync(Kinesis, "k-again");
-        var (put, iterator) = (await stream.PutAsync("old"), await stream.IteratorAsync());
+        await stream.PutAsync("old");
+        var iterator = await stream.IteratorAsync();
 
         await Kinesis.DeleteStreamAsync(new() { StreamName = stream.Name }, Token);
         await CreateAsync(cluster.Kinesis[1], stream.Name);
         await stream.PutAsync("new");
 
         await Assert.ThrowsAsync<ResourceNotFoundException>(() => stream.GetAsync(iterator));
-        await Assert.ThrowsAsync<InvalidArgumentException>(
-            () => stream.IteratorAsync("AFTER_SEQUENCE_NUMBER", put.SequenceNumber));
         Assert.Equal("new", await stream.ReadAsync());
     }
 

@@ -1,0 +1,43 @@
+using ClusterLog.Aws.Wire;
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Aws.Kinesis;
+
+/// <summary>
+/// A sequence number at which a reader continues. It may come from this stream, from the original of this copy, or
+/// from a deleted stream of this name.
+/// </summary>
+internal sealed record Checkpoint(SequenceNumber Number, bool IsAfter)
+{
+    /// <summary>Null if this type of position has no sequence number.</summary>
+    public static Checkpoint? From(string type, Parameters number, int shard)
+    {
+        if (type is not ("AT_SEQUENCE_NUMBER" or "AFTER_SEQUENCE_NUMBER"))
+        {
+            return null;
+        }
+
+        var text = number.Text ?? throw KinesisErrors.Invalid($"This type of position needs a {number.Name}.");
+        return SequenceNumber.Parse(text) is { } parsed && parsed.Shard == shard
+            ? new(parsed, type == "AFTER_SEQUENCE_NUMBER")
+            : throw KinesisErrors.Invalid(
+                $"{number.Name} {text} is invalid because it did not come from shard {ShardMap.IdOf(shard)}.");
+    }
+
+    /// <summary>Fails if the reader may not have seen the records before the result.</summary>
+    public async Task<long> FindOffsetAsync(AwsCall call, DataStream stream)
+    {
+        var log = call.Lease.Client.GetLog(stream.Name, Number.Shard, stream.Topic.Id);
+        var offset = await log.FindOffsetAsync(Number.FirstId(IsAfter), call.Aborted);
+        var hasName = Number.Stream == SequenceNumber.StartOf(stream.Name, Number.Shard).Stream;
+
+        // With append times, whatever was written after a restore, failover or deletion has a later id.
+        var isSafe = (hasName && stream.Topic.HasAppendTime && Number.Time <= call.Now.ToUnixTimeMilliseconds())
+            || (Number.Record.Offset >= 0
+                && (await log.GetIdsAsync([Number.Record.Offset], call.Aborted))[0] == Number.Record)
+            || (hasName && offset <= await log.FindOffsetAsync(RecordId.Min, call.Aborted));
+        return isSafe ? offset : throw KinesisErrors.Invalid(
+            $"Sequence number {Number} is invalid because shard {ShardMap.IdOf(Number.Shard)} of stream {stream.Name} "
+            + "does not have its record. Continue with TRIM_HORIZON or AT_TIMESTAMP.");
+    }
+}
