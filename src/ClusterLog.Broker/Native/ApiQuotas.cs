@@ -11,6 +11,9 @@ internal static class ApiQuotas
     {
         ApiQuota.None => null,
         ApiQuota.Produce => QuotaClass.Produce,
+
+        // Its route checks the fetched bytes, because a request for ids alone returns no records.
+        ApiQuota.Fetch when api == ApiKey.ReadOffsets => QuotaClass.Request,
         ApiQuota.Fetch => QuotaClass.Fetch,
         ApiQuota.Essential => QuotaClass.Essential,
         _ => QuotaClass.Request,

@@ -27,6 +27,11 @@ internal static class LogRoutes
                 return;
             }
 
+            if (!request.Caller.Quota.MayFetch(request))
+            {
+                return;
+            }
+
             var (count, batches) = await reads.ReadAtAsync(request, KeyOf(body.Log), body.Offsets, body.BytesMax);
             request.Succeed(new ReadOffsetsResponse(count, batches, []));
         }),

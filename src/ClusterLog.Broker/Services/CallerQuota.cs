@@ -69,7 +69,7 @@ internal sealed class CallerQuota
         }
 
         if ((kind == QuotaClass.Produce && !HasCredit(request, usage.Produced, "produce_bytes", "produced bytes", bytes))
-            || (kind == QuotaClass.Fetch && !HasCredit(request, usage.Fetched, "fetch_bytes", "fetched bytes", bytes))
+            || (kind == QuotaClass.Fetch && !MayFetch(request, bytes))
             || !HasCredit(request, usage.Requests, "requests", "requests", bytes))
         {
             return false;
@@ -79,6 +79,10 @@ internal sealed class CallerQuota
         usage.Produced.Spend(kind == QuotaClass.Produce ? bytes : 0);
         return true;
     }
+
+    /// <summary>Fails the request and returns false while the caller is over its quota of fetched bytes.</summary>
+    public bool MayFetch(ServiceRequest request, long requestBytes = 0) =>
+        _usage is null || HasCredit(request, _usage.Fetched, "fetch_bytes", "fetched bytes", requestBytes);
 
     /// <summary>Limits a reply to one second's worth, so that a throttled consumer progresses evenly.</summary>
     public int LimitFetch(int bytes) => _usage is { Fetched.Rate: > 0 and var rate } ? (int)Math.Min(bytes, rate) : bytes;

@@ -82,7 +82,9 @@ public sealed class SecureStreamTests(SecureStreamTests.Broker broker) : IClassF
 
         await stream.PutAsync(large);
         var refused = await stream.PutAsync([Entry("x")]);
-        await stream.GetAsync(iterator);
+
+        // This read exhausts the quota before it asks for the ids of its records.
+        Assert.Equal(large, await stream.ReadAsync(iterator));
 
         Assert.Equal((1, KinesisErrors.Throttled), (refused.FailedRecordCount, refused.Records[0].ErrorCode));
         await Assert.ThrowsAsync<ProvisionedThroughputExceededException>(() => stream.GetAsync(iterator));
