@@ -22,6 +22,15 @@ internal static partial class GoldenMessages
             Response(ApiKey.TrimLog, 232, new TrimLogResponse(7)),
             new GoldenRequest<AwaitRecordsRequest>("AwaitRecordsRequest", 233, new(log, 3, 4)),
             Response(ApiKey.AwaitRecords, 233, new AwaitRecordsResponse(5)),
+            new GoldenRequest<ProduceRequest>(
+                "ProduceRequest.Backlog.Ids.Transaction.RecordIds",
+                1,
+                new(Topic, 3, Acks.All, 5, Batch("Batch.One")) { WantsRecordIds = true }),
+            Response(
+                ApiKey.Produce,
+                7,
+                new ProduceResponse(42, false) { IdTimes = [9] },
+                "ProduceResponse.Duplicate.Backlog.Offsets.Others.RecordIds"),
         ];
     }
 }

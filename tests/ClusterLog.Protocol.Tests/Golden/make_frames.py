@@ -393,6 +393,9 @@ FRAMES["TrimLogRequest"] = [232, 1, 232, ["t", 2, bytes(16)], 3, [4, 5], True, 6
 FRAMES["TrimLogResponse"] = [232, 0, 7]
 FRAMES["AwaitRecordsRequest"] = [233, 1, 233, ["t", 2, bytes(16)], 3, 4]
 FRAMES["AwaitRecordsResponse"] = [233, 0, 5]
+FRAMES["ProduceRequest.Backlog.Ids.Transaction.RecordIds"] = [
+    5, 1, 1, TOPIC, 3, 2, 5, ONE, False, bytes(16), False, True]
+FRAMES["ProduceResponse.Duplicate.Backlog.Offsets.Others.RecordIds"] = [7, 0, 42, False, None, [], [], [9]]
 FRAMES["ReceivePendingRequest"] = [222, 1, 222, "s", [["t", [2]]], "c", 7, 8, 9, 10, True]
 FRAMES["ReceivePendingResponse"] = [222, 0, "t", 2, 0, [], [[7, 8, 9, 1, 0]]]
 FRAMES["ReadPendingRequest"] = [223, 1, 223, ["s", "t", 2], [7, 8], 9]
