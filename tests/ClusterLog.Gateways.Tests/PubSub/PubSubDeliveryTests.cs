@@ -48,7 +48,8 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
         await Cluster.CreateMirrorQueueAsync($"{User.Name}-mirror");
         var mirror = $"projects/default/topics/{User.Name}-mirror";
         await AssertFailsAsync(StatusCode.FailedPrecondition, Clients.PublishAsync(mirror, Message("x")));
-        await AssertFailsAsync(StatusCode.FailedPrecondition, Publisher.DeleteTopicAsync(new() { Topic = mirror }));
+        await AssertFailsAsync(
+            StatusCode.FailedPrecondition, Publisher.DeleteTopicAsync(new() { Topic = mirror }, Call));
     }
 
     [Fact]
@@ -62,10 +63,12 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
         Assert.True((await PullAsync(3))[1].Message.Data.Span.SequenceEqual(data));
 
         var large = new PublishRequest { Topic = Topic, Messages = { Message(new('x', 11 << 20)) } };
-        await AssertFailsAsync(StatusCode.InvalidArgument, Publisher.PublishAsync(large));
+        await AssertFailsAsync(StatusCode.InvalidArgument, Publisher.PublishAsync(large, Call));
         Metadata gzip = [new("grpc-internal-encoding-request", "gzip")];
-        await AssertFailsAsync(StatusCode.InvalidArgument, Publisher.PublishAsync(large, gzip));
-        await Publisher.PublishAsync(new() { Topic = Topic, Messages = { Message("packed") } }, gzip);
+        await AssertFailsAsync(
+            StatusCode.InvalidArgument, Publisher.PublishAsync(large, gzip, cancellationToken: Token));
+        await Publisher.PublishAsync(
+            new() { Topic = Topic, Messages = { Message("packed") } }, gzip, cancellationToken: Token);
         Assert.Equal(["packed"], TextsOf(await PullAsync(1)));
     }
 
@@ -99,7 +102,7 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
     public async Task DeadLetterPolicy_FiveNacks_ForwardTheMessageWithItsSource()
     {
         var (topic, letters) = ($"{Project}/topics/letters", $"{Project}/subscriptions/letters");
-        await Publisher.CreateTopicAsync(new() { Name = topic });
+        await Publisher.CreateTopicAsync(new() { Name = topic }, Call);
         var filter = "attributes.CloudPubSubDeadLetterSourceSubscription = \"work\"";
         await SubscribeAsync(new() { Name = letters, Topic = topic, Filter = filter });
         await SubscribeAsync(new() { DeadLetterPolicy = new() { DeadLetterTopic = topic } });
@@ -181,14 +184,14 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
 
         await PublishAsync("a");
         var first = await ReadAsync(stream, 1);
-        await Publisher.DeleteTopicAsync(new() { Topic = Topic });
+        await Publisher.DeleteTopicAsync(new() { Topic = Topic }, Call);
         await Clients.SetDeadlineAsync(Work, 0, first);
         var id = (await ReadAsync(stream, 1))[0].AckId;
         await stream.RequestStream.WriteAsync(new() { AckIds = { id, "junk" } }, Token);
         Assert.Equal(
             new() { AckIds = { id }, InvalidAckIds = { "junk" } }, (await NextAsync(stream)).AcknowledgeConfirmation);
 
-        await Subscriber.DeleteSubscriptionAsync(new() { Subscription = Work });
+        await Subscriber.DeleteSubscriptionAsync(new() { Subscription = Work }, Call);
         await AssertFailsAsync(StatusCode.NotFound, NextAsync(stream));
     }
 

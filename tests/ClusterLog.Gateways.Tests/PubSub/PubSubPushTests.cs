@@ -27,8 +27,9 @@ public sealed class PubSubPushTests(SecureCluster secure) : PubSubTest(secure)
         await AssertFailsAsync(StatusCode.FailedPrecondition, PullAsync(1));
         await GatewayCluster.UntilAsync(async () => await CountAsync() == 0);
 
-        await Subscriber.ModifyPushConfigAsync(new() { Subscription = Work, PushConfig = new() });
-        Assert.Empty((await Subscriber.GetSubscriptionAsync(new() { Subscription = Work })).PushConfig.PushEndpoint);
+        await Subscriber.ModifyPushConfigAsync(new() { Subscription = Work, PushConfig = new() }, Call);
+        Assert.Empty(
+            (await Subscriber.GetSubscriptionAsync(new() { Subscription = Work }, Call)).PushConfig.PushEndpoint);
 
         config.NoWrapper = new() { WriteMetadata = true };
         await using var second = await PushEndpoint.StartAsync();

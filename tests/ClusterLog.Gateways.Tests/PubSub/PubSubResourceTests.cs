@@ -13,28 +13,29 @@ public sealed class PubSubResourceTests(SecureCluster secure) : PubSubTest(secur
     public async Task Topics_CreatedListedAndUpdated_KeepTheirNamesAndFields()
     {
         var odd = new Topic { Name = $"{Project}/topics/a+b~c%", Labels = { ["team"] = "shop" } };
-        await Publisher.CreateTopicAsync(odd);
-        await AssertFailsAsync(StatusCode.AlreadyExists, Publisher.CreateTopicAsync(odd));
+        await Publisher.CreateTopicAsync(odd, Call);
+        await AssertFailsAsync(StatusCode.AlreadyExists, Publisher.CreateTopicAsync(odd, Call));
         await AssertFailsAsync(
-            StatusCode.InvalidArgument, Publisher.CreateTopicAsync(new() { Name = $"{Project}/topics/1x" }));
-        await AssertFailsAsync(StatusCode.NotFound, Publisher.GetTopicAsync(new() { Topic = Topic + "2" }));
+            StatusCode.InvalidArgument, Publisher.CreateTopicAsync(new() { Name = $"{Project}/topics/1x" }, Call));
+        await AssertFailsAsync(StatusCode.NotFound, Publisher.GetTopicAsync(new() { Topic = Topic + "2" }, Call));
 
-        var first = await Publisher.ListTopicsAsync(new() { Project = Project, PageSize = 1 });
-        var second = await Publisher.ListTopicsAsync(new() { Project = Project, PageToken = first.NextPageToken });
+        var first = await Publisher.ListTopicsAsync(new() { Project = Project, PageSize = 1 }, Call);
+        var second = await Publisher.ListTopicsAsync(
+            new() { Project = Project, PageToken = first.NextPageToken }, Call);
         Assert.Equal([odd.Name, Topic], first.Topics.Concat(second.Topics).Select(static one => one.Name));
         Assert.Equal(("", null), (second.NextPageToken, second.Topics[0].MessageRetentionDuration));
         Assert.Contains(new("a+b~c%", User.Name), (await Admin.Queues.ListNamesAsync(Token)).Values);
 
         var wanted = new Topic { Name = odd.Name, MessageRetentionDuration = Hour };
         var updated = await Publisher.UpdateTopicAsync(
-            new() { Topic = wanted, UpdateMask = FieldMask.FromString("message_retention_duration") });
+            new() { Topic = wanted, UpdateMask = FieldMask.FromString("message_retention_duration") }, Call);
         Assert.Equal((Hour, "shop"), (updated.MessageRetentionDuration, updated.Labels["team"]));
     }
 
     [Fact]
     public async Task Subscription_WithEveryHonouredField_HasNativeSettingsAndShowsNativeChanges()
     {
-        var letters = (await Publisher.CreateTopicAsync(new() { Name = $"{Project}/topics/letters" })).Name;
+        var letters = (await Publisher.CreateTopicAsync(new() { Name = $"{Project}/topics/letters" }, Call)).Name;
         var created = await SubscribeAsync(new()
         {
             Labels = { ["team"] = "shop" },
@@ -60,7 +61,7 @@ public sealed class PubSubResourceTests(SecureCluster secure) : PubSubTest(secur
 
         await Admin.AlterSubscriptionAsync(Stored("work"), new Dictionary<string, string> { ["lease"] = "42s" }, Token);
         created.AckDeadlineSeconds = 42;
-        Assert.Equal(created, await Subscriber.GetSubscriptionAsync(new() { Subscription = Work }));
+        Assert.Equal(created, await Subscriber.GetSubscriptionAsync(new() { Subscription = Work }, Call));
 
         var wanted =
             new Subscription { DeadLetterPolicy = new() { MaxDeliveryAttempts = 7 }, ExpirationPolicy = new() };
@@ -82,19 +83,20 @@ public sealed class PubSubResourceTests(SecureCluster secure) : PubSubTest(secur
         await PublishAsync("held", "waiting");
         var held = await PullAsync(1);
 
-        await Publisher.DeleteTopicAsync(new() { Topic = Topic });
+        await Publisher.DeleteTopicAsync(new() { Topic = Topic }, Call);
         await AssertFailsAsync(StatusCode.NotFound, PublishAsync("lost"));
-        await Publisher.CreateTopicAsync(new() { Name = Topic });
+        await Publisher.CreateTopicAsync(new() { Name = Topic }, Call);
         await PublishAsync("for nobody");
 
-        Assert.Equal("_deleted-topic_", (await Subscriber.GetSubscriptionAsync(new() { Subscription = Work })).Topic);
-        Assert.Empty((await Publisher.ListTopicSubscriptionsAsync(new() { Topic = Topic })).Subscriptions);
-        Assert.Single((await Publisher.ListTopicsAsync(new() { Project = Project })).Topics);
+        Assert.Equal(
+            "_deleted-topic_", (await Subscriber.GetSubscriptionAsync(new() { Subscription = Work }, Call)).Topic);
+        Assert.Empty((await Publisher.ListTopicSubscriptionsAsync(new() { Topic = Topic }, Call)).Subscriptions);
+        Assert.Single((await Publisher.ListTopicsAsync(new() { Project = Project }, Call)).Topics);
         await Clients.AckAsync(Work, held);
         Assert.Equal(1, await CountAsync());
         Assert.Equal(["waiting"], TextsOf(await PullAsync(1)));
 
-        await Subscriber.DeleteSubscriptionAsync(new() { Subscription = Work });
+        await Subscriber.DeleteSubscriptionAsync(new() { Subscription = Work }, Call);
         await Cluster.SyncAsync();
         var left = Cluster.Brokers[0].Metadata.Snapshot.Topics.Keys;
         Assert.Equal([Stored("orders")], left.Where(name => name.StartsWith(User.Name, StringComparison.Ordinal)));
@@ -104,13 +106,13 @@ public sealed class PubSubResourceTests(SecureCluster secure) : PubSubTest(secur
     public async Task Detach_Subscription_DropsItsBacklogAndKeepsItsName()
     {
         await SubscribeAsync();
-        await Publisher.DetachSubscriptionAsync(new() { Subscription = Work });
+        await Publisher.DetachSubscriptionAsync(new() { Subscription = Work }, Call);
 
-        var listed = await Subscriber.ListSubscriptionsAsync(new() { Project = Project });
+        var listed = await Subscriber.ListSubscriptionsAsync(new() { Project = Project }, Call);
         Assert.True(Assert.Single(listed.Subscriptions).Detached);
         await AssertFailsAsync(StatusCode.FailedPrecondition, PullAsync(1));
         await AssertFailsAsync(StatusCode.AlreadyExists, SubscribeAsync());
-        await Subscriber.DeleteSubscriptionAsync(new() { Subscription = Work });
+        await Subscriber.DeleteSubscriptionAsync(new() { Subscription = Work }, Call);
         await AssertFailsAsync(StatusCode.NotFound, PullAsync(1));
     }
 
@@ -121,18 +123,19 @@ public sealed class PubSubResourceTests(SecureCluster secure) : PubSubTest(secur
         await SubscribeAsync();
         await PublishAsync("a", "b", "c");
         await Clients.AckAsync(Work, (await PullAsync(2))[1]);
-        var snapshot = await Subscriber.CreateSnapshotAsync(new() { Subscription = Work });
+        var snapshot = await Subscriber.CreateSnapshotAsync(new() { Subscription = Work }, Call);
         await PublishAsync("d");
 
-        await Subscriber.SeekAsync(new() { Subscription = Work, Time = new() { Seconds = 32_000_000_000 } });
+        await Subscriber.SeekAsync(new() { Subscription = Work, Time = new() { Seconds = 32_000_000_000 } }, Call);
         Assert.Equal(0, await CountAsync());
-        await Subscriber.SeekAsync(new() { Subscription = Work, Snapshot = snapshot.Name });
+        await Subscriber.SeekAsync(new() { Subscription = Work, Snapshot = snapshot.Name }, Call);
         Assert.Equal(["a", "c", "d"], TextsOf(await PullAsync(3)));
-        await Subscriber.SeekAsync(new() { Subscription = Work, Time = new() });
+        await Subscriber.SeekAsync(new() { Subscription = Work, Time = new() }, Call);
         Assert.Equal(["a", "b", "c", "d"], TextsOf(await PullAsync(4)));
 
-        Assert.Equal([snapshot], (await Subscriber.ListSnapshotsAsync(new() { Project = Project })).Snapshots);
-        Assert.Equal([Work], (await Publisher.ListTopicSubscriptionsAsync(new() { Topic = Topic })).Subscriptions);
+        Assert.Equal([snapshot], (await Subscriber.ListSnapshotsAsync(new() { Project = Project }, Call)).Snapshots);
+        Assert.Equal(
+            [Work], (await Publisher.ListTopicSubscriptionsAsync(new() { Topic = Topic }, Call)).Subscriptions);
     }
 
     [Fact]
@@ -141,20 +144,20 @@ public sealed class PubSubResourceTests(SecureCluster secure) : PubSubTest(secur
         var export = SubscribeAsync(new() { BigqueryConfig = new() { Table = "t" } });
         Assert.Contains("bigquery_config", (await AssertFailsAsync(StatusCode.Unimplemented, export)).Status.Detail);
         var schemas = new SchemaService.SchemaServiceClient(Clients.Invoker);
-        await AssertFailsAsync(StatusCode.Unimplemented, schemas.CreateSchemaAsync(new()));
+        await AssertFailsAsync(StatusCode.Unimplemented, schemas.CreateSchemaAsync(new(), Call));
         var iam = new Google.Cloud.Iam.V1.IAMPolicy.IAMPolicyClient(Clients.Invoker);
-        await AssertFailsAsync(StatusCode.Unimplemented, iam.GetIamPolicyAsync(new()));
+        await AssertFailsAsync(StatusCode.Unimplemented, iam.GetIamPolicyAsync(new(), Call));
 
         foreach (var header in new[] { null, $"Bearer {User.Key.Id}:wrong", "Bearer a.b.c", "Digest x" })
         {
             using var stranger = new PubSubClients(Cluster, 3, User.CreateHttpClient(), header);
             await AssertFailsAsync(
-                StatusCode.Unauthenticated, stranger.Publisher.GetTopicAsync(new() { Topic = Topic }));
+                StatusCode.Unauthenticated, stranger.Publisher.GetTopicAsync(new() { Topic = Topic }, Call));
         }
 
         using var byKey = new PubSubClients(
             Cluster, 1, User.CreateHttpClient(), $"Bearer {User.Key.Id}:{User.Key.Secret}");
-        Assert.Equal(Topic, (await byKey.Publisher.GetTopicAsync(new() { Topic = Topic })).Name);
+        Assert.Equal(Topic, (await byKey.Publisher.GetTopicAsync(new() { Topic = Topic }, Call)).Name);
     }
 
     [Fact]

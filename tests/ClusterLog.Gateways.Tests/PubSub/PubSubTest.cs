@@ -29,6 +29,8 @@ public abstract class PubSubTest(SecureCluster secure) : IAsyncLifetime
 
     protected CancellationToken Token => User.Token;
 
+    protected CallOptions Call => new(cancellationToken: Token);
+
     public async ValueTask InitializeAsync()
     {
         User = await ContractUser.CreateAsync(secure);

@@ -67,7 +67,7 @@ public sealed class RetainedRecordTests(SecureCluster secure) : PubSubTest(secur
     public async Task AckedRetention_DeletesWhatNobodyNeeds_AndKeepsWhatASubscriptionRetains()
     {
         var unread = $"{Project}/topics/unread";
-        await Publisher.CreateTopicAsync(new() { Name = unread });
+        await Publisher.CreateTopicAsync(new() { Name = unread }, Call);
         await SubscribeAsync(new() { RetainAckedMessages = true });
         await PublishAsync("a");
         await Clients.AckAsync(Work, await PullAsync(1));

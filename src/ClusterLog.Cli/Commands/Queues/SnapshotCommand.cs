@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Globalization;
 using ClusterLog.Cli.Commands.Accounts;
 using ClusterLog.Cli.Output;
-using ClusterLog.Cli.Records;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
