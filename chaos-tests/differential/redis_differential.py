@@ -53,9 +53,10 @@ class Client:
             f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words) for words in sent
         ).encode("latin-1"))
         replies = [self.read() for _ in sent]
-        results = zip(sent[1:], replies[-1][1], strict=False) if sent[-1] == ["EXEC"] else zip(sent, replies, strict=True)
+        if sent[-1] == ["EXEC"]:
+            sent, replies = sent[1:-1], replies[-1][1]
         comparable = []
-        for words, reply in results:
+        for words, reply in zip(sent, replies, strict=True):
             self.remember(words, reply)
             comparable.append(self.normalize(words, reply, next((word for word in words if word in self.ids), "")))
         return comparable
@@ -101,13 +102,22 @@ class Client:
         return (kind, re.split("'|: ", value)[0]) if kind == "-" else reply
 
 
+def explain(expected: Reply, found: Reply) -> str:
+    """Shows the first element that differs."""
+    if isinstance(expected[1], list) and isinstance(found[1], list) and len(expected[1]) == len(found[1]):
+        for index, (theirs, ours) in enumerate(zip(expected[1], found[1], strict=True)):
+            if theirs != ours:
+                return f"[{index}] {explain(theirs, ours)}"
+    return f"Redis: {expected}\n  ClusterLog: {found}"
+
+
 def compare(theirs: str | tuple[str, int], ours: tuple[str, int], seed: int) -> bool:
     protocol = 2 + seed % 2
     with contextlib.closing(Client(theirs, protocol)) as redis, contextlib.closing(Client(ours, protocol)) as broker:
         for step, commands in enumerate(generate(seed, PIPELINES)):
             for expected, found in zip(redis.run(commands), broker.run(commands), strict=True):
                 if expected != found:
-                    print(f"FAILED: seed {seed}, step {step}: {commands}\n  Redis:      {expected}\n  ClusterLog: {found}")
+                    print(f"FAILED: seed {seed}, step {step}: {commands}\n  {explain(expected, found)}")
                     return False
     return True
 

@@ -56,7 +56,7 @@ internal sealed record ConsumerGroup(RedisSession Session, RedisStream Stream, s
             where session.MayDescribe(AclResourceType.Subscription, subscription)
             let given = QueueNames.Parse(subscription) ?? QueueNameEntry.Find(broker.Catalog, subscription)
             select new ConsumerGroup(session, stream, given?.Name ?? subscription, subscription);
-        return [.. groups.OrderBy(static group => group.Name, StringComparer.Ordinal)];
+        return [.. groups.OrderBy(static group => group.Name, StreamNames.Order)];
     }
 
     public NamedConsumer Consumer(string name)
@@ -65,8 +65,11 @@ internal sealed record ConsumerGroup(RedisSession Session, RedisStream Stream, s
         return Session.Lease.Client.GetNamedConsumer(Subscription, name);
     }
 
-    public Task<PendingSummary> DescribeAsync() =>
-        Pending.DescribePartitionAsync(Subscription, Partition, Session.Closing);
+    public async Task<PendingSummary> DescribeAsync()
+    {
+        var summary = await Pending.DescribePartitionAsync(Subscription, Partition, Session.Closing);
+        return summary with { Consumers = [.. summary.Consumers.OrderBy(static one => one.Name, StreamNames.Order)] };
+    }
 
     /// <summary>The position at which the group has received all entries up to an id.</summary>
     public async Task<Offset> FindStartAsync(RecordId after) =>

@@ -78,8 +78,7 @@ internal sealed record ReadOptions
                 return 0;
             case "STREAMS" when values > 0:
                 (FirstKey, Streams) = values % 2 == 0 ? (at + 1, values / 2) : throw new RedisException(
-                    $"ERR Unbalanced '{(isGroup ? "xreadgroup" : "xread")}' list of streams: for each stream key an ID "
-                    + $"or '{(isGroup ? '>' : '$')}' must be specified.");
+                    "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.");
                 return values;
             default:
                 throw RedisException.Syntax();

@@ -13,6 +13,10 @@ internal static class StreamNames
     /// <summary>Precedes the hexadecimal form of a name that is empty, not UTF-8, or starts with this mark.</summary>
     private const string BinaryMark = "\uFFFD";
 
+    /// <summary>Redis lists groups and consumers by their bytes.</summary>
+    public static Comparer<string> Order { get; } =
+        Comparer<string>.Create(static (left, right) => BytesOf(left).AsSpan().SequenceCompareTo(BytesOf(right)));
+
     public static string Read(Arguments arguments, int index)
     {
         var name = arguments[index];

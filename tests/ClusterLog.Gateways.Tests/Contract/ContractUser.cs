@@ -25,6 +25,9 @@ internal sealed class ContractUser(GatewayCluster cluster, Credentials credentia
             ["sqs"] = static user => new SqsDriver(user),
         };
 
+    /// <summary>Also Redis, whose consumers claim pending entries instead of holding leases.</summary>
+    public static IEnumerable<string> ProtocolsAndRedis => Protocols.Keys.Append("redis");
+
     public GatewayCluster Cluster => cluster;
 
     public Credentials Credentials => credentials;
@@ -48,7 +51,7 @@ internal sealed class ContractUser(GatewayCluster cluster, Credentials credentia
 
     public IQueueDriver Open(string protocol)
     {
-        _drivers.Add(Protocols[protocol](this));
+        _drivers.Add(protocol == "redis" ? new RedisDriver(this) : Protocols[protocol](this));
         return _drivers[^1];
     }
 

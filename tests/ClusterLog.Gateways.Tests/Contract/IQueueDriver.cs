@@ -9,6 +9,12 @@ internal interface IQueueDriver : IAsyncDisposable
     /// <summary>Whether an ack with an outdated handle fails. SQS documents that it succeeds.</summary>
     bool ReportsOutdatedAcks { get; }
 
+    /// <summary>Whether <see cref="RouteAsync"/> works.</summary>
+    bool HasRoutes => true;
+
+    /// <summary>The subscription of a queue that this protocol has created.</summary>
+    string SubscriptionOf(string created) => created;
+
     /// <summary>Creates a queue. Its rejected messages go to the dead-letter queue, which must exist.</summary>
     Task CreateAsync(string queue, string? deadLetterQueue = null);
 

@@ -13,7 +13,7 @@ public sealed class PauseContractTests(SecureCluster secure) : IAsyncLifetime
 {
     private ContractUser _user = null!;
 
-    public static TheoryData<string> Protocols => [.. ContractUser.Protocols.Keys];
+    public static TheoryData<string> Protocols => [.. ContractUser.ProtocolsAndRedis];
 
     private string Queue => $"{_user.Name}-work";
 
@@ -33,15 +33,16 @@ public sealed class PauseContractTests(SecureCluster secure) : IAsyncLifetime
         var receive = _user.Open(protocol).ReceiveAsync(Queue, 1);
         await UntilWaitingAsync();
 
-        await secure.Admin.PauseSubscriptionAsync(Queue, _user.Token);
+        var subscription = driver.SubscriptionOf(Queue);
+        await secure.Admin.PauseSubscriptionAsync(subscription, _user.Token);
         await driver.SendAsync(Queue, "later");
         Assert.True(await driver.TryAckAsync(held));
 
         await GatewayCluster.UntilAsync(async () =>
-            await secure.Admin.Queues.CountAsync(Queue, _user.Token) is { Ready: 1, InFlight: 0 });
+            await secure.Admin.Queues.CountAsync(subscription, _user.Token) is { Ready: 1, InFlight: 0 });
         await UntilWaitingAsync();
         Assert.False(receive.IsCompleted);
-        await secure.Admin.ResumeSubscriptionAsync(Queue, _user.Token);
+        await secure.Admin.ResumeSubscriptionAsync(subscription, _user.Token);
         Assert.Equal("later", Assert.Single(await receive).Body);
     }
 

@@ -20,6 +20,8 @@ public sealed class QueueContractTests(SecureCluster secure) : IAsyncLifetime
 
     public static TheoryData<string> Protocols => [.. ContractUser.Protocols.Keys];
 
+    public static TheoryData<string> ProtocolsAndRedis => [.. ContractUser.ProtocolsAndRedis];
+
     public static TheoryData<string> ProtocolsAndMixed => [.. ContractUser.Protocols.Keys, Mixed];
 
     public static TheoryData<string, string, bool> Redrives => new()
@@ -159,11 +161,11 @@ public sealed class QueueContractTests(SecureCluster secure) : IAsyncLifetime
     }
 
     [Theory]
-    [MemberData(nameof(Protocols))]
+    [MemberData(nameof(ProtocolsAndRedis))]
     public async Task Counts_MessagesOfEveryProtocolAndOfTransactions_AgreeInEveryView(string protocol)
     {
         await CreateAsync("sqs");
-        var all = ContractUser.Protocols.Keys.ToDictionary(static name => name, _user.Open);
+        var all = ContractUser.ProtocolsAndRedis.ToDictionary(static name => name, _user.Open);
         foreach (var (name, sender) in all)
         {
             await sender.SendAsync(Queue, name);
@@ -191,7 +193,7 @@ public sealed class QueueContractTests(SecureCluster secure) : IAsyncLifetime
     }
 
     [Theory]
-    [MemberData(nameof(Protocols))]
+    [MemberData(nameof(ProtocolsAndRedis))]
     public async Task Access_QueueOfAnotherUser_AllowsOnlyWhatWasGranted(string protocol)
     {
         var owner = await CreateAsync(protocol);
@@ -201,14 +203,15 @@ public sealed class QueueContractTests(SecureCluster secure) : IAsyncLifetime
         await AssertDeniedAsync(guest, () => guest.CountAsync(Queue));
         await AssertDeniedAsync(guest, () => guest.ReceiveAsync(Queue, 1));
 
-        await GrantAsync(other, AclResourceType.Topic, AclOperation.Describe, AclOperation.Read);
-        await GrantAsync(other, AclResourceType.Subscription, AclOperation.Describe, AclOperation.Read);
+        await GrantAsync(other, AclResourceType.Topic, Queue, AclOperation.Describe, AclOperation.Read);
+        var subscription = owner.SubscriptionOf(Queue);
+        await GrantAsync(other, AclResourceType.Subscription, subscription, AclOperation.Describe, AclOperation.Read);
         await AssertDeniedAsync(guest, () => guest.SendAsync(Queue, "denied"));
-        await AssertDeniedAsync(guest, () => guest.RouteAsync(source, Queue));
+        await (guest.HasRoutes ? AssertDeniedAsync(guest, () => guest.RouteAsync(source, Queue)) : Task.CompletedTask);
         Assert.Equal("a", Assert.Single(await guest.ReceiveAsync(Queue, ReceiveMax)).Body);
 
-        await GrantAsync(other, AclResourceType.Topic, AclOperation.Write);
-        await guest.RouteAsync(source, Queue);
+        await GrantAsync(other, AclResourceType.Topic, Queue, AclOperation.Write);
+        await (guest.HasRoutes ? guest.RouteAsync(source, Queue) : Task.CompletedTask);
         await guest.SendAsync(Queue, "b");
         await AwaitCountsAsync([owner, guest], ready: 1, inFlight: 1);
     }
@@ -271,9 +274,9 @@ public sealed class QueueContractTests(SecureCluster secure) : IAsyncLifetime
         }
     }
 
-    private async Task GrantAsync(ContractUser user, AclResourceType type, params AclOperation[] operations)
+    private async Task GrantAsync(ContractUser user, AclResourceType type, string name, params AclOperation[] rights)
     {
-        var entries = operations.Select(operation => new AclEntry($"User:{user.Name}", type, Queue, operation));
+        var entries = rights.Select(operation => new AclEntry($"User:{user.Name}", type, name, operation));
         await secure.Admin.Security.AddAclsAsync(entries, _user.Token);
         await secure.Cluster.SyncAsync();
     }

@@ -31,7 +31,7 @@ public sealed class SchemaValidationTests(SecureCluster secure) : IAsyncLifetime
     public ValueTask DisposeAsync() => _user.DisposeAsync();
 
     [Theory]
-    [MemberData(nameof(QueueContractTests.Protocols), MemberType = typeof(QueueContractTests))]
+    [MemberData(nameof(QueueContractTests.ProtocolsAndRedis), MemberType = typeof(QueueContractTests))]
     public async Task Send_AnInvalidMessageAmongOthers_FailsAloneAndNamesTheField(string protocol)
     {
         var driver = _user.Open(protocol);
@@ -47,6 +47,7 @@ public sealed class SchemaValidationTests(SecureCluster secure) : IAsyncLifetime
         {
             ClusterLogException { Code: ErrorCode.SchemaViolation } or InvalidMessageContentsException
                 or HttpRequestException { StatusCode: HttpStatusCode.BadRequest } => error.Message,
+            StackExchange.Redis.RedisServerException => error.Message,
             PublishReturnException { ReplyCode: Constants.PreconditionFailed } returned => returned.ReplyText,
             _ => error.GetType().Name,
         };

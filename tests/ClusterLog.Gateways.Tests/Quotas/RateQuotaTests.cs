@@ -19,6 +19,7 @@ public sealed class RateQuotaTests(SecureCluster secure)
     [InlineData("http")]
     [InlineData("amqp")]
     [InlineData("sqs")]
+    [InlineData("redis")]
     public async Task Bytes_ThroughAGateway_AreChargedToTheUser(string protocol)
     {
         await using var user = await ContractUser.CreateAsync(secure);

@@ -1,7 +1,9 @@
 using System.Text;
 using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Gateways.Tests.Connections;
 using ClusterLog.Gateways.Tests.Contract;
 using ClusterLog.Gateways.Tests.Quotas;
+using ClusterLog.Protocol;
 using ClusterLog.Redis.Wire;
 
 namespace ClusterLog.Gateways.Tests.Redis;
@@ -54,6 +56,20 @@ public sealed class RedisConnectionTests(SecureCluster secure) : IAsyncLifetime
         Assert.Equal(["+OK", "+OK"], await first.PipeAsync($"AUTH {_user.Name} password", "QUIT"));
         Assert.Equal("closed", await first.ReadAsync());
         using var third = await RespClient.ConnectAsync(_user);
+    }
+
+    [Fact]
+    public async Task Connection_InTheRegistry_HasItsNameAndUsesAndCanBeClosed()
+    {
+        using var redis = await RespClient.ConnectAsync(_user);
+        await redis.PipeAsync("CLIENT SETNAME shop", "CLIENT SETINFO LIB-NAME lib", $"XADD {_user.Name} * a 1");
+        await redis.SendAsync(RespClient.Encode("XREAD", "BLOCK", "0", "STREAMS", _user.Name, "$"));
+
+        var listed = Assert.Single(await secure.Admin.UntilConnectionsAsync(
+            new() { User = _user.Name }, static all => all is [{ Uses.Count: 2 }, ..]));
+        Assert.Equal((ConnectionProtocol.Redis, "shop", "lib"), (listed.Protocol, listed.ClientName, listed.Software));
+        await secure.Admin.Connections.CloseAsync(listed.Id, cancellationToken: _user.Token);
+        Assert.Equal("closed", await redis.ReadAsync());
     }
 
     [Fact]
