@@ -55,12 +55,19 @@ def generate(seed: int, length: int) -> list[list[Command]]:
     pipelines: list[list[Command]] = []
     for _ in range(length):
         commands = [command(rng, keys) for _ in range(rng.choice([1, 1, 1, 2, 5]))]
+        commands = [one for words in commands for one in (*consumers_of(words, keys), words)]
         if rng.random() < 0.05:
             adds: list[Command] = [["XADD", keys[0], "*", "n", str(number)] for number in range(rng.randrange(3))]
             settle = [command(rng, keys, template) for template in ("XACK key group ids", "XLEN key")]
             commands = [["MULTI"], *adds, *settle, [rng.choice(["EXEC", "EXEC", "DISCARD"])]]
         pipelines.append(commands)
     return pipelines
+
+
+def consumers_of(words: Command, keys: list[str]) -> list[Command]:
+    """Redis 7.0 does not create the consumer of a read that finds nothing. Later versions do, as ClusterLog does."""
+    reads = words[:2] == ["XREADGROUP", "GROUP"]
+    return [["XGROUP", "CREATECONSUMER", key, *words[2:4]] for key in keys if reads and key in words]
 
 
 def command(rng: random.Random, keys: list[str], template: str | None = None) -> Command:

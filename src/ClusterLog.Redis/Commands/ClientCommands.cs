@@ -1,4 +1,6 @@
 using System.Globalization;
+using ClusterLog.Client;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Redis.Sessions;
 using ClusterLog.Redis.Wire;
@@ -22,8 +24,7 @@ internal static class ClientCommands
         Command.Immediate("client|no-evict", 3, None, static (session, _) => session.Reply.Ok()),
         Command.Immediate("client|no-touch", 3, None, static (session, _) => session.Reply.Ok()),
         Command.Immediate("client|getredir", 2, None, static (session, _) => session.Reply.Integer(-1)),
-        Command.Immediate("client|kill", -3, None, static (_, _) =>
-            throw new RedisException("ERR CLIENT KILL is not supported. Use 'clusterlog connection close'.")),
+        new("client|kill", -3, NotInTransaction, KillAsync),
     ];
 
     /// <summary>Reads a word that must fit into a line of CLIENT LIST.</summary>
@@ -50,6 +51,29 @@ internal static class ClientCommands
             : arguments.Is(2, "LIB-VER") ? (name, ReadName(arguments, 3, "lib-ver"))
             : throw new RedisException($"ERR Unrecognized option '{arguments.Quote(2)}'");
         session.Reply.Ok();
+    }
+
+    /// <summary>Closes a connection to this broker through the cluster's API, which audits that.</summary>
+    private static async ValueTask KillAsync(RedisSession session, Arguments arguments)
+    {
+        var (gateway, connections) = (session.Gateway, session.Lease.Client.Admin.Connections);
+        var caller = session.Lease.Caller;
+        gateway.Broker.Authorize(
+            caller, "CloseConnection", AclResourceType.Cluster, SecurityNames.Any, AclOperation.Alter);
+        var address = arguments.Count switch
+        {
+            3 => arguments.Quote(2),
+            4 when arguments.Is(2, "ADDR") => arguments.Quote(3),
+            4 when arguments.Is(2, "ID") => gateway.Sessions.GetValueOrDefault(arguments.Integer(3))?.Address,
+            _ => throw new RedisException("ERR CLIENT KILL takes one ID or ADDR"),
+        };
+        ConnectionFilter filter = new() { Protocol = ConnectionProtocol.Redis, Broker = new(gateway.Shared.BrokerId) };
+        var found = (await connections.ListAsync(filter, session.Closing)).Connections
+            .FirstOrDefault(one => one.Address == address && address != session.Address);
+        await (found is null ? Task.CompletedTask : connections.CloseAsync(found.Id, "CLIENT KILL", session.Closing));
+        _ = arguments.Count == 4 ? session.Reply.Integer(found is null ? 0 : 1)
+            : found is null ? throw new RedisException("ERR No such client")
+            : session.Reply.Ok();
     }
 
     /// <summary>Lists only the caller's own connections to this broker.</summary>
@@ -87,7 +111,7 @@ internal static class ClientCommands
             : Uri.EscapeDataString(session.Login.Lease?.User ?? "");
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"id={session.Id} addr={session.Ends.Peer} laddr={session.Ends.Local} fd=0 name={session.Name} "
+            $"id={session.Id} addr={session.Address} laddr={session.Ends.Local} fd=0 name={session.Name} "
             + $"age={(long)time.GetElapsedTime(session.ConnectedAt).TotalSeconds} "
             + $"idle={(long)time.GetElapsedTime(session.ActiveAt).TotalSeconds} "
             + $"flags={(session.Subscriptions == default ? 'N' : 'P')} db=0 sub={channels} psub={patterns} "

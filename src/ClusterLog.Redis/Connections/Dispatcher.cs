@@ -102,7 +102,25 @@ internal sealed class Dispatcher(RedisSession session)
             await FlushAsync();
         }
 
+        if (session.Gateway.Budget.IsFull && command.Has(CommandTraits.Reads | CommandTraits.Blocks))
+        {
+            await WaitForMemoryAsync();
+        }
+
         await command.Handler(session, arguments);
+    }
+
+    /// <summary>A reply can be large, and its size is not known before the read.</summary>
+    private async Task WaitForMemoryAsync()
+    {
+        var gateway = session.Gateway;
+        await FlushAsync();
+        for (var waited = TimeSpan.Zero; gateway.Budget.IsFull; waited += MemoryBudget.CheckInterval)
+        {
+            await (waited < gateway.Options.MemoryTimeout
+                ? Task.Delay(MemoryBudget.CheckInterval, gateway.Time, session.Closing)
+                : throw new RedisException("OOM The broker is sending too many large replies. Try again."));
+        }
     }
 
     private void Count(string name)

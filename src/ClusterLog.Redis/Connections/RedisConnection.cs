@@ -10,7 +10,6 @@ internal sealed class RedisConnection(IDuplexPipe transport, RedisSession sessio
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan MemoryCheckInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly RedisGateway _gateway = session.Gateway;
     private readonly Dispatcher _dispatcher = new(session);
@@ -124,8 +123,8 @@ internal sealed class RedisConnection(IDuplexPipe transport, RedisSession sessio
     private async ValueTask WaitForMemoryAsync(CommandParser parser)
     {
         await _dispatcher.FlushAsync();
-        await Task.Delay(MemoryCheckInterval, _gateway.Time, session.Closing);
-        if ((_memoryWait += MemoryCheckInterval) >= Options.MemoryTimeout)
+        await Task.Delay(MemoryBudget.CheckInterval, _gateway.Time, session.Closing);
+        if ((_memoryWait += MemoryBudget.CheckInterval) >= Options.MemoryTimeout)
         {
             parser.Skip();
         }

@@ -47,6 +47,11 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
 
     public (IPEndPoint Peer, IPEndPoint Local) Ends { get; }
 
+    /// <summary>The client's address, as the broker's registry shows it.</summary>
+    public string Address => Ends.Peer.Address.IsIPv4MappedToIPv6
+        ? $"{Ends.Peer.Address.MapToIPv4()}:{Ends.Peer.Port}"
+        : $"{Ends.Peer}";
+
     public RecentUses? Uses { get; }
 
     public Login Login { get; }

@@ -6,12 +6,17 @@ internal sealed class MemoryBudget(long bytesMax)
     /// <summary>What a connection may always use for a command, and again for its replies.</summary>
     public const int AllowanceBytes = 64 << 10;
 
+    /// <summary>How often a connection that waits for memory looks again.</summary>
+    public static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(50);
+
     private long _used;
 
     public long Used => Volatile.Read(ref _used);
 
     /// <summary>Connections then buffer few replies, and stalled ones are closed.</summary>
     public bool IsShort => Used > bytesMax / 2;
+
+    public bool IsFull => Used >= bytesMax;
 
     public void Add(long bytes) => Interlocked.Add(ref _used, bytes);
 

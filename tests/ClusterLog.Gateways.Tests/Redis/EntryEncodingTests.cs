@@ -7,7 +7,8 @@ namespace ClusterLog.Gateways.Tests.Redis;
 
 public sealed class EntryEncodingTests
 {
-    private static readonly string[] Pieces = ["key", "value", "", "\"", "\\", "\n", "\u0001", "\u00c3\u00a9", "\u00ff"];
+    private static readonly string[] Pieces =
+        ["key", "value", "", "\"", "\\", "\n", "\u0001", "\u00c3\u00a9", "\u00ff"];
 
     [Fact]
     public async Task Entry_EncodedAndDecoded_KeepsItsFields_AndAMutatedOneIsStillAnEntry()

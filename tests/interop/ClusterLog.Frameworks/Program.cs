@@ -1,11 +1,12 @@
 using ClusterLog.Frameworks;
 
 // Runs applications of RabbitMQ and Kafka frameworks with their default settings. Only the addresses are given.
-if (args is not [var address, var kafka, var registry, var native]
+if (args is not [var address, var kafka, var registry, var native, var redis]
     || !Uri.TryCreate(address, UriKind.Absolute, out var broker))
 {
     Console.Error.WriteLine(
-        "Usage: ClusterLog.Frameworks amqp://HOST:PORT KAFKA_HOST:PORT SCHEMA_REGISTRY_URL NATIVE_HOST:PORT");
+        "Usage: ClusterLog.Frameworks amqp://HOST:PORT KAFKA_HOST:PORT SCHEMA_REGISTRY_URL NATIVE_HOST:PORT"
+        + " REDIS_HOST:PORT");
     return 2;
 }
 
@@ -13,6 +14,7 @@ if (args is not [var address, var kafka, var registry, var native]
 // process busy for that long, so these run first, one at a time.
 (string Name, Func<Uri, Task> Run)[] sequential =
 [
+    ("StackExchange.Redis: streams, groups, transactions and Pub/Sub", _ => StackExchangeApplication.RunAsync(redis)),
     ("EasyNetQ: publish, topics, RPC, scheduling and the error queue", EasyNetQApplication.RunAsync),
 ];
 (string Name, Func<Uri, Task> Run)[] concurrent =

@@ -47,7 +47,8 @@ public static class StackExchangeApplication
     private static async Task NotifyAsync(ISubscriber subscriber, string channel)
     {
         var events = Channel.CreateUnbounded<string>();
-        await subscriber.SubscribeAsync(RedisChannel.Pattern($"{channel}.*"), (_, text) => events.Writer.TryWrite(text!));
+        var pattern = RedisChannel.Pattern($"{channel}.*");
+        await subscriber.SubscribeAsync(pattern, (_, text) => events.Writer.TryWrite(text!));
         await subscriber.PublishAsync(RedisChannel.Literal($"{channel}.eu"), "opened");
         await events.NextAsync("opened");
     }
