@@ -88,6 +88,7 @@ internal static class QueueCollector
         var protocol = entries.Any(static entry => entry.Key.Kind == AmqpKind) ? QueueProtocol.Amqp
             : entries.Any(static entry => entry.Key.Kind == QueueNameEntry.SqsKind) ? QueueProtocol.Sqs
             : entries.Any(static entry => entry.Key.Kind == PubSubKind) ? QueueProtocol.PubSub
+            : queue.Name != queue.Topic && queue.Topic == QueueNames.Of(name.VirtualHost) ? QueueProtocol.Redis
             : QueueProtocol.Native;
         var depth = new QueueDepth(
             queue.Partitions.Sum(static one => one.Ready),

@@ -68,7 +68,8 @@ public sealed class RedisStreamTests(SecureCluster secure) : IAsyncLifetime
         Assert.StartsWith("[[name a:b consumers :2 pending :0", await other.RunAsync($"XINFO GROUPS {Key}"));
         var names = await secure.Admin.Queues.ListNamesAsync(_user.Token);
         Assert.Equal(new(Key), names[Topic]);
-        Assert.Equal(new("a:b", Key), names[QueueName.Resolve("a:b", Key)]);
+        var listed = await secure.Admin.Queues.DescribeAsync(QueueName.Resolve("a:b", Key), _user.Token);
+        Assert.Equal(("a:b", Key, QueueProtocol.Redis), (listed.Name, listed.VirtualHost, listed.Protocol));
     }
 
     [Fact]

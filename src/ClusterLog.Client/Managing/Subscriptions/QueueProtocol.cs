@@ -14,4 +14,7 @@ public enum QueueProtocol
 
     /// <summary>The Google Pub/Sub API.</summary>
     PubSub,
+
+    /// <summary>Redis, as a consumer group. Its virtual host is the key of its stream.</summary>
+    Redis,
 }
