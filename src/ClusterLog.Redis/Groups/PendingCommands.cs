@@ -19,7 +19,7 @@ internal static class PendingCommands
     public static ValueTask AckAsync(RedisSession session, Arguments arguments)
     {
         var (key, name) = (StreamKey.Read(session, arguments, 1, AclOperation.Read), StreamNames.Read(arguments, 2));
-        var ids = StreamIds.ParseAll(arguments, 3);
+        var words = arguments.Copy();
         return WriteBatch.Of(session).AddAsync(RunAsync, hides: false);
 
         async Task<long> RunAsync()
@@ -29,7 +29,7 @@ internal static class PendingCommands
                 return 0;
             }
 
-            var offsets = await group.Stream.OffsetsOfAsync(ids);
+            var offsets = await group.Stream.OffsetsOfAsync(StreamIds.ParseAll(words, 3));
             return await group.Pending.AckAsync(group.Subscription, group.Partition, offsets, session.Closing);
         }
     }

@@ -1,6 +1,5 @@
 using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.Redis.Sessions;

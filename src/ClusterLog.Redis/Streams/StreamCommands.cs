@@ -29,11 +29,12 @@ internal static class StreamCommands
     private static ValueTask DeleteAsync(RedisSession session, Arguments arguments)
     {
         var key = StreamKey.Read(session, arguments, 1, AclOperation.Delete);
-        var ids = StreamIds.ParseAll(arguments, 2);
+        var words = arguments.Copy();
         return WriteBatch.Of(session).AddAsync(HideAsync, hides: true);
 
-        async Task<long> HideAsync() =>
-            await session.FindAsync(key) is { } stream ? await stream.Log.HideAsync(ids, session.Closing) : 0;
+        async Task<long> HideAsync() => await session.FindAsync(key) is { } stream
+            ? await stream.Log.HideAsync(StreamIds.ParseAll(words, 2), session.Closing)
+            : 0;
     }
 
     private static async ValueTask TrimAsync(RedisSession session, Arguments arguments)

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
 using StackExchange.Redis;
@@ -5,7 +6,7 @@ using StackExchange.Redis;
 namespace ClusterLog.Gateways.Tests.Contract;
 
 /// <summary>A queue is a stream with a group of the same name. Redis has no release, dead letters or routes.</summary>
-internal sealed class RedisDriver(ContractUser user) : IQueueDriver
+internal sealed partial class RedisDriver(ContractUser user) : IQueueDriver
 {
     private const int Broker = 3;
 
@@ -32,21 +33,19 @@ internal sealed class RedisDriver(ContractUser user) : IQueueDriver
         using var redis = await Redis.RespClient.ConnectAsync(user, Broker);
         var reply = await redis.RunAsync(
             $"XREADGROUP GROUP {queue} {_consumer} COUNT {messagesMax} BLOCK 0 STREAMS {queue} >");
-        var held = await (await OpenAsync()).StreamReadGroupAsync(queue, queue, _consumer, StreamPosition.Beginning);
-        return
-        [
-            .. held.Where(entry => reply.Contains($"[{entry.Id} [", StringComparison.Ordinal))
-                .Select(entry => new QueueMessage(queue, entry["value"]!, entry.Id)),
-        ];
+        var entries = Entry().Matches(reply).Select(static one => (Id: one.Groups[1].Value, Body: one.Groups[2].Value));
+        return [.. entries.Select(entry => new QueueMessage(queue, entry.Body, entry.Id))];
     }
 
     public async Task<bool> TryAckAsync(QueueMessage message) =>
-        await (await OpenAsync()).StreamAcknowledgeAsync(message.Queue, message.Queue, (RedisValue)message.Handle) == 1;
+        await (await OpenAsync()).StreamAcknowledgeAsync(message.Queue, message.Queue, (string)message.Handle) == 1;
 
     public async Task<(long Ready, long? InFlight)> CountAsync(string queue)
     {
         var group = Assert.Single(await (await OpenAsync()).StreamGroupInfoAsync(queue));
-        return (group.Lag!.Value, group.PendingMessageCount);
+
+        // Its pending count leaves out the leases of other protocols.
+        return (group.Lag!.Value, null);
     }
 
     public Task ReleaseAsync(QueueMessage message) => throw new NotSupportedException();
@@ -63,6 +62,9 @@ internal sealed class RedisDriver(ContractUser user) : IQueueDriver
 
     public async ValueTask DisposeAsync() =>
         await (_connection.IsValueCreated ? (await _connection.Value).DisposeAsync() : default);
+
+    [GeneratedRegex(@"\[(\d+-\d+) \[value ([^ \]]*)")]
+    private static partial Regex Entry();
 
     private static Task<ConnectionMultiplexer> ConnectAsync(ContractUser user)
     {
