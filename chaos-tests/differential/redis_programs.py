@@ -22,7 +22,8 @@ TEMPLATES = {
     "XGROUP CREATE key group position mkstream?": 4, "XGROUP SETID key group position": 1,
     "XGROUP DESTROY key group": 0.3, "XGROUP CREATECONSUMER key group consumer": 1,
     "XGROUP DELCONSUMER key group consumer": 0.5,
-    "XREADGROUP GROUP group consumer count? block? noack? STREAMS key >": 10,
+    "XREADGROUP GROUP group consumer count? block? STREAMS key >": 10,
+    "XGROUP CREATE key once 0": 1, "XREADGROUP GROUP once consumer count? NOACK STREAMS key >": 2,
     "XREADGROUP GROUP group consumer count? STREAMS key id": 3,
     "XREADGROUP GROUP group consumer count? STREAMS key other > >": 1,
     "XACK key group ids": 4, "XPENDING key group": 3, "XPENDING key group idle? start end number consumer?": 4,
@@ -38,7 +39,7 @@ CHOICES: dict[str, list[str]] = {
     "fields": ["a 1", "value v", "key k value v", "a 1 a 2", 'q "\\\n\x01', "\xfe \xff", "\xc3\xa9 ", "value 1 key 2"],
     "count": ["COUNT 1", "COUNT 2", "COUNT 5", "COUNT 0"],
     "number": ["1", "3", "100", "0"],
-    "block": ["BLOCK 1"], "noack": ["NOACK", "", ""], "mkstream": ["MKSTREAM"], "justid": ["JUSTID"],
+    "block": ["BLOCK 1"], "mkstream": ["MKSTREAM"], "justid": ["JUSTID"],
     "idle": ["IDLE 0", "IDLE 3000000"], "minimum": ["0", "0", "3000000"],
     "claim": ["JUSTID", "FORCE", "IDLE 5000000", "RETRYCOUNT 7", "FORCE JUSTID RETRYCOUNT 2", "TIME 1000"],
     "time": ["4000000000", "4100000000"], "condition": ["NX", "XX", "GT", "LT"],
@@ -85,8 +86,7 @@ def expand(rng: random.Random, part: str, key: str, other: str) -> list[Word]:
     if part.endswith("?"):
         return expand(rng, part[:-1], key, other) if rng.random() < 0.5 else []
     if part in CHOICES:
-        choice = rng.choice(CHOICES[part])
-        return [] if part == "noack" and not choice else list(choice.split(" "))
+        return list(rng.choice(CHOICES[part]).split(" "))
 
     def entry(prefix: str = "") -> Entry:
         return Entry(key, -rng.randrange(1, 12), prefix)

@@ -47,7 +47,7 @@ public sealed class SchemaValidationTests(SecureCluster secure) : IAsyncLifetime
         {
             ClusterLogException { Code: ErrorCode.SchemaViolation } or InvalidMessageContentsException
                 or HttpRequestException { StatusCode: HttpStatusCode.BadRequest } => error.Message,
-            StackExchange.Redis.RedisServerException => error.Message,
+            StackExchange.Redis.RedisServerException or Grpc.Core.RpcException => error.Message,
             PublishReturnException { ReplyCode: Constants.PreconditionFailed } returned => returned.ReplyText,
             _ => error.GetType().Name,
         };
