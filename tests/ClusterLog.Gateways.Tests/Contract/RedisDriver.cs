@@ -34,7 +34,9 @@ internal sealed partial class RedisDriver(ContractUser user) : IQueueDriver
         var reply = await redis.RunAsync(
             $"XREADGROUP GROUP {queue} {_consumer} COUNT {messagesMax} BLOCK 0 STREAMS {queue} >");
         var entries = Entry().Matches(reply).Select(static one => (Id: one.Groups[1].Value, Body: one.Groups[2].Value));
-        return [.. entries.Select(entry => new QueueMessage(queue, entry.Body, entry.Id))];
+        return reply is ['-', .. var error]
+            ? throw new InvalidOperationException(error)
+            : [.. entries.Select(entry => new QueueMessage(queue, entry.Body, entry.Id))];
     }
 
     public async Task<bool> TryAckAsync(QueueMessage message) =>
