@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Client;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.Tests.Cluster;

@@ -176,8 +176,8 @@ internal sealed class RecordIdWorkload : IWorkload
     private (long Offset, IdMark Mark, IdBounds Bounds) Choose(Partition log, long[] hidden)
     {
         var (ids, first, end) = (log.Ids!, log.StartOffset, log.HighWatermark);
-        var shown = Array.FindAll(hidden, offset => offset >= first && !log.IsHidden(offset));
-        var length = Enumerable.Range((int)first, (int)(end - first)).Count(offset => !log.IsHidden(offset));
+        var shown = Array.FindAll(hidden, offset => offset >= first && !ids.Hidden.Contains(offset));
+        var length = Enumerable.Range((int)first, (int)(end - first)).Count(offset => !ids.Hidden.Contains(offset));
         TransactionHistory.Require(
             shown.Length == 0 && length == ids.Visible.Count(),
             Invariant.HiddenRecordsStayHidden,
