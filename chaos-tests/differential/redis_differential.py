@@ -92,7 +92,7 @@ class Client:
                 key = name if name in self.ids else key
                 items.append(("?", None) if name in UNCOMPARED else self.normalize(words, item, key))
             if words[0] == "XPENDING" and [item[0] for item in items] == ["#", "$", ":", ":"]:
-                items[2] = ("idle for long", int(items[2][1]) >= 3_000_000)
+                items[2] = ("idle for long", int(items[2][1] or 0) >= 3_000_000)
             return kind, items
         if kind == "$" and ID.fullmatch(value):
             return "#", self.numbers.get((key, value), value)

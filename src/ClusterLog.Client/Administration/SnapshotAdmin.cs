@@ -53,8 +53,7 @@ public sealed class SnapshotAdmin
 
     /// <summary>
     /// Makes the snapshot's records, and only those, new records of a subscription of the same topic. Workers lose
-    /// their
-    /// leases. A subscription with a filter of its own replays everything from the snapshot's oldest record.
+    /// their leases. A subscription with a filter of its own replays everything from the snapshot's oldest record.
     /// </summary>
     /// <exception cref="ClusterLogException">
     /// <see cref="ErrorCode.UnknownSubscription"/>; <see cref="ErrorCode.InvalidArgument"/>: the topics differ.

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
 using ClusterLog.Client.Connections;
+using ClusterLog.Client.Foundation;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Channels;
@@ -41,7 +42,7 @@ internal sealed class ChannelSubscriber : IAsyncDisposable
         access.ThrowIfDisposed();
         (_access, _silentBrokers) = (access, silentBrokers);
         access.Metadata.Changed += FollowBrokers;
-        _onStopping = access.Stopping.Register(() => End(new ObjectDisposedException(nameof(ClusterLogClient))));
+        _onStopping = access.Stopping.Register(() => End(new ObjectDisposedException(ObjectNames.Client)));
     }
 
     /// <summary>Cancelled when it is disposed or has failed, even if nobody is receiving.</summary>

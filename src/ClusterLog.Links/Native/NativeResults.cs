@@ -59,7 +59,7 @@ internal static class NativeResults
             if (!RecordBatchHeader.TryRead(batch.Span, out var header)
                 || !Continues(header, next, isFirst: next == empty.NextOffset, empty.Range))
             {
-                return Invalid(next);
+                return Invalid(empty, partition, next);
             }
 
             hasCompactedGap |= header.RecordCount < header.OffsetCount && !IsCreatedEmpty(batch.Span, header);
@@ -68,7 +68,7 @@ internal static class NativeResults
                 // The source was trimmed within this batch.
                 if (CompactedBatch.TryCutFront(batch, next) is not { } rest)
                 {
-                    return Invalid(next);
+                    return Invalid(empty, partition, next);
                 }
 
                 batch = rest;
@@ -103,13 +103,13 @@ internal static class NativeResults
             // In other topics, the missing records were acknowledged or expired.
             HasCompactedGap = hasCompactedGap && result.TombstoneHorizon >= 0,
         };
-
-        FetchedPartition Invalid(long offset) => empty with
-        {
-            Outcome = FetchOutcome.Invalid,
-            Message = $"The source sent an invalid batch for offset {offset} of {partition}.",
-        };
     }
+
+    private static FetchedPartition Invalid(FetchedPartition empty, TopicPartition partition, long offset) => empty with
+    {
+        Outcome = FetchOutcome.Invalid,
+        Message = $"The source sent an invalid batch for offset {offset} of {partition}.",
+    };
 
     // A native log has no gaps: where records are gone, an empty batch takes their offsets.
     private static bool Continues(in RecordBatchHeader header, long next, bool isFirst, SourceRange range) =>

@@ -3,7 +3,9 @@ namespace ClusterLog.Server.Configuration;
 /// <summary>The settings of the gateways and of push subscriptions.</summary>
 internal static class GatewaySettingTable
 {
-    public static IEnumerable<Setting> All() =>
+    public static IEnumerable<Setting> All() => [.. Amqp(), .. OtherListeners(), .. Shared()];
+
+    private static Setting[] Amqp() =>
     [
         Setting.Address("Amqp.Listen", "--amqp-listen", "Listen address for AMQP 0-9-1 clients. Set it on every broker.",
             o => o.Amqp.Listen, (o, v) => o.Amqp.Listen = v) with { DefaultText = "no listener" },
@@ -27,6 +29,10 @@ internal static class GatewaySettingTable
             "Closes a channel that leaves a delivery unacknowledged for this long, unless its queue or consumer sets a "
             + "timeout. 0 is no limit. RabbitMQ's consumer_timeout is 30 min.",
             o => o.Amqp.ConsumerTimeout, (o, v) => o.Amqp.ConsumerTimeout = v),
+    ];
+
+    private static Setting[] OtherListeners() =>
+    [
         Setting.Address("Aws.Listen", "--aws-listen",
             "Listen address for SQS, SNS and Kinesis clients. Set it on every broker.",
             o => o.Aws.Listen, (o, v) => o.Aws.Listen = v) with { DefaultText = "no listener" },
@@ -56,6 +62,10 @@ internal static class GatewaySettingTable
         Setting.Text("PubSub.DefaultProject", "--pubsub-project",
             "The Google Pub/Sub project whose names are stored without a prefix. Set it on every broker.",
             o => o.PubSub.DefaultProject, (o, v) => o.PubSub.DefaultProject = v),
+    ];
+
+    private static Setting[] Shared() =>
+    [
         Setting.Number("Gateways.ClientsMax", null,
             "Maximum pairs of user and address that the gateways and push serve at once.",
             o => o.Gateways.ClientsMax, (o, v) => o.Gateways.ClientsMax = v),

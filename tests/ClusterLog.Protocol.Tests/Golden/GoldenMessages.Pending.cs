@@ -24,7 +24,7 @@ internal static partial class GoldenMessages
             Response(
                 ApiKey.ReceivePending,
                 222,
-                new ReceiveResponse("t", 2, 0, [], [new(7, 8, 9, 1, 0)]),
+                new ReceiveResponse("t", 2, 0, [], [new(7, 8, 9, 1, 0)]) { IsReserved = true },
                 "ReceivePendingResponse"),
             .. Pair(new ReadPendingRequest(target, [7, 8], 9), new ReadPendingResponse([], -1, default)),
             .. Pair(new AckPendingRequest(target, 7, 5, [8, 9]), new AckPendingResponse(2)),

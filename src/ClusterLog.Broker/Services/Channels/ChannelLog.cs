@@ -6,7 +6,7 @@ namespace ClusterLog.Broker.Services.Channels;
 internal static partial class ChannelLog
 {
     [LoggerMessage(
-        5500,
+        5520,
         LogLevel.Warning,
         "Dropped a slow channel subscriber of user {User} at {Host}: {Bytes} bytes of messages were waiting for it")]
     public static partial void SlowSubscriber(ILogger logger, string user, string host, long bytes);

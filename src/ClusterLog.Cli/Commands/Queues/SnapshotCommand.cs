@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using ClusterLog.Cli.Commands.Accounts;
 using ClusterLog.Cli.Output;
+using ClusterLog.Client;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
@@ -22,21 +23,30 @@ internal static class SnapshotCommand
     {
         var (snapshot, subscription) = (NameArgument(host), SubscriptionArgument.Existing(host));
         var lifetime = Options.Duration("--lifetime", "How long the snapshot is kept. Default: 7d");
+        var ifNotExists = Existence.IfNotExists("snapshot");
         var command = new CliCommand(
             "create",
             "Keep a subscription's unfinished records, and all later ones",
             new("For 7 days", "clusterlog snapshot create before-v2 mails"),
             new("For an hour", "clusterlog snapshot create before-v2 mails --lifetime 1h"))
         {
-            snapshot, subscription, lifetime,
+            snapshot, subscription, lifetime, ifNotExists,
         };
         return AccountRun.Bind(host, command, async run =>
         {
             var (name, source) = (run.Parse.GetRequiredValue(snapshot), run.Parse.GetRequiredValue(subscription));
-            var taken = await run.Client.Admin.Snapshots
-                .CreateAsync(name, source, run.Parse.GetValue(lifetime), run.Cancel);
-            return await run.WriteAsync(
-                SnapshotJson.From(taken), $"Created snapshot {name}. It expires at {Format(taken.ExpiresAt)}.\n");
+            try
+            {
+                var taken = await run.Client.Admin.Snapshots
+                    .CreateAsync(name, source, run.Parse.GetValue(lifetime), run.Cancel);
+                return await run.WriteAsync(
+                    SnapshotJson.From(taken), $"Created snapshot {name}. It expires at {Format(taken.ExpiresAt)}.\n");
+            }
+            catch (ClusterLogException error)
+                when (error.Code == ErrorCode.SubscriptionAlreadyExists && run.Parse.GetValue(ifNotExists))
+            {
+                return await run.ReportAsync(new("none", name), $"Snapshot {name} already exists.");
+            }
         });
     }
 
