@@ -48,7 +48,8 @@ public sealed class QueueProgressTests(TwoSites sites)
         var taken = await old.ReceiveAsync(new() { RecordsMax = 2 }, Token);
         await old.AckAsync([taken[0]], Token);
         await _scene.LinkAsync();
-        await _scene.UntilUnfinishedAsync(2, end: 3);
+        await _scene.UntilUnfinishedAsync(1, end: 3);
+        Assert.Equal(1, (await _scene.Target.Admin.Queues.CountAsync(Name, Token)).InFlight);
         var refusal = await Assert.ThrowsAsync<ClusterLogException>(() => moved.AckAsync(taken, Token));
         Assert.Equal(Protocol.ErrorCode.ReadOnlyMirror, refusal.Code);
         Assert.Empty(await moved.ReceiveAsync(new() { Wait = TimeSpan.Zero }, Token));

@@ -117,7 +117,7 @@ public sealed class RecordLogTests(TwoSites sites) : IAsyncLifetime
         var setting = new Dictionary<string, string> { [TopicSetting.HiddenRetentionTime] = "1ms" };
         await Client.Admin.AlterTopicAsync(_topic, setting, Cancelled);
 
-        await UntilAsync(async () => (await Log.DescribeAsync(Cancelled)).FirstOffset > 0);
+        await UntilAsync(async () => (await Log.DescribeAsync(Cancelled)).FirstOffset >= 2);
         Assert.Equal(new(1, 2, 4, ids[3], ids[2]), await Log.DescribeAsync(Cancelled));
     }
 

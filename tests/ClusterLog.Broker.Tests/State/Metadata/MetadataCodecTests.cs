@@ -141,9 +141,10 @@ public sealed class MetadataCodecTests
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
-        writer.WriteArrayHeader(4);
+        writer.WriteArrayHeader(5);
         writer.Write(3);
         writer.Write("ab");
+        writer.Write(false);
         writer.WriteArrayHeader(1);
         writer.Write("new");
         writer.WriteNil();

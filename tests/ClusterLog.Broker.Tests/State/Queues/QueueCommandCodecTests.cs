@@ -128,8 +128,8 @@ public sealed class QueueCommandCodecTests
     public void Decode_OfFieldsAppendedLater_PassesOverThem()
     {
         var decoded = PartitionCommandCodec.Decode(
-            Convert.FromHexString("950507" + "93" + "9401070a91c0" + "9d03070a015a010000"
-                + "a0c2c2c0" + "c0" + "96040709" + "c207c0" + "90" + "c0"),
+            Convert.FromHexString("950507" + "93" + "9401070a91c0" + "9e03070a015a010000"
+                + "a0c2c2c0c2" + "c0" + "96040709" + "c207c0" + "90" + "c0"),
             out var error);
         Assert.Null(error);
         Assert.Equal(
