@@ -28,7 +28,9 @@ internal sealed class LogChangeService(ClientServices services)
             throw refusal;
         }
 
-        var found = await FindVisibleAsync(await LogView.OpenAsync(services, address), [.. ids]);
+        var view = await LogView.OpenAsync(request, address, ids.Count == 0 ? -1 : ids.Max(static id => id.Offset));
+        await RequireStableAsync(view, ids);
+        var found = await FindVisibleAsync(view, [.. ids]);
         return (int)await ChangeAsync(address, (partition, proposal) =>
         {
             if (found.Count > 0)
@@ -46,7 +48,7 @@ internal sealed class LogChangeService(ClientServices services)
     {
         var how = minId == RecordId.Min ? $"to {lengthMax} records" : "by record id";
         var address = Begin(request, key, $"trim partition {key.Partition} {how}");
-        var view = await LogView.OpenAsync(services, address);
+        var view = await LogView.OpenAsync(request, address);
         var before = Math.Min(view.End, await new IdSearch(services, address).FindOffsetAsync(minId));
         return await ChangeAsync(address, (partition, proposal) =>
         {
@@ -68,6 +70,21 @@ internal sealed class LogChangeService(ClientServices services)
         // Applications do this for every message.
         request.AuditChange($"topic:{key.Topic}", change, countsRepeats: true);
         return address.IsInternal ? throw new BrokerException(ErrorCode.InvalidTopicName, AuditLog.ReadOnly) : address;
+    }
+
+    /// <summary>Refuses records that may still become visible. Clients retry until the transaction has ended.</summary>
+    private async Task RequireStableAsync(LogView view, IReadOnlyList<RecordId> ids)
+    {
+        var unstable = ids.Where(id => id.Offset >= view.End && id.Offset < view.HighWatermark).ToList();
+        var search = new IdSearch(services, view.Address);
+        if (unstable.Count > 0 && await search.AskAsync((_, state) => unstable.Exists(id =>
+            state.BoundsAt(id.Offset) is var time && id.Time >= time.Low && id.Time <= time.High)))
+        {
+            throw new BrokerException(
+                ErrorCode.TooManyRequests,
+                $"Nothing was hidden, because a transaction is open at offset {view.End} of {view.Address}. "
+                + "Try again when it has ended.");
+        }
     }
 
     /// <summary>The ids that visible records have, in ascending order.</summary>

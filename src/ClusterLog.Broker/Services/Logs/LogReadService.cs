@@ -27,7 +27,8 @@ internal sealed class LogReadService(ClientServices services)
     {
         var address = LogView.Find(request, key, query.CountMax == 0 ? AclOperation.Describe : AclOperation.Read);
         var bytesMax = query.CountMax == 0 ? 0 : BeginRead(request, address, query.BytesMax);
-        var (view, search) = (await LogView.OpenAsync(services, address), new IdSearch(services, address));
+        var view = await LogView.OpenAsync(request, address, query.Offsets.End - 1);
+        var search = new IdSearch(services, address);
         var first = Math.Max(query.Offsets.First, await search.FindOffsetAsync(query.From));
         var end = Math.Min(query.Offsets.End, await search.FindOffsetAsync(query.To.Next()));
         first = Math.Clamp(first, view.First, view.End);
@@ -44,7 +45,7 @@ internal sealed class LogReadService(ClientServices services)
         var address = LogView.Find(request, key, AclOperation.Read);
         RequireAscending(offsets);
         var pageBytes = BeginRead(request, address, bytesMax);
-        var view = await LogView.OpenAsync(services, address);
+        var view = await LogView.OpenAsync(request, address, offsets is [.., var last] ? last : -1);
         var wanted = OffsetRanges.Of(offsets.Where(offset => offset < view.End));
         var ranges = await new IdSearch(services, address).AskAsync((_, ids) => ids.Visible.Filter(wanted));
         var read = await RecordSelection.ReadAsync(new(services, view, ranges), CountMax, pageBytes, needsOne: true);
@@ -60,7 +61,7 @@ internal sealed class LogReadService(ClientServices services)
 
         // Ids never change, so only an offset beyond the end needs a confirmed leader.
         var view = await LogView.TrackAsync(services, address);
-        view = offsets is [.., var last] && last >= view.End ? await LogView.OpenAsync(services, address) : view;
+        view = offsets is [.., var last] && last >= view.End ? await LogView.OpenAsync(request, address, last) : view;
         var bounds = await new IdSearch(services, address).AskAsync((_, ids) =>
             offsets.Select(offset => offset < view.End ? ids.BoundsAt(offset) : default).ToArray());
         var scan = new BatchScan(services, view, OffsetRanges.Of(offsets.Where((_, i) => !bounds[i].IsExact)));
@@ -80,7 +81,7 @@ internal sealed class LogReadService(ClientServices services)
         ServiceRequest request, PartitionKey key)
     {
         var address = LogView.Find(request, key, AclOperation.Describe);
-        await LogView.OpenAsync(services, address);
+        await LogView.OpenAsync(request, address);
         var search = new IdSearch(services, address);
         var (length, first, end, floor, hiddenId) = await search.AskAsync(static (_, ids) =>
             (ids.Visible.Count(), ids.Visible.First, ids.Visible.End, ids.Marks.All[0].Time, ids.LastHiddenId));
@@ -96,7 +97,7 @@ internal sealed class LogReadService(ClientServices services)
         const int PollBytes = 1024;
         var address = LogView.Find(request, key, AclOperation.Describe);
         await LogView.TrackAsync(services, address);
-        var (waiter, woken) = (new FetchWaiter(services.Time), new Wakeup());
+        var (waiter, woken) = (new FetchWaiter(services.Time), new FetchWakeup());
         var wait = TimeSpan.FromMilliseconds(maxWaitMs);
 
         // A client may wait for more partitions than its connection's window has room for.
@@ -164,11 +165,5 @@ internal sealed class LogReadService(ClientServices services)
         request.HoldRecords(bytes);
         services.Metrics.Fetched(batches.Count, records, bytes);
         services.Traffic.Of(address.Topic).Fetched(records, bytes);
-    }
-
-    private sealed class Wakeup()
-        : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), IThreadPoolWorkItem
-    {
-        public void Execute() => TrySetResult();
     }
 }

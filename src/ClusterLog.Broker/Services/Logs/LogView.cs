@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services.Backups;
+using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Transactions;
@@ -12,6 +13,9 @@ namespace ClusterLog.Broker.Services.Logs;
 /// <param name="RecordBytes">The average size of a record.</param>
 internal sealed record LogView(PartitionInfo Address, long First, long End, AbortedOffsets Aborted, long RecordBytes)
 {
+    /// <summary>Above <see cref="End"/> while a transaction is open.</summary>
+    public long HighWatermark { get; private init; }
+
     /// <summary>Authorizes a call, and finds its partition.</summary>
     public static PartitionInfo Find(ServiceRequest request, PartitionKey key, AclOperation operation)
     {
@@ -20,10 +24,24 @@ internal sealed record LogView(PartitionInfo Address, long First, long End, Abor
         return request.Services.FindPartition(key);
     }
 
-    /// <summary>A linearizable read. The first one of a partition makes it track its ids.</summary>
-    public static async Task<LogView> OpenAsync(ClientServices services, PartitionInfo address) =>
-        await services.AskLeaderAsync(address, static (Partition led) => led.Ids is null ? null : Of(led))
-        ?? await TrackAsync(services, address);
+    /// <summary>
+    /// A linearizable read, except behind a long transaction. The first one of a partition makes it track its ids.
+    /// </summary>
+    /// <param name="lastOffset">The highest offset that the caller needs.</param>
+    public static async Task<LogView> OpenAsync(
+        ServiceRequest request, PartitionInfo address, long lastOffset = long.MaxValue)
+    {
+        var services = request.Services;
+        var view = await services.AskLeaderAsync(address, static (Partition led) => led.Ids is null ? null : Of(led))
+            ?? await TrackAsync(services, address);
+        if (view.End >= view.HighWatermark || view.End > lastOffset)
+        {
+            return view;
+        }
+
+        await TransactionWait.RunAsync(request, address, lastOffset);
+        return await TrackAsync(services, address);
+    }
 
     /// <summary>Makes the partition track its ids, unless it does. The view may then be stale.</summary>
     public static Task<LogView> TrackAsync(ClientServices services, PartitionInfo address) =>
@@ -34,5 +52,8 @@ internal sealed record LogView(PartitionInfo Address, long First, long End, Abor
         partition.FirstOffset,
         LatestOffsetWork.EndOf(partition, isUncommitted: false),
         partition.Aborted,
-        Math.Max(1, partition.SizeBytes / Math.Max(1, partition.SizedOffsets)));
+        Math.Max(1, partition.SizeBytes / Math.Max(1, partition.SizedOffsets)))
+    {
+        HighWatermark = partition.HighWatermark,
+    };
 }

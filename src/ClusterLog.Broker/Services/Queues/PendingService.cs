@@ -1,5 +1,6 @@
 using System.Text;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Protocol;
@@ -31,6 +32,12 @@ internal sealed class PendingService(ClientServices services, ReceiveService rec
                     ErrorCode.InvalidArgument,
                     $"Subscription '{body.Subscription}' has order=key, which named consumers do not keep. "
                     + "Use a worker.");
+            }
+
+            // A caller that does not wait takes an empty answer to mean that it has had all acknowledged records.
+            if (body is { MaxWaitMs: 0, Partitions: [{ Partitions: [_] }] })
+            {
+                await TransactionWait.RunAsync(request, first.Partition);
             }
         }
 

@@ -17,6 +17,9 @@ internal sealed class PendingRecords : IPendingWork
     /// <summary>Whether this replica, as leader, has let one of its batches past the depth limits. Not replicated.</summary>
     public bool IsAdmitted { get; set; }
 
+    /// <summary>Until when reads wait for it, on the monotonic clock; null before the first. Not replicated.</summary>
+    public long? AwaitedUntilMs { get; set; }
+
     public List<(long First, long End)> Ranges { get; } = [];
 
     /// <summary>With the time at which each lease ends if the transaction aborts.</summary>
