@@ -35,6 +35,7 @@ internal static class KeyCommands
         new("flushall", -1, Writes, FlushAsync),
         Command.Immediate("wait", 3, None, Wait),
         .. ExpiryCommands.All,
+        .. OtherTypeReads.All,
     ];
 
     /// <summary>The keys from the second word up to an index, each null unless it is a stream now.</summary>

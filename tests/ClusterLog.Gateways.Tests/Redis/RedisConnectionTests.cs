@@ -24,13 +24,30 @@ public sealed class RedisConnectionTests(SecureCluster secure) : IAsyncLifetime
         Assert.Collection(
             await redis.PipeAsync(
                 "PING", "HELLO 4", $"ECHO {new string('a', 70_000)}", $"AUTH {_user.Name} wrong",
-                $"HELLO 3 AUTH {_user.Name} password SETNAME app", "CLIENT GETNAME", "GET a", "CLIENT", "CLIENT X",
-                "CONFIG GET data*", "SELECT 1", "RESET", "PING", "QUIT"),
+                $"HELLO 3 AUTH {_user.Name} password SETNAME app", "CLIENT GETNAME", "SET a b", "CLIENT",
+                "CLIENT X", "CONFIG GET data*", "SELECT 1", "RESET", "PING", "QUIT"),
             Starts("-NOAUTH"), Starts("-NOPROTO"), Starts("-NOAUTH"), Starts("-WRONGPASS"),
-            Starts("%[server redis version 7.0.15 proto :3"), Starts("app"), Starts("-ERR unknown command 'GET'"),
+            Starts("%[server redis version 7.0.15 proto :3"), Starts("app"), Starts("-ERR unknown command 'SET'"),
             Starts("-ERR wrong number of arguments for 'client'"), Starts("-ERR unknown subcommand 'X'"),
             Starts("%[databases 1]"), Starts("-ERR DB index"), Starts("+RESET"), Starts("-NOAUTH"), Starts("+OK"));
         Assert.Equal("closed", await redis.ReadAsync());
+    }
+
+    [Fact]
+    public async Task Reads_OfOtherTypes_AnswerAsForAMissingKeyExceptOnAStream()
+    {
+        using var redis = await RespClient.ConnectAsync(_user);
+        var key = _user.Name;
+
+        Assert.Equal(
+            [":0", "nil", "[]", "[]", "nil"],
+            await redis.PipeAsync(
+                $"ZCOUNT {key} 0 5", $"GET {key}", $"LRANGE {key} 0 -1", $"HGETALL {key}",
+                "GET __Booksleeve_TieBreak"));
+        Assert.Collection(
+            await redis.PipeAsync(
+                $"ZADD {key} 1 a", $"XGROUP CREATE {key} g $ MKSTREAM", $"ZCOUNT {key} 0 5", "HELLO 3", "HGETALL a"),
+            Starts("-ERR unknown command 'ZADD'"), Starts("+OK"), Starts("-WRONGTYPE"), Starts("%["), Starts("%[]"));
     }
 
     [Theory]
