@@ -55,8 +55,10 @@ internal static class Statuses
             StatusCode.InvalidArgument,
         ErrorCode.ReadOnlyMirror or ErrorCode.FeatureLevelTooLow or ErrorCode.InvalidReplicaCount =>
             StatusCode.FailedPrecondition,
+
+        // Waiting does not lift these limits, and publishers retry RESOURCE_EXHAUSTED for minutes.
         ErrorCode.TooManyTopics or ErrorCode.TooManySubscriptions or ErrorCode.CatalogFull
-            or ErrorCode.TenantLimitExceeded => StatusCode.ResourceExhausted,
+            or ErrorCode.TenantLimitExceeded => StatusCode.FailedPrecondition,
         var code when Backpressure.Is(code) => StatusCode.ResourceExhausted,
         ErrorCode.CatalogConflict or ErrorCode.TopicRecreated => StatusCode.Aborted,
         ErrorCode.Internal => StatusCode.Internal,

@@ -222,7 +222,7 @@ public sealed class StoredBytesProtocolTests(SecureCluster secure) : TenantTest(
             error is ClusterLogException { Code: ErrorCode.TenantLimitExceeded }
                 or HttpRequestException { StatusCode: HttpStatusCode.Conflict }
                 or AmazonServiceException { StatusCode: HttpStatusCode.Forbidden }
-                or Grpc.Core.RpcException { StatusCode: Grpc.Core.StatusCode.ResourceExhausted }
+                or Grpc.Core.RpcException { StatusCode: Grpc.Core.StatusCode.FailedPrecondition }
                 or PublishException { IsReturn: false },
             error.ToString());
 

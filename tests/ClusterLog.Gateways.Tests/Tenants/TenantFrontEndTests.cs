@@ -215,7 +215,7 @@ public sealed class TenantFrontEndTests(SecureCluster secure)
             error is ClusterLogException { Code: ErrorCode.TenantLimitExceeded, IsTransient: false }
                 or OperationInterruptedException { ShutdownReason.ReplyCode: Constants.PreconditionFailed }
                 or AmazonServiceException { ErrorCode: "OverLimit" }
-                or Grpc.Core.RpcException { StatusCode: Grpc.Core.StatusCode.ResourceExhausted }
+                or Grpc.Core.RpcException { StatusCode: Grpc.Core.StatusCode.FailedPrecondition }
                 or HttpRequestException { StatusCode: System.Net.HttpStatusCode.Conflict },
             error.ToString());
     }
