@@ -46,7 +46,20 @@ internal static class KeyCommands
             .Select(at => StreamKey.Read(session, arguments, at, operation))
             .ToList();
         await session.SyncAsync();
+        if (operation == AclOperation.Delete)
+        {
+            RefuseMirrors(session, keys);
+        }
+
         return keys.ConvertAll(key => session.Gateway.Broker.FindTopic(key.Topic)?.Partitions == 1 ? key : null);
+    }
+
+    private static void RefuseMirrors(RedisSession session, List<StreamKey> keys)
+    {
+        if (keys.Find(key => session.Gateway.Broker.IsMirror(key.Topic)) is { } mirror)
+        {
+            throw new RedisException($"READONLY Topic '{mirror.Topic}' is a mirror until it is promoted.");
+        }
     }
 
     private static async ValueTask DeleteAsync(RedisSession session, Arguments arguments)
@@ -127,6 +140,7 @@ internal static class KeyCommands
 
         var keys = await ListAsync(session);
         keys.ForEach(key => session.Authorize(AclResourceType.Topic, key.Topic, AclOperation.Delete));
+        RefuseMirrors(session, keys);
         await DeleteAllAsync(session, keys);
         session.Reply.Ok();
     }
