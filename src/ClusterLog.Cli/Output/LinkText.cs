@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using ClusterLog.Cli.Terminal;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Text;
 using static ClusterLog.Cli.Output.TopicText;
 
@@ -82,20 +83,30 @@ internal static class LinkText
             foreach (var one in mirror.Partitions)
             {
                 known += one.LagRecords ?? 0;
+                var missing = IsRecreated(mirror) ? null : one.LagRecords;
                 table.Add(
                     mirror.Topic,
                     Number(one.Partition),
                     Number(one.EndOffset),
-                    new Cell(Number(one.LagRecords), one.LagRecords == 0 ? Tone.Plain : Tone.Bad),
+                    new Cell(Number(missing), missing == 0 ? Tone.Plain : Tone.Bad),
                     one.CaughtUpAt is { } time ? Time(time) : "any time");
             }
         }
 
         var stops = mirrors.Where(static mirror => mirror.StopReason is not null).Select(static mirror =>
             PrintableText.Escape($"Topic {mirror.Topic} stopped with {mirror.StopReason}. {mirror.Message}") + "\n");
-        return $"{Write(table, palette)}\n{string.Concat(stops)}Known to be missing: "
-            + $"{HumanFormat.Count(known, "record")}. Anything that the source accepted after the times above may be "
-            + "missing too.\n";
+        var (recreated, records) = (mirrors.Count(IsRecreated), HumanFormat.Count(known, "record"));
+        var lost = recreated == 0
+            ? records
+            : $"all records of {HumanFormat.Count(recreated, "topic")} that the source created again, which were "
+                + $"not copied{(known > 0 ? $", and {records} more" : "")}";
+        var deleted = mirrors.Any(static mirror => mirror.StopReason == nameof(MirrorStopReason.SourceDeleted))
+            ? " If the source created a deleted topic again, the new topic's records were not copied."
+            : "";
+        return $"{Write(table, palette)}\n{string.Concat(stops)}Known to be missing: {lost}. Anything that the source "
+            + $"accepted after the times above may be missing too.{deleted}\n";
+
+        static bool IsRecreated(MirrorJson mirror) => mirror.StopReason == nameof(MirrorStopReason.SourceRecreated);
     }
 
     public static string OffsetsTime(LinkJson link) =>

@@ -28,6 +28,15 @@ public sealed class LinkOutputTests
         Assert.Contains("Known to be missing: 3 records.", text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(MirrorStopReason.SourceRecreated, @"(?s) 5 +\? .*missing: all records of 1 topic .* not copied\. ")]
+    [InlineData(MirrorStopReason.SourceDeleted, "the new topic's records were not copied")]
+    public void Loss_SourceTopicGone_SaysThatANewOneWasNotCopied(MirrorStopReason reason, string expected)
+    {
+        var mirror = new MirrorDescription("a", MirrorState.Promoted, [new(0, 5, 5, 1000, 0)]) { StopReason = reason };
+        Assert.Matches(expected, LinkText.Loss([MirrorJson.From(mirror)], Palette.Plain));
+    }
+
     [Fact]
     public void Topics_StoppedAndThenFailedOver_AdviseNothing()
     {
