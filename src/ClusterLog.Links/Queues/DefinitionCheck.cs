@@ -38,12 +38,13 @@ internal static class DefinitionCheck
         var authors =
             from entry in source.Entries
             where entry.Key.Kind is DeadLetterRoute.Kind or PolicyEntries.Kind or PolicyEntries.OperatorKind
+                or StreamEntries.ExpiryKind
             where isEnforced && entry.Writer != SecurityNames.Anonymous
             where !local.Security.Users.ContainsKey(entry.Writer)
             select Warn(
                 "user",
                 entry.Writer,
-                "Dead-letter exchanges and policies act as the user who declared them. "
+                "Dead-letter exchanges, policies and Redis expiry times act as the user who declared them. "
                 + (entry.Writer.Length > 0
                     ? "Create this user here before the promotion."
                     : "That user was deleted at the source, or the link's user lacks Describe on the cluster there."));
@@ -76,15 +77,17 @@ internal static class DefinitionCheck
             where own is not null && DefinitionHash.OfValue(own) != DefinitionHash.OfValue(wanted)
             let name = DefinitionHash.OfName(own.Key)
             where !Owns(name, DefinitionHash.OfValue(own))
-            where !QueueSelection.IsOfQueue(own.Key.Kind) || existing?.Definitions.ContainsKey(name) == true
-            select Warn(KindOf(own.Key), own.Key.Resource, $"The catalog entry {own.Key} {Message}");
+            let isTakenOver = QueueSelection.IsOfQueue(own) || StreamEntries.TopicOf(wanted) is not null
+            where !isTakenOver || existing?.Definitions.ContainsKey(name) == true
+            select Warn(KindOf(own), own.Key.Resource, $"The catalog entry {own.Key} {Message}");
         return subscriptions.Concat(entries);
 
         bool Owns(long name, long value) => existing?.Definitions.GetValueOrDefault(name) == value;
     }
 
     /// <summary>The kind of a finding about a catalog entry.</summary>
-    public static string KindOf(CatalogKey key) => QueueSelection.IsOfQueue(key.Kind) ? "queue" : "route";
+    public static string KindOf(CatalogEntry entry) =>
+        StreamEntries.TopicOf(entry) is not null ? "topic" : QueueSelection.IsOfQueue(entry) ? "queue" : "route";
 
     private static LinkFinding Warn(string kind, string name, string message) =>
         new(FindingSeverity.Warning, kind, name, message);

@@ -33,7 +33,7 @@ internal sealed class DefinitionPlan
         _sourceEntries = source.Entries.ToLookup(static entry => entry.Key);
         DeleteMissing();
         var ofQueues = source.Entries.ToLookup(
-            static entry => QueueSelection.IsOfQueue(entry.Key.Kind) ? entry.Key.Resource : null);
+            static entry => QueueSelection.IsOfQueue(entry) ? entry.Key.Resource : null);
         foreach (var subscription in source.Subscriptions)
         {
             Put(subscription);
@@ -58,7 +58,11 @@ internal sealed class DefinitionPlan
         var entries = _snapshot.Catalog.Entries.ToLookup(static one => DefinitionHash.OfName(one.Key));
         var wanted = _source.Subscriptions.Select(static one => DefinitionHash.OfName(one.Name))
             .Concat(_source.Entries.Select(static one => DefinitionHash.OfName(one.Key)));
-        List<long> missing = _source.IsPartial ? [] : [.. Owned.Keys.Except(wanted)];
+
+        // Even a partial answer has all entries of its topics. An expiry time that stayed would delete a stream.
+        var missing = Owned.Keys.Except(wanted)
+            .Where(key => !_source.IsPartial || entries[key].Any(static one => StreamEntries.TopicOf(one) is not null))
+            .ToList();
         var forgotten = Owned.Keys.Where(key => !subscriptions.Contains(key) && !entries.Contains(key)).ToList();
         foreach (var keys in forgotten.Chunk(BytesPerCommand / sizeof(long)))
         {
@@ -67,7 +71,7 @@ internal sealed class DefinitionPlan
 
         foreach (var entry in missing.SelectMany(key => entries[key]).Where(_scope.MayDelete))
         {
-            Try(_empty with { DeletedEntries = [entry.Key] }, DefinitionCheck.KindOf(entry.Key), entry.Key.Resource);
+            Try(_empty with { DeletedEntries = [entry.Key] }, DefinitionCheck.KindOf(entry), entry.Key.Resource);
         }
 
         foreach (var subscription in missing.SelectMany(key => subscriptions[key]).Where(_scope.MayDelete))
@@ -135,7 +139,7 @@ internal sealed class DefinitionPlan
         }
         else if (local is null || DefinitionHash.OfValue(local) != value || owned != value || !HasRights(local, wanted))
         {
-            Try(_empty with { Entries = [wanted] }, DefinitionCheck.KindOf(key), key.Resource);
+            Try(_empty with { Entries = [wanted] }, DefinitionCheck.KindOf(source), key.Resource);
         }
     }
 
@@ -179,7 +183,7 @@ internal sealed class DefinitionPlan
 
     private void Add(CopyDefinitionsCommand change)
     {
-        var continuesQueue = change.Entries is [var own] && QueueSelection.IsOfQueue(own.Key.Kind);
+        var continuesQueue = change.Entries is [var own] && QueueSelection.IsOfQueue(own);
         var createsQueue = change.Subscriptions is [var put]
             && _snapshot.Subscriptions[put.Name].Id == _snapshot.Version;
         if (Commands.Count == 0 || createsQueue || _room.Bytes <= 0 || (_room.Changes <= 0 && !continuesQueue))

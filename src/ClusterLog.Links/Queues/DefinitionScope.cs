@@ -7,7 +7,7 @@ namespace ClusterLog.Links.Queues;
 
 /// <summary>
 /// Decides which definitions follow the source. Nothing changes that leads to a promoted topic. A mirror whose source
-/// topic is gone keeps its subscriptions, and only the routes to it follow.
+/// topic is gone keeps its entries and subscriptions, and only the routes to it follow.
 /// </summary>
 internal sealed class DefinitionScope
 {
@@ -34,22 +34,26 @@ internal sealed class DefinitionScope
     }
 
     public bool MayPut(CopiedSubscription wanted) => !_frozenSubscriptions.Contains(wanted.Name)
-        && (TopicName.IsPattern(wanted.Topic) || (_live.Contains(wanted.Topic) && IsMirror(wanted.Topic)));
+        && (TopicName.IsPattern(wanted.Topic) || Follows(wanted.Topic));
 
     public bool MayDelete(SubscriptionInfo local) =>
         !_frozenSubscriptions.Contains(local.Name) && !_keptSubscriptions.Contains(local.Name);
 
     /// <param name="snapshot">With the subscriptions that have been copied.</param>
     public bool MayPut(CatalogEntry wanted, MetadataSnapshot snapshot) => !_frozenEntries.Contains(wanted.Key)
-        && (QueueSelection.IsOfQueue(wanted.Key.Kind)
-            ? TopicOf(wanted.Key.Resource, snapshot) is { } own && _live.Contains(own) && IsMirror(own)
+        && (StreamEntries.TopicOf(wanted) is not { } topic || Follows(topic))
+        && (QueueSelection.IsOfQueue(wanted)
+            ? TopicOf(wanted.Key.Resource, snapshot) is { } own && Follows(own)
             : QueueSelection.QueueBehind(wanted) is not { } queue || IsMirror(TopicOf(queue, snapshot)));
 
     public bool MayDelete(CatalogEntry local) => !_frozenEntries.Contains(local.Key)
-        && !(QueueSelection.IsOfQueue(local.Key.Kind) && _keptSubscriptions.Contains(local.Key.Resource));
+        && (StreamEntries.TopicOf(local) is not { } topic || Follows(topic))
+        && !(QueueSelection.IsOfQueue(local) && _keptSubscriptions.Contains(local.Key.Resource));
 
     public bool IsMirror(string? topic) =>
         topic is not null && _local.Topics.GetValueOrDefault(topic)?.Config.MirrorLink == _link.Name;
+
+    private bool Follows(string topic) => _live.Contains(topic) && IsMirror(topic);
 
     private static string? TopicOf(string queue, MetadataSnapshot snapshot) =>
         snapshot.Subscriptions.GetValueOrDefault(queue)?.Topic;

@@ -1,7 +1,11 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Security;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
 using static ClusterLog.Links.Tests.Queues.QueueScene;
 
@@ -97,6 +101,31 @@ public sealed class QueueDefinitionTests(TwoSites sites)
         await UntilAsync(() => !Has(copied[4]));
         Assert.All(copied.Where(route => route != copied[4]), route => Assert.True(Has(route), $"{route}"));
         await _scene.FailOverAsync();
+    }
+
+    [Fact]
+    public async Task TopicEntries_FollowTheSourceUntilTheirPromotion_FromFeatureLevel30()
+    {
+        var (first, second) = (Consumer(Name), Consumer($"{Name}-other"));
+        await Task.WhenAll(_scene.CreateQueueAsync(""), _scene.CreateQueueAsync("-other"));
+        await Source.Catalog.ChangeAsync([CatalogChange.Put(first), CatalogChange.Put(second)], Token);
+        await _scene.LinkAsync();
+        await UntilAsync(() => IsCopied(first) && IsCopied(second));
+
+        var older = _scene.Copy with { FeatureLevel = FeatureLevel.Streams - 1 };
+        var command = new CopyDefinitionsCommand(Name, older.Links[Name].Id, 0) { Entries = [first] };
+        Assert.Equal(ErrorCode.FeatureLevelTooLow, CopiedDefinitionRules.Apply(older, command).Result.Error);
+
+        await _scene.PromoteAsync(Name);
+        await Source.Catalog.ChangeAsync([CatalogChange.Delete(first.Key), CatalogChange.Delete(second.Key)], Token);
+        await UntilAsync(() => !IsCopied(second));
+        Assert.True(IsCopied(first));
+        await _scene.FailOverAsync();
+
+        bool IsCopied(CatalogEntry entry) => _scene.Copy.Catalog.Find(entry.Key) is not null;
+
+        static CatalogEntry Consumer(string topic) =>
+            new(new(KinesisDefinition.ConsumerKind, AclResourceType.Topic, topic, "a"), default) { OwnerTopic = topic };
     }
 
     [Fact]

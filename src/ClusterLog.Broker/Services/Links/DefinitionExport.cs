@@ -45,7 +45,10 @@ internal sealed class DefinitionExport(ServiceRequest request, MetadataSnapshot 
     private CatalogEntry? Show(CatalogEntry entry)
     {
         var listed = CatalogFilter.Apply(_names, request.Caller.Principal.Name, entry);
-        if (!_access.CanSee(entry.Key.Type, entry.Key.Resource)
+
+        // The given name of a topic has the key of a subscription.
+        var type = StreamEntries.TopicOf(entry) is null ? entry.Key.Type : AclResourceType.Topic;
+        if (!_access.CanSee(type, entry.Key.Resource)
             || DefinitionHash.OfValue(listed) != DefinitionHash.OfValue(entry))
         {
             return null;
@@ -86,8 +89,9 @@ internal sealed class DefinitionExport(ServiceRequest request, MetadataSnapshot 
             yield return Warn(
                 "queue",
                 entry.Key.Resource,
-                "Its push target and signing secret are not copied. After the promotion, run 'clusterlog push set', or "
-                + "subscribe the URL to its SNS topic again. Undelivered records wait until then.");
+                "Its push target and signing secret are not copied. After the promotion, run 'clusterlog push set', "
+                + "call Pub/Sub's ModifyPushConfig, or subscribe the URL to its SNS topic again. Undelivered records "
+                + "wait until then.");
         }
 
         var jobs = catalog.List(StoredRedrive.Kind).Select(static one => one.Key.Resource).Distinct();
@@ -96,7 +100,8 @@ internal sealed class DefinitionExport(ServiceRequest request, MetadataSnapshot 
             yield return new(FindingSeverity.Info, "queue", queue, "Its redrive jobs are not copied.");
         }
 
-        var sources = entries.Where(static one => one.Key.Type == AclResourceType.Topic)
+        var sources = entries
+            .Where(static one => one.Key.Type == AclResourceType.Topic && StreamEntries.TopicOf(one) is null)
             .Select(static one => one.Key.Resource)
             .ToHashSet();
         var elsewhere =

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Links;
@@ -8,7 +9,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// <summary>
 /// Applies a <see cref="CopyDefinitionsCommand"/>. Invariant: a link replaces or deletes a definition only while that
 /// has the value that the link gave it. It takes over a queue that was declared alike on both sites, with its entries
-/// and the equal routes to it. Pure.
+/// and the equal routes to it, and the entries of a topic that became its mirror. Pure.
 /// </summary>
 internal sealed class CopiedDefinitionRules
 {
@@ -162,6 +163,11 @@ internal sealed class CopiedDefinitionRules
             return Applied.Refuse(_snapshot, ErrorCode.InvalidArgument, "Links do not copy entries of this kind.");
         }
 
+        if (StreamEntries.Includes(wanted) && _snapshot.FeatureLevel < FeatureLevel.Streams)
+        {
+            return Applied.Refuse(_snapshot, ErrorCode.FeatureLevelTooLow, "It needs feature level 30 here.");
+        }
+
         var (key, value) = (DefinitionHash.OfName(wanted.Key), DefinitionHash.OfValue(wanted));
         if (_snapshot.Catalog.Find(wanted.Key) is { } local && !Owns(local) && !TakesOver(local, wanted))
         {
@@ -188,10 +194,16 @@ internal sealed class CopiedDefinitionRules
         return CatalogRules.Change(_snapshot, isPolicy ? [change, CatalogChange.Put(version)] : [change]);
     }
 
-    // The entries of a queue differ between sites, for example by an SQS queue's creation time.
+    // The entries of a queue or topic differ between sites, for example by an SQS queue's creation time.
     private bool TakesOver(CatalogEntry local, CatalogEntry wanted)
     {
-        var queue = QueueSelection.IsOfQueue(local.Key.Kind) ? local.Key.Resource
+        if (StreamEntries.TopicOf(wanted) is { } topic)
+        {
+            return !_owned.ContainsKey(DefinitionHash.OfName(local.Key))
+                && _snapshot.Topics.GetValueOrDefault(topic)?.Config.MirrorLink == _link;
+        }
+
+        var queue = QueueSelection.IsOfQueue(local) ? local.Key.Resource
             : DefinitionHash.OfValue(local) == DefinitionHash.OfValue(wanted) ? QueueSelection.QueueBehind(local)
             : null;
         return queue is not null

@@ -6,13 +6,18 @@ using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.State.Metadata;
 
-/// <summary>The durable subscriptions of some topics, their catalog entries and the routes to them. Pure.</summary>
+/// <summary>
+/// The durable subscriptions of some topics, the catalog entries of both, and the routes to them. Pure.
+/// </summary>
 internal sealed class QueueSelection
 {
     private static readonly string AmqpKind = AmqpValues.QueueKeyOf("").Kind;
 
     private static readonly string[] QueueKinds =
-        [QueueRules.OwnershipKind, AmqpKind, QueueNameEntry.SqsKind, QueueNameEntry.Kind, DeadLetterRoute.Kind];
+    [
+        QueueRules.OwnershipKind, AmqpKind, QueueNameEntry.SqsKind, QueueNameEntry.Kind, DeadLetterRoute.Kind,
+        StreamEntries.SubscriptionKind, StreamEntries.SnapshotKind,
+    ];
 
     private static readonly string[] PolicyKinds =
         [PolicyEntries.Kind, PolicyEntries.OperatorKind, PolicyEntries.HostKind];
@@ -20,11 +25,14 @@ internal sealed class QueueSelection
     private readonly CatalogSnapshot _catalog;
     private readonly HashSet<string> _queues;
 
-    /// <param name="allRoutes">Also select the durable exchanges, SNS topics and policies that lead elsewhere.</param>
+    /// <param name="allRoutes">
+    /// Also select the durable exchanges, SNS topics and policies that lead elsewhere, and detached subscriptions.
+    /// </param>
     public QueueSelection(MetadataSnapshot snapshot, IEnumerable<string> topics, bool allRoutes)
     {
         _catalog = snapshot.Catalog;
-        var named = topics.SelectMany(topic => snapshot.Topics.GetValueOrDefault(topic)?.Subscriptions ?? []);
+        var names = topics.ToHashSet();
+        var named = names.SelectMany(topic => snapshot.Topics.GetValueOrDefault(topic)?.Subscriptions ?? []);
         var patterns = snapshot.Subscriptions.Values.Where(one => allRoutes && one.Patterns is not null);
         var all = named.Concat(patterns)
             .DistinctBy(static one => one.Name)
@@ -33,7 +41,13 @@ internal sealed class QueueSelection
         (Subscriptions, Temporary) = ([.. all[false]], [.. all[true]]);
         _queues = [.. Subscriptions.Select(static one => one.Name)];
         List<CatalogEntry> entries = [.. OfQueues(), .. OfAmqp(allRoutes), .. OfSns(allRoutes)];
-        Entries = [.. entries, .. PoliciesOf(entries, allRoutes)];
+        var detached = _catalog.List(StreamEntries.DetachedKind).Where(_ => allRoutes);
+        Entries =
+        [
+            .. StreamEntries.OfTopics(_catalog, names),
+            .. entries.Concat(detached).Select(StreamEntries.WithoutPush),
+            .. PoliciesOf(entries, allRoutes),
+        ];
     }
 
     public IReadOnlyList<SubscriptionInfo> Subscriptions { get; }
@@ -44,13 +58,16 @@ internal sealed class QueueSelection
     /// <summary>An exchange or SNS topic comes before the routes from it.</summary>
     public IReadOnlyList<CatalogEntry> Entries { get; }
 
-    /// <summary>Whether entries of this kind describe the subscription that is their resource.</summary>
-    public static bool IsOfQueue(string kind) => QueueKinds.Contains(kind);
+    /// <summary>Whether the entry describes the subscription that is its resource.</summary>
+    public static bool IsOfQueue(CatalogEntry entry) =>
+        QueueKinds.Contains(entry.Key.Kind) && StreamEntries.TopicOf(entry) is null;
 
     /// <summary>Whether links copy this kind. No such entry holds a secret or makes brokers call a URL.</summary>
     public static bool IsCopied(CatalogEntry entry) => entry.Key.Kind is var kind
         && !BackupSecrets.HoldsSecret(entry)
-        && (IsOfQueue(kind) || RouteDefinition.IsKind(kind) || PolicyKinds.Contains(kind)
+        && ReferenceEquals(StreamEntries.WithoutPush(entry), entry)
+        && (IsOfQueue(entry) || StreamEntries.Includes(entry)
+            || RouteDefinition.IsKind(kind) || PolicyKinds.Contains(kind)
             || kind is ExchangeDefinition.BoundKind or SnsSubscriptionDefinition.DetachedKind or GroupSettings.Kind);
 
     /// <summary>The subscription that a binding or an SNS subscription feeds; null for other entries.</summary>
@@ -75,7 +92,8 @@ internal sealed class QueueSelection
         var groups = Subscriptions.Select(static one => one.Settings.ShareGroup)
             .Where(static group => group.Length > 0)
             .Select(GroupSettings.KeyOf);
-        return own.Union(groups).Select(_catalog.Find).OfType<CatalogEntry>();
+        return own.Union(groups).Select(_catalog.Find).OfType<CatalogEntry>()
+            .Where(static entry => StreamEntries.TopicOf(entry) is null);
     }
 
     private IEnumerable<CatalogEntry> OfAmqp(bool allRoutes)

@@ -1,0 +1,121 @@
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Gateways.Tests.Redis;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Links;
+using ClusterLog.Server.Hosting;
+using Google.Cloud.PubSub.V1;
+using Grpc.Core;
+using Grpc.Net.Client;
+using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
+
+namespace ClusterLog.Gateways.Tests.Mirrors;
+
+/// <summary>What Redis and Pub/Sub clients find on a standby, before and after its failover.</summary>
+[Trait("Category", "Sweep")]
+public sealed class StreamLinkTests : IAsyncLifetime
+{
+    private GatewayCluster _source = null!;
+    private GatewayCluster _target = null!;
+
+    private static CallOptions Call => new(cancellationToken: Cancellation);
+
+    private CatalogSnapshot Copy => _target.Brokers[0].Metadata.Snapshot.Catalog;
+
+    public async ValueTask InitializeAsync()
+    {
+        _source = await StartAsync(1);
+        _target = await StartAsync(1, static options =>
+        {
+            LinkHosting.AddTo(options);
+            options.Links.AllowedSources = Host;
+        });
+        await _source.Brokers[0].WaitForFeatureLevelAsync(FeatureLevel.Streams, Cancellation);
+        await _target.Brokers[0].WaitForFeatureLevelAsync(FeatureLevel.Streams, Cancellation);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _target.DisposeAsync();
+        await _source.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task RedisStreams_KeepKeysAndExpiryTimes_AndExpireOnlyAfterTheFailover()
+    {
+        using RespClient there = new(await RespClient.OpenAsync(_source));
+        using RespClient here = new(await RespClient.OpenAsync(_target));
+        await there.PipeAsync(
+            "XGROUP CREATE a:1 g:1 $ MKSTREAM", "XADD b * n 1", "EXPIREAT a:1 4000000000", "EXPIREAT b 4000000000");
+        await LinkAsync();
+        await UntilAsync(async () => await here.PipeAsync("EXPIRETIME a:1", "EXPIRETIME b", "DBSIZE")
+            is [":4000000000", ":4000000000", ":2"]);
+        await there.RunAsync("PERSIST b");
+        await UntilAsync(async () => await here.RunAsync("TTL b") == ":-1");
+
+        // As if the link had copied a time that has now passed. A local stream shows that the jobs have run.
+        await here.RunAsync("XADD local * n 1");
+        await _target.Client.Admin.Catalog.ChangeAsync([Expired("b"), Expired("local")], Cancellation);
+        await UntilAsync(async () => await here.RunAsync("EXISTS local") == ":0");
+        Assert.All(
+            await here.PipeAsync("DEL b", "PERSIST b", "FLUSHALL"),
+            static reply => Assert.StartsWith("-READONLY", reply, StringComparison.Ordinal));
+        Assert.Equal(":0", await here.RunAsync("TTL b"));
+
+        await FailOverAsync();
+
+        await UntilAsync(async () => await here.RunAsync("EXISTS b") == ":0");
+        Assert.Equal(["[a:1]", ":4000000000"], await here.PipeAsync("KEYS *", "EXPIRETIME a:1"));
+        Assert.Contains("name g:1 ", await here.RunAsync("XINFO GROUPS a:1"), StringComparison.Ordinal);
+
+        static CatalogChange Expired(string topic) =>
+            CatalogChange.Put(new ClusterLog.Redis.Keys.Expiry(1, 0).ToEntry(topic));
+    }
+
+    [Fact]
+    public async Task PubSubResources_KeepTheirFields_AlsoIfTheStandbyHadTheTopic()
+    {
+        const string Odd = "projects/shop/topics/odd~name", Work = "projects/shop/subscriptions/work";
+        const string Gone = "projects/shop/subscriptions/gone", Saved = "projects/shop/snapshots/saved";
+        using GrpcChannel source = Connect(_source), target = Connect(_target);
+        Subscriber.SubscriberClient there = new(source), here = new(target);
+        Publisher.PublisherClient topicsThere = new(source), topicsHere = new(target);
+        var topic = await topicsThere.CreateTopicAsync(new() { Name = Odd, Labels = { ["site"] = "east" } }, Call);
+        await topicsHere.CreateTopicAsync(new() { Name = Odd, Labels = { ["site"] = "west" } }, Call);
+        var request = new Subscription
+        {
+            Name = Work,
+            Topic = Odd,
+            EnableExactlyOnceDelivery = true,
+            Filter = "attributes.a=\"1\"",
+            Labels = { ["team"] = "a" },
+        };
+        var subscription = await there.CreateSubscriptionAsync(request, Call);
+        var snapshot = await there.CreateSnapshotAsync(
+            new() { Name = Saved, Subscription = Work, Labels = { ["why"] = "test" } }, Call);
+        await there.CreateSubscriptionAsync(new() { Name = Gone, Topic = Odd }, Call);
+        await topicsThere.DetachSubscriptionAsync(new() { Subscription = Gone }, Call);
+
+        await LinkAsync();
+        string[] kinds = ["pubsub.subscription", "pubsub.snapshot", "pubsub.detached"];
+        await UntilAsync(async () => kinds.All(kind => Copy.List(kind).Any())
+            && topic.Equals(await topicsHere.GetTopicAsync(new() { Topic = Odd }, Call)));
+        await FailOverAsync();
+
+        Assert.Equal(subscription, await here.GetSubscriptionAsync(new() { Subscription = Work }, Call));
+        Assert.Equal(snapshot, await here.GetSnapshotAsync(new() { Snapshot = Saved }, Call));
+        Assert.True((await here.GetSubscriptionAsync(new() { Subscription = Gone }, Call)).Detached);
+
+        static GrpcChannel Connect(GatewayCluster cluster) =>
+            GrpcChannel.ForAddress($"http://{cluster.Brokers[0].Options.PubSub.Listen}");
+    }
+
+    private async Task LinkAsync()
+    {
+        var link = new LinkDefinition("dr", LinkProtocol.ClusterLog, [$"{_source.Brokers[0].ClientEndPoint}"], ["*"]);
+        await _target.Client.Admin.Links.CreateAsync(link, null, Cancellation);
+    }
+
+    private async Task FailOverAsync() =>
+        await _target.Client.Admin.Links.FailoverAsync("dr", null, null, Cancellation);
+}
