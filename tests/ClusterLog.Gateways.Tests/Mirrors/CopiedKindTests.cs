@@ -56,6 +56,19 @@ public sealed class CopiedKindTests
         Assert.Equal((false, true), (QueueSelection.IsCopied(Entry(kind, value)), QueueSelection.IsCopied(copy)));
     }
 
+    [Theory]
+    [InlineData("pubsub.subscription")]
+    [InlineData("pubsub.detached")]
+    public void PushConfig_IsLeftOutOfAnUnencryptedBackup(string kind)
+    {
+        var entry = Entry(kind, """{"filter":"f","pushConfig":{"pushEndpoint":"https://host/?token=t"}}""");
+        var snapshot = MetadataSnapshot.Empty with { Catalog = MetadataSnapshot.Empty.Catalog.With(entry) };
+
+        var kept = BackupSecrets.Remove(snapshot).Snapshot.Catalog.Find(entry.Key);
+
+        Assert.Equal("""{"filter":"f"}""", Encoding.UTF8.GetString(kept!.Value.Span));
+    }
+
     private static CatalogEntry Entry(string kind, string value) =>
         new(new(kind, AclResourceType.Topic, "a"), Encoding.UTF8.GetBytes(value)) { OwnerTopic = "a" };
 }
