@@ -42,7 +42,7 @@ public sealed class RouteTests(SecureCluster secure)
                     reply.IsProblem(404, "UnknownTopic"),
                 "changePush" => reply.IsProblem(404, "UnknownSubscription"),
                 "describeSecurity" => reply.Has("aclsEnforced", "true"),
-                "listTenants" or "listPush" => reply.Has("items", ""),
+                "listTenants" or "listPush" or "listChannels" => reply.Has("items", ""),
                 "describeTenant" => reply.IsProblem(404, "UnknownTenant"),
                 "listQueues" or "listExchanges" or "listBindings" or "listSnsTopics" or "listSnsSubscriptions" =>
                     reply.Has("items", ""),
@@ -121,6 +121,7 @@ public sealed class RouteTests(SecureCluster secure)
 
     private string? BodyOf(string operationId) => operationId switch
     {
+        "publishToChannel" => "{'channel':'vault','value':'v'}",
         "createExchange" => "{'name':'x','type':'fanout'}",
         "createBinding" or "deleteBinding" => "{'source':'vault','destination':'vault'}",
         "testExchange" or "testSnsTopic" or "changePush" => "{}",
