@@ -142,7 +142,9 @@ public sealed class RegistryApiTests(SecureCluster secure) : IAsyncLifetime
     public async Task Import_LargeSchemas_KeepTheirIdsAndAreListedOverSeveralPages()
     {
         using var admin = new RegistryClient(secure.Cluster, "admin", secure.Cluster.AdminPassword) { Name = _user };
-        int[] ids = [700_001, 700_002, 700_003];
+
+        // Tests that share the cluster get the ids that follow an imported one.
+        int[] ids = [700_001, 710_002, 720_003];
         await admin.JsonAsync("PUT /mode/$", """{"mode":"IMPORT"}""");
         foreach (var id in ids)
         {
@@ -167,7 +169,7 @@ public sealed class RegistryApiTests(SecureCluster secure) : IAsyncLifetime
 
         Assert.Equal(schema, (string?)(await _api.JsonAsync($"GET /schemas/guids/{guid}"))["schema"]);
         Assert.Equal($"{guid}", (string?)(await _api.JsonAsync("GET /schemas/ids/600001"))["guid"]);
-        var other = Body(Record(Required), $$""","id":600002,"guid":"{{guid}}" """);
+        var other = Body(Record(Required), $$""","id":610002,"guid":"{{guid}}" """);
         Assert.Contains("other content", await admin.FailsAsync(42205, "POST /subjects/$/versions", other));
         await admin.JsonAsync("DELETE /subjects/$");
         await admin.JsonAsync("DELETE /subjects/$?permanent=true");
