@@ -149,6 +149,9 @@ internal static class FeatureLevel
     /// <summary>Enables record ids, hidden records, pending records with named consumers, and channels.</summary>
     public const int Streams = 30;
 
+    /// <summary>Enables backoff after an expired lease, and further replicated state for the stream gateways.</summary>
+    public const int StreamLifecycle = 31;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, Streams);
+    public static FeatureLevels Spoken { get; } = new(First, StreamLifecycle);
 }
