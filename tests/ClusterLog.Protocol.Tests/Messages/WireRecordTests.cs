@@ -21,7 +21,9 @@ public class WireRecordTests
         foreach (var type in WireRecords.Types.SelectMany(type => Enumerable.Repeat(type, 3)))
         {
             var bytes = WireRecords.Encode(samples.Next(type));
-            Assert.Equal(bytes, WireRecords.Encode(WireRecords.Decode(type, bytes)!));
+            var decoded = WireRecords.Decode(type, bytes, out var error);
+            Assert.True(decoded is not null, $"{type.Name}: {error}");
+            Assert.Equal(bytes, WireRecords.Encode(decoded));
             Assert.Null(WireRecords.Decode(type, bytes[..^1]));
 
             // Any bytes are either rejected, or decode to a value that has a valid encoding.

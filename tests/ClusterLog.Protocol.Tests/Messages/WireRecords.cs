@@ -27,6 +27,8 @@ internal static class WireRecords
     public static IEnumerable<Type> Types => Codecs.Keys.OrderBy(type => type.Name, StringComparer.Ordinal);
 
     public static WireSamples Samples(int seed) => new WireSamples(seed)
+        .With<ReadRangeRequest>("BytesMax", samples => Math.Max(1, samples.Next<int>()))
+        .With<PendingClaim>("RecordsMax", samples => Math.Max(1, samples.Next<int>()))
         .With(samples => new CatalogChange(
             samples.Next<CatalogAction>(), samples.Next<CatalogEntry>(), samples.Next<long>()))
         .With(samples => samples.Create<CatalogEntry>() with
