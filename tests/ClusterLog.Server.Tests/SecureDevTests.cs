@@ -38,7 +38,7 @@ public sealed class SecureDevTests : IDisposable
 
         ClusterLogClient Connect(string? user, string? password) => new(new ClusterLogClientOptions
         {
-            Bootstrap = [$"127.0.0.1:{port}"],
+            Bootstrap = [login["CLUSTERLOG_BOOTSTRAP"]],
             Tls = new() { CaFile = login["CLUSTERLOG_TLS_CA"] },
             Credentials = new() { User = user, Password = password },
         });

@@ -34,7 +34,8 @@ internal sealed class DevSecurity(string dataDirectory, IReadOnlyList<BrokerOpti
         var masterKeyFile = CreateOnce("master.key", MasterKeyFile.Encode(EncryptionKey.Generate()));
         var passwordFile = CreateOnce("admin.password", Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(32, lowercase: true) + "\n"));
         CredentialFile.Write(AdminFile, Encoding.UTF8.GetBytes(
-            $"export CLUSTERLOG_TLS_CA={Quote(ca.CaFile)}\n"
+            $"export CLUSTERLOG_BOOTSTRAP={Quote($"{brokers[0].ClientListen}")}\n"
+            + $"export CLUSTERLOG_TLS_CA={Quote(ca.CaFile)}\n"
             + "export CLUSTERLOG_USER=admin\n"
             + $"export CLUSTERLOG_PASSWORD={Quote(File.ReadAllText(passwordFile).TrimEnd('\r', '\n'))}\n"));
         foreach (var broker in brokers)
