@@ -1,7 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using ClusterLog.Cli.Terminal;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Cli.Tests.Backups;
@@ -30,6 +32,23 @@ public sealed class QueueRestoreTests : BackupTestBase
         await CliAsync("queue delete jobs --yes");
         Assert.DoesNotContain(await Client.Admin.ListTopicsAsync(Token), static topic => topic.Name == "jobs");
         Assert.Empty(await Client.Admin.Catalog.ListAsync(cancellationToken: Token));
+    }
+
+    [Fact]
+    public async Task Restore_AsAGivenName_RecordsItAndKeepsARedisStreamOne()
+    {
+        await Client.Admin.CreateTopicAsync(QueueName.Resolve("o:eu"), 1, cancellationToken: Token);
+        await Client.Admin.CreateTopicAsync("plain", 1, cancellationToken: Token);
+        await Client.Admin.Catalog.ChangeAsync([CatalogChange.Put(QueueNameEntry.ForStream("o:eu"))], Token);
+        await BackupAsync("create");
+
+        await BackupAsync("restore", "--topic", "o:eu", "--as", "o:old");
+        await BackupAsync("restore", "--topic", "o:eu", "--as", "older");
+        await BackupAsync("restore", "--topic", "plain", "--as", "p:old");
+
+        var streams = await Client.Admin.Catalog.ListAsync(QueueNameEntry.StreamKind, Token);
+        Assert.Equal(["o:eu", "o:old", "older"], streams.Select(static entry => QueueNameEntry.Read(entry)?.Name));
+        Assert.Equal(new("p:old"), (await Client.Admin.Queues.ListNamesAsync(Token))[QueueName.Resolve("p:old")]);
     }
 
     [Fact]

@@ -152,6 +152,6 @@ public sealed class RestoreTests : BackupTestBase
         await AssertFailsAsync("cannot have 2 replicas", "restore", "--topic", "t", "--as", "u", "--replicas", "2");
         await AssertFailsAsync("InvalidTopicName", "restore", "--topic", "t", "--as", "__clusterlog.u");
         await RunAsync(2, "restore", "--as", "u");
-        await RunAsync(2, "restore", "--topic", "t", "--as", "a/b");
+        await RunAsync(2, "restore", "--topic", "t", "--as", new('a', 300));
     }
 }

@@ -4,7 +4,6 @@ using ClusterLog.Backup;
 using ClusterLog.Cli.Output;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
@@ -133,14 +132,10 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
 
     private async Task<BackupSummary> RestoreAsync(BackupRepository repository, CancellationToken cancellationToken)
     {
-        var (topic, newName) = (parse.GetValue(flags.Topic), parse.GetValue(flags.As));
-        if (newName is not null && (topic is null || !TopicName.IsValid(newName)))
-        {
-            throw new UsageException(topic is null
-                ? "--as needs --topic."
-                : $"--as must be a valid topic name; found '{PrintableText.Shorten(newName)}'.");
-        }
-
+        var topic = parse.GetValue(flags.Topic);
+        var newName = parse.GetValue(flags.As) is not { } text ? null
+            : topic is null ? throw new UsageException("--as needs --topic.")
+            : RestoredName.Parse(text);
         var file = await Select(repository)
             .ForRestoreAsync(Connect, isWhole: topic is null, context.Warn, cancellationToken);
         var (summary, manifest) = (file.ReadSummary(), file.ReadManifest(repository.Cipher));
@@ -158,7 +153,12 @@ internal sealed class BackupCommand(CommandContext context, BackupFlags flags, P
             KeepsAges = parse.GetValue(flags.KeepAges),
         };
         var replicas = parse.GetValue(flags.Replicas) ?? 0;
-        _notRestored = await restorer.RestoreAsync(manifest, newName ?? topic, replicas, cancellationToken);
+        _notRestored = await restorer.RestoreAsync(manifest, newName?.Stored ?? topic, replicas, cancellationToken);
+        if (newName is not null && await newName.RecordAsync(client.Admin.Catalog, cancellationToken) is { } warning)
+        {
+            context.Warn(warning);
+        }
+
         return summary;
     }
 

@@ -5,6 +5,7 @@ using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Push;
 using ClusterLog.Protocol.Redrives;
 using ClusterLog.Protocol.Schemas;
@@ -131,6 +132,7 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
             .Where(entry => target.Catalog.Find(entry.Key) is null
                 && (entry.OwnerTopic.Length == 0 || Names.Contains(entry.OwnerTopic))
                 && (entry.OwnerSubscription.Length == 0 || queues.Contains(entry.OwnerSubscription)))
+            .Concat(StreamMark().Where(entry => target.Catalog.Find(entry.Key) is null))
 
             // Versions restart, so they can no longer tell a deleted writer from a later user of the same name.
             .Select(entry => Source.HasNewerUserThan(entry) ? entry with { Writer = "" } : entry)
@@ -140,6 +142,16 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
         // A queue and its topic have one name. A subscription that this restore did not create stays as it is.
         bool TakesEntries(SubscriptionInfo one) => IsWhole || (one.Topic == NewName
             && (!target.Subscriptions.TryGetValue(one.Name, out var same) || same.CreationId == CreationIdOf(one)));
+    }
+
+    /// <summary>A single Redis stream stays one. If its new name has a hash, the client records the key.</summary>
+    private IEnumerable<CatalogEntry> StreamMark()
+    {
+        if (!IsWhole && Source.Catalog.Find(QueueNameEntry.StreamKeyOf(Names.Single())) is { } mark)
+        {
+            var value = Names.Contains(NewName) ? mark.Value : QueueNameEntry.ForStream(NewName).Value;
+            yield return new(QueueNameEntry.StreamKeyOf(NewName), value) { OwnerTopic = NewName };
+        }
     }
 
     private MetadataCommand Recreate(SubscriptionInfo one) => one.Patterns is null
