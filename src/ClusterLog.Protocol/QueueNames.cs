@@ -44,6 +44,10 @@ internal static class QueueNames
     public static QueueName? Parse(string stored) =>
         stored.Split(HostSeparator, 2) is [var host, var name] && Of(name, host) == stored ? new(name, host) : null;
 
+    /// <summary>How a stored name with a hash spells the start of its given name.</summary>
+    public static string Readable(string start) =>
+        string.Concat(start.Select(static c => char.IsAsciiLetterOrDigit(c) || c == '.' ? c : '-'));
+
     private static string Escape(string name, int lengthMax)
     {
         if (TopicName.IsValid(name) && name.Length <= lengthMax && name is not ['_', '_', ..]
@@ -52,9 +56,8 @@ internal static class QueueNames
             return name;
         }
 
-        var readable = name.Take(lengthMax - Marker.Length - (2 * HashBytes))
-            .Select(static c => char.IsAsciiLetterOrDigit(c) || c == '.' ? c : '-');
+        var readable = Readable(name[..Math.Min(name.Length, lengthMax - Marker.Length - (2 * HashBytes))]);
         var hash = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, HashBytes);
-        return string.Concat(readable) + Marker + hash.ToLowerInvariant();
+        return readable + Marker + hash.ToLowerInvariant();
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using ClusterLog.Gateways.Jobs;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.Redis.Channels;
 using ClusterLog.Redis.Commands;
@@ -46,6 +47,7 @@ internal static class RedisSetup
         var tracked = connection.Features.Get<TrackedConnection>();
         var ends = ((IPEndPoint)connection.RemoteEndPoint!, (IPEndPoint)connection.LocalEndPoint!);
         await using var session = new RedisSession(gateway, ends, tracked?.Uses, connection.ConnectionClosed);
+        session.Login.Certificate = connection.Features.Get<CertificateLogin>();
         tracked?.Owner = session;
         var lifetime = connection.Features.Get<IConnectionLifetimeNotificationFeature>();
         await new RedisConnection(connection.Transport, session)

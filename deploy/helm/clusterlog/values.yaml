@@ -34,6 +34,7 @@ security:
     amqp: false
     http: false
     schemaRegistry: false
+    redis: false
     # commonname (the default), subject, dns, uri or email.
     userFrom: ""
     userRules: ""

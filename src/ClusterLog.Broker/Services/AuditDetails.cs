@@ -107,7 +107,7 @@ internal static class AuditDetails
         "amqp.queue" => $"the AMQP properties of queue '{key.Resource}'",
         QueueNameEntry.SqsKind => $"the SQS attributes of queue '{key.Resource}'",
         QueueNameEntry.StreamKind => $"the Redis key of topic '{key.Resource}'",
-        "redis.expiry" => $"the expiry time of topic '{key.Resource}'",
+        ExpiryEntry.Kind => $"the expiry time of topic '{key.Resource}'",
         QueueNameEntry.Kind => $"the name of queue '{key.Resource}'",
         DeadLetterRoute.Kind => $"the dead-letter route of queue '{key.Resource}'",
         PushTarget.Kind => $"the push target of subscription '{key.Resource}'",

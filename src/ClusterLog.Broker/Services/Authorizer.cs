@@ -167,6 +167,16 @@ internal readonly struct Authorizer(ServiceRequest request)
             type == AclResourceType.Topic ? RetirementRules.AclNameOf(request.Services.Metadata.Snapshot, name) : name,
             operation);
 
+    /// <summary>As <see cref="Allows"/>, for every name with a prefix.</summary>
+    public bool AllowsPrefix(AclResourceType type, string prefix, AclOperation operation) =>
+        Rules.AllowsPrefix(User, request.Caller.Host, type, prefix, operation)
+        && (request.Caller.ForwardedHost is not { } host || Rules.AllowsPrefix(User, host, type, prefix, operation));
+
+    /// <inheritdoc cref="SecuritySnapshot.Denies"/>
+    public bool Denies(AclResourceType type, string name, bool isPrefix, AclOperation operation) =>
+        Rules.Denies(User, request.Caller.Host, type, name, isPrefix, operation)
+        || (request.Caller.ForwardedHost is { } host && Rules.Denies(User, host, type, name, isPrefix, operation));
+
     // A gateway looks up where to send its copies, and shows the publisher nothing of that.
     private bool FindsLeaders(AclResourceType type, AclOperation operation) =>
         operation == AclOperation.Describe && type == AclResourceType.Topic && request.Caller.Principal.IsRouting;
@@ -174,10 +184,6 @@ internal readonly struct Authorizer(ServiceRequest request)
     private bool AllowsAny(AclResourceType type, AclOperation operation) =>
         Rules.AllowsAny(User, request.Caller.Host, type, operation)
         && (request.Caller.ForwardedHost is not { } host || Rules.AllowsAny(User, host, type, operation));
-
-    private bool AllowsPrefix(AclResourceType type, string prefix, AclOperation operation) =>
-        Rules.AllowsPrefix(User, request.Caller.Host, type, prefix, operation)
-        && (request.Caller.ForwardedHost is not { } host || Rules.AllowsPrefix(User, host, type, prefix, operation));
 
     private bool AclsAllow(AclResourceType type, string name, AclOperation operation) =>
         Rules.Allows(User, request.Caller.Host, type, name, operation)

@@ -96,7 +96,10 @@ public sealed class RecordLog
     {
         var found = await _access.AskLeaderAsync<DescribeLogRequest, DescribeLogResponse>(
             Partition, new(_address), cancellationToken).ConfigureAwait(false);
-        return new(found.Length, found.FirstOffset, found.StableOffset, found.LastId.ToId(), found.LastHiddenId.ToId());
+        return new(found.Length, found.FirstOffset, found.StableOffset, found.LastId.ToId(), found.LastHiddenId.ToId())
+        {
+            RecordsAdded = found.StableOffset - found.EmptyOffsets,
+        };
     }
 
     /// <summary>

@@ -14,6 +14,12 @@ internal interface IBackgroundJob
     /// <summary>Whether the entry has work. Asked again when the catalog changes.</summary>
     bool IsNeeded(CatalogEntry entry) => true;
 
+    /// <summary>
+    /// Starts the work in place of <see cref="RunAsync"/> if the broker authorized it when the entry was written. It
+    /// then needs no account. Null otherwise.
+    /// </summary>
+    Task? RunAsBroker(CatalogEntry entry, CancellationToken cancellationToken) => null;
+
     /// <summary>Retried with backoff if it throws. After it returns, it runs again only if the entry changes or moves to another broker.</summary>
     /// <param name="cancellationToken">Cancelled when the entry changes, is deleted or moves, or the writer's session ends.</param>
     Task RunAsync(CatalogEntry entry, ClientLease lease, CancellationToken cancellationToken);

@@ -101,6 +101,12 @@ internal sealed class JobRunner(
         {
             try
             {
+                if (job.RunAsBroker(entry, stop) is { } running)
+                {
+                    await running;
+                    return;
+                }
+
                 using var lease = await callers.RentAsync(callers.Owner(IPAddress.Parse(entry.WriterHost), entry.Writer, entry.Version), stop);
                 using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, lease.Ended);
                 await job.RunAsync(entry, lease, either.Token);

@@ -67,6 +67,12 @@ internal interface ILocalBroker
     Task ChangeCatalogAsync(CatalogChange[] changes, CancellationToken cancellationToken);
 
     /// <summary>
+    /// Deletes and audits the topic of an expiry entry whose time has passed, without checking ACLs again. Does nothing
+    /// if the entry has changed, or is not <see cref="ExpiryEntry.IsAuthorized"/>.
+    /// </summary>
+    Task DeleteExpiredTopicAsync(CatalogEntry entry, CancellationToken cancellationToken);
+
+    /// <summary>
     /// Returns the id of this broker's session, or 0 if it cannot open one now. Attachments and leases that name it are
     /// released when the cluster declares this broker dead.
     /// </summary>

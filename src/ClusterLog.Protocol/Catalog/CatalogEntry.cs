@@ -37,7 +37,8 @@ public sealed partial record CatalogEntry(CatalogKey Key, ReadOnlyMemory<byte> V
 
     /// <summary>
     /// For a route, a fingerprint of the destinations on which its writer had Write; 0 if that is not known. Set by the
-    /// broker. In a listing, 2 means that the route gives publishers no access.
+    /// broker. In a listing, 2 means that the route gives publishers no access. For the expiry time of a topic, 4 means
+    /// that its writer had Delete on it.
     /// </summary>
     [WireOptional]
     internal long CheckedTargets { get; init; }

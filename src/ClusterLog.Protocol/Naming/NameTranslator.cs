@@ -110,7 +110,8 @@ internal sealed partial class NameTranslator(Func<string, QueueName?> lookUp)
             ? acl with { ResourceName = QueueNames.PrefixOf(host) + prefix, IsPrefix = true }
             : throw new ArgumentException(
                 $"The prefix '{PrintableText.Shorten(prefix)}' would match nothing: a prefix can only have letters, "
-                + "digits, '.', '_' and '-'. Add a rule for each queue, or for the virtual host.");
+                + $"digits, '.', '_' and '-'. Use '{PrintableText.Shorten(QueueNames.Readable(prefix))}*', in which "
+                + "'-' stands for any other character, or add a rule for each name.");
     }
 
     /// <summary>The given name; null if it is the stored name, or is not known.</summary>

@@ -47,6 +47,10 @@ internal static class ConnectionCommands
         {
             await LogInAsync(session, arguments.Text(userAt), arguments.Text(userAt + 1));
         }
+        else if (session.Login is { Lease: null, Certificate: not null })
+        {
+            await session.Login.WithoutSecretAsync(session.Closing);
+        }
         else if (session.Login.Lease is null && session.Gateway.Shared.RequiresLogin)
         {
             throw new RedisException("NOAUTH HELLO needs a login. Send AUTH first, or HELLO 3 AUTH <user> <password>");

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using ClusterLog.Protocol.Channels;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Redis.Keys;
 using ClusterLog.Redis.Sessions;
 using ClusterLog.Redis.Wire;
 using static ClusterLog.Redis.Sessions.CommandTraits;
@@ -51,13 +52,13 @@ internal static class ServerCommands
         var wanted = Enumerable.Range(1, arguments.Count - 1).Select(arguments.Quote)
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
         var wantsAll = wanted.Count == 0 || wanted.Overlaps(["all", "default", "everything"]);
-        var sections = Sections(session)
+        var sections = Sections(session, listsKeys: wantsAll || wanted.Contains("keyspace"))
             .Where(section => wantsAll || wanted.Contains(section.Name))
-            .Select(static section => $"# {section.Name}\r\n{string.Join("\r\n", section.Lines)}\r\n");
+            .Select(static section => string.Join("\r\n", [$"# {section.Name}", .. section.Lines, ""]));
         session.Reply.Verbatim(string.Join("\r\n", sections));
     }
 
-    private static (string Name, string[] Lines)[] Sections(RedisSession session)
+    private static (string Name, string[] Lines)[] Sections(RedisSession session, bool listsKeys)
     {
         var gateway = session.Gateway;
         var uptime = gateway.Time.GetElapsedTime(gateway.StartedAt);
@@ -80,6 +81,7 @@ internal static class ServerCommands
             ("Persistence", ["loading:0", "aof_enabled:1"]),
             ("Replication", ["role:master", "connected_slaves:0"]),
             ("Cluster", ["cluster_enabled:0"]),
+            ("Keyspace", listsKeys ? KeyCommands.DescribeKeyspace(session) : []),
         ];
     }
 

@@ -27,7 +27,7 @@ internal sealed class Dispatcher(RedisSession session)
             command = Admit(arguments);
             if (session.Login.Lease is null && !command.Has(CommandTraits.BeforeLogin))
             {
-                await session.Login.AnonymouslyAsync(session.Closing);
+                await session.Login.WithoutSecretAsync(session.Closing);
             }
 
             await (OpenTransaction is { } multi && !command.Has(CommandTraits.NotQueued)

@@ -25,7 +25,9 @@ internal sealed class RedisConnection(IDuplexPipe transport, RedisSession sessio
     /// <summary>Before a login, a connection gets only its allowance.</summary>
     private bool IsTrusted => session.Login.Lease is not null || !_gateway.Shared.RequiresLogin;
 
-    private int CommandBytesMax => IsTrusted ? Options.CommandBytesMax : MemoryBudget.AllowanceBytes;
+    private int CommandBytesMax => IsTrusted || session.Login.Certificate is { Refusal: null }
+        ? Options.CommandBytesMax
+        : MemoryBudget.AllowanceBytes;
 
     public async Task RunAsync(CancellationToken stopping)
     {

@@ -30,7 +30,9 @@ internal sealed record ConsumerGroup(RedisSession Session, RedisStream Stream, s
         }
 
         var subscription = SubscriptionOf(session, key, name);
-        session.Authorize(AclResourceType.Subscription, subscription ?? QueueNames.Of(name, key.Name), operation);
+        var scoped = QueueNames.Of(name, key.Name);
+        session.Names.Add(scoped, name, key.Name);
+        session.Authorize(AclResourceType.Subscription, subscription ?? scoped, operation);
         return stream is null || subscription is null ? null : new(session, stream, name, subscription);
     }
 

@@ -41,7 +41,7 @@ internal static class GroupCommands
         var (createsStream, entriesRead) = ReadOptions(arguments, isCreate: true);
         var (key, name) = (StreamKey.Read(session, arguments, 2, AclOperation.Read), StreamNames.Read(arguments, 3));
         var given = new QueueName(name, key.Name);
-        session.Authorize(AclResourceType.Subscription, given.ToStoredName(), AclOperation.Create);
+        await AuthorizeCreationAsync(session, key, given);
         var stream = await session.FindAsync(key) ?? (createsStream ? null : throw NoKey());
         var after = ReadPosition(arguments);
         stream ??= await session.FindOrCreateAsync(key);
@@ -54,7 +54,25 @@ internal static class GroupCommands
             await group.SetPositionAsync(start, entriesRead);
         }
 
-        _ = isNew ? session.Reply.Ok() : throw new RedisException("BUSYGROUP Consumer Group name already exists");
+        _ = isNew ? session.Reply.Ok() : throw Busy();
+    }
+
+    /// <summary>Workers send XGROUP CREATE at each start, so an existing group needs no right to create one.</summary>
+    private static async Task AuthorizeCreationAsync(RedisSession session, StreamKey key, QueueName group)
+    {
+        var stored = group.ToStoredName();
+        if (!session.May(AclResourceType.Subscription, stored, AclOperation.Create))
+        {
+            await session.SyncAsync();
+            if (ConsumerGroup.SubscriptionOf(session, key, group.Name) is { } existing
+                && session.MayDescribe(AclResourceType.Subscription, existing))
+            {
+                throw Busy();
+            }
+        }
+
+        session.Names.Add(stored, group.Name, key.Name);
+        session.Authorize(AclResourceType.Subscription, stored, AclOperation.Create);
     }
 
     private static async Task<bool> TrySubscribeAsync(ConsumerGroup group, Offset start)
@@ -163,6 +181,8 @@ internal static class GroupCommands
             ? throw new RedisException("ERR value for ENTRIESREAD must be positive or -1")
             : (createsStream, entriesRead < 0 ? null : entriesRead);
     }
+
+    private static RedisException Busy() => new("BUSYGROUP Consumer Group name already exists");
 
     private static RedisException NoKey() => new(
         "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM "

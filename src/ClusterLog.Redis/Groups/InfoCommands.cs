@@ -23,20 +23,23 @@ internal static class InfoCommands
         };
         var log = await stream.Log.DescribeAsync(session.Closing);
         var first = await stream.Log.ReadPageAsync(new() { CountMax = fullCount ?? 1 }, session.Closing);
+        var last = await stream.Log.ReadPageAsync(new() { CountMax = 1, IsReverse = true }, session.Closing);
         var groups = await ConsumerGroup.ListAsync(session, stream);
+
+        // The log's last id can be that of a transaction marker.
+        var lastId = last.Records is [var tail, ..] ? new[] { tail.Id, log.LastHiddenId }.Max() : log.LastId;
 
         // There is no radix tree. Clients require the fields.
         var reply = session.Reply.Map(fullCount is null ? 10 : 9)
             .Bulk("length").Integer(log.Length)
             .Bulk("radix-tree-keys").Integer(0)
             .Bulk("radix-tree-nodes").Integer(0)
-            .Bulk("last-generated-id").Id(log.LastId)
+            .Bulk("last-generated-id").Id(lastId)
             .Bulk("max-deleted-entry-id").Id(log.LastHiddenId)
-            .Bulk("entries-added").Integer(log.EndOffset)
+            .Bulk("entries-added").Integer(log.RecordsAdded)
             .Bulk("recorded-first-entry-id").Id(first.Records is [var head, ..] ? head.Id : RecordId.Min);
         if (fullCount is not { } countMax)
         {
-            var last = await stream.Log.ReadPageAsync(new() { CountMax = 1, IsReverse = true }, session.Closing);
             WriteFirst(reply.Bulk("groups").Integer(groups.Count).Bulk("first-entry"), first);
             WriteFirst(reply.Bulk("last-entry"), last);
             return;

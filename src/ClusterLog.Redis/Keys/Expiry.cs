@@ -1,6 +1,5 @@
 using System.Text;
 using ClusterLog.Protocol.Catalog;
-using ClusterLog.Protocol.Security;
 using ClusterLog.Redis.Wire;
 
 namespace ClusterLog.Redis.Keys;
@@ -13,19 +12,15 @@ namespace ClusterLog.Redis.Keys;
 /// </param>
 internal readonly record struct Expiry(long AtMs, long SlackMs)
 {
-    public const string Kind = "redis.expiry";
-
     private const long SlackMsMax = 1000;
 
     /// <summary>With a slack of 1 % of the time to live.</summary>
     public static Expiry At(long atMs, long nowMs) => new(atMs, Math.Min(SlackMsMax, (atMs - nowMs) / 100));
 
-    public static CatalogKey KeyOf(string topic) => new(Kind, AclResourceType.Topic, topic);
-
     /// <summary>Null for a missing or malformed entry.</summary>
     public static Expiry? Of(CatalogEntry? entry)
     {
-        var text = entry is not null && entry.Key == KeyOf(entry.OwnerTopic) ? entry.Value.Span : default;
+        var text = entry is not null && ExpiryEntry.Is(entry) ? entry.Value.Span : default;
         var space = text.IndexOf((byte)' ');
         return space > 0
             && Arguments.TryParse(text[..space], out var at) && at >= 0
@@ -37,5 +32,5 @@ internal readonly record struct Expiry(long AtMs, long SlackMs)
     public bool Covers(long atMs) => atMs >= AtMs && atMs - AtMs <= SlackMs;
 
     public CatalogEntry ToEntry(string topic) =>
-        new(KeyOf(topic), Encoding.ASCII.GetBytes($"{AtMs} {SlackMs}")) { OwnerTopic = topic };
+        new(ExpiryEntry.KeyOf(topic), Encoding.ASCII.GetBytes($"{AtMs} {SlackMs}")) { OwnerTopic = topic };
 }

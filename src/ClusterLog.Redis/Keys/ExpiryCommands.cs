@@ -23,6 +23,19 @@ internal static class ExpiryCommands
         StreamLookup.Command("persist", 2, Writes, PersistAsync),
     ];
 
+    /// <summary>Whether a command is an EXPIRE whose time has passed, so that it deletes its key at once.</summary>
+    public static bool Deletes(RedisSession session, Command command, Arguments arguments)
+    {
+        long? now = command.Name switch
+        {
+            "expire" or "pexpire" => 0,
+            "expireat" => NowMs(session) / 1000,
+            "pexpireat" => NowMs(session),
+            _ => null,
+        };
+        return now is not null && Arguments.TryParse(arguments[2], out var time) && time <= now;
+    }
+
     private static Command Set(string name, long unitMs, bool isRelative) =>
         StreamLookup.Command(name, -3, Writes, async (session, arguments) =>
         {
@@ -52,15 +65,13 @@ internal static class ExpiryCommands
             return false;
         }
 
-        var (gateway, lease, nowMs) = (session.Gateway, session.Lease, NowMs(session));
+        var (lease, nowMs) = (session.Lease, NowMs(session));
         if (atMs <= nowMs)
         {
             await StreamLookup.TryDeleteAsync(lease.Client, key.Topic, session.Closing);
         }
         else if (current?.Covers(atMs) != true)
         {
-            // Fails for a user without an account, as whom the job could not run.
-            gateway.Callers.Owner(lease.Caller.Address, lease.User, gateway.Broker.Version);
             var entry = Expiry.At(atMs, nowMs).ToEntry(key.Topic);
             await lease.Client.Admin.Catalog.ChangeAsync([CatalogChange.Put(entry)], session.Closing);
         }
@@ -73,7 +84,7 @@ internal static class ExpiryCommands
         var (key, expiry) = await FindAsync(session, arguments, AclOperation.Delete);
         if (expiry is not null)
         {
-            var change = CatalogChange.Delete(Expiry.KeyOf(key!.Topic));
+            var change = CatalogChange.Delete(ExpiryEntry.KeyOf(key!.Topic));
             await session.Lease.Client.Admin.Catalog.ChangeAsync([change], session.Closing);
         }
 
@@ -83,7 +94,7 @@ internal static class ExpiryCommands
     private static async Task<(StreamKey? Key, Expiry? Expiry)> FindAsync(
         RedisSession session, Arguments arguments, AclOperation operation) =>
         await KeyCommands.FindAsync(session, arguments, 2, operation) is [{ } key]
-            ? (key, Expiry.Of(session.Gateway.Broker.Catalog.Find(Expiry.KeyOf(key.Topic))))
+            ? (key, Expiry.Of(session.Gateway.Broker.Catalog.Find(ExpiryEntry.KeyOf(key.Topic))))
             : default;
 
     /// <summary>NX, XX, GT and LT, as a test of the current and the new time.</summary>

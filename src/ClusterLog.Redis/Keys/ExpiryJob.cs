@@ -7,17 +7,39 @@ using ClusterLog.Redis.Streams;
 
 namespace ClusterLog.Redis.Keys;
 
-/// <summary>Deletes a stream when it expires, as the user who sent the EXPIRE, but never a mirror.</summary>
+/// <summary>
+/// Deletes a stream when it expires, but never a mirror. If this cluster has not authorized the entry, as after a
+/// failover, the deletion needs its writer's account and rights.
+/// </summary>
 internal sealed class ExpiryJob(ILocalBroker broker, TimeProvider time) : IBackgroundJob
 {
     /// <summary>The cluster time can be corrected, so it is read again after this long.</summary>
     private const long SleepMsMax = 60_000;
 
-    public string Kind => Expiry.Kind;
+    public string Kind => ExpiryEntry.Kind;
 
     public bool IsNeeded(CatalogEntry entry) => Expiry.Of(entry) is not null;
 
+    public Task? RunAsBroker(CatalogEntry entry, CancellationToken cancellationToken) =>
+        ExpiryEntry.IsAuthorized(entry) ? ExpireAsync(entry, cancellationToken) : null;
+
     public async Task RunAsync(CatalogEntry entry, ClientLease lease, CancellationToken cancellationToken)
+    {
+        await WaitAsync(entry, cancellationToken);
+        if (broker.Catalog.Find(entry.Key)?.Version == entry.Version)
+        {
+            await StreamLookup.TryDeleteAsync(lease.Client, entry.OwnerTopic, cancellationToken);
+        }
+    }
+
+    private async Task ExpireAsync(CatalogEntry entry, CancellationToken cancellationToken)
+    {
+        await WaitAsync(entry, cancellationToken);
+        await broker.DeleteExpiredTopicAsync(entry, cancellationToken);
+    }
+
+    /// <summary>Returns when the stream may be deleted, if the entry is still current.</summary>
+    private async Task WaitAsync(CatalogEntry entry, CancellationToken cancellationToken)
     {
         var (atMs, slackMs) = Expiry.Of(entry)!.Value;
         for (long leftMs; (leftMs = atMs - broker.Clock.GetUtcNow().ToUnixTimeMilliseconds() + slackMs) > 0;)
@@ -39,11 +61,6 @@ internal sealed class ExpiryJob(ILocalBroker broker, TimeProvider time) : IBackg
         if (broker.IsMirror(entry.OwnerTopic))
         {
             throw new ClusterLogException(ErrorCode.ReadOnlyMirror, "The stream has become a mirror.");
-        }
-
-        if (broker.Catalog.Find(entry.Key)?.Version == entry.Version)
-        {
-            await StreamLookup.TryDeleteAsync(lease.Client, entry.OwnerTopic, cancellationToken);
         }
     }
 }

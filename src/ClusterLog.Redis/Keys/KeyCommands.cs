@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Security.Cryptography;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Channels;
 using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Security;
@@ -28,6 +29,7 @@ internal static class KeyCommands
         new("unlink", -2, Writes, DeleteAsync) { Keys = (1, -1) },
         new("exists", -2, Reads, ExistsAsync) { Keys = (1, -1) },
         new("type", 2, Reads, TypeAsync) { Keys = (1, 1) },
+        StreamLookup.Command("memory|usage", -3, Reads, MeasureAsync),
         new("keys", 2, Reads, KeysAsync),
         new("scan", -2, Reads, ScanAsync),
         new("dbsize", 1, Reads, static async (session, _) => session.Reply.Integer((await ListAsync(session)).Count)),
@@ -52,6 +54,19 @@ internal static class KeyCommands
         }
 
         return keys.ConvertAll(key => session.Gateway.Broker.FindTopic(key.Topic)?.Partitions == 1 ? key : null);
+    }
+
+    /// <summary>The line of INFO's keyspace section, unless there are no keys. It needs no majority.</summary>
+    public static string[] DescribeKeyspace(RedisSession session)
+    {
+        var (broker, keys) = (session.Gateway.Broker, List(session));
+        var nowMs = broker.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+        var ttls = keys.Select(key => Expiry.Of(broker.Catalog.Find(ExpiryEntry.KeyOf(key.Topic))))
+            .OfType<Expiry>()
+            .Select(expiry => (decimal)Math.Max(0, expiry.AtMs - nowMs))
+            .ToList();
+        var average = (long)ttls.DefaultIfEmpty().Average();
+        return keys.Count == 0 ? [] : [$"db0:keys={keys.Count},expires={ttls.Count},avg_ttl={average}"];
     }
 
     private static void RefuseMirrors(RedisSession session, List<StreamKey> keys)
@@ -89,6 +104,21 @@ internal static class KeyCommands
 
     private static async ValueTask TypeAsync(RedisSession session, Arguments arguments) => session.Reply.Simple(
         await FindAsync(session, arguments, 2, AclOperation.Describe) is [null] ? "none" : "stream");
+
+    /// <summary>Streams are not kept in memory, so it reports one replica's bytes on disk.</summary>
+    private static async ValueTask MeasureAsync(RedisSession session, Arguments arguments)
+    {
+        if (arguments.Count != 3 && (arguments.Count != 5 || !arguments.Is(3, "SAMPLES") || arguments.Integer(4) < 0))
+        {
+            throw RedisException.Syntax();
+        }
+
+        var key = StreamKey.Read(session, arguments, 2, AclOperation.Describe);
+        var topic = await session.FindAsync(key) is null
+            ? null
+            : await session.Lease.Client.Admin.DescribeTopicAsync(key.Topic, session.Closing);
+        session.Reply.Integer(topic is null ? null : (long?)(topic.LocalBytes ?? 0));
+    }
 
     private static async ValueTask KeysAsync(RedisSession session, Arguments arguments)
     {
@@ -139,6 +169,7 @@ internal static class KeyCommands
         }
 
         var keys = await ListAsync(session);
+        keys.ForEach(key => session.Names.Add(key.Topic, key.Name));
         keys.ForEach(key => session.Authorize(AclResourceType.Topic, key.Topic, AclOperation.Delete));
         RefuseMirrors(session, keys);
         await DeleteAllAsync(session, keys);
@@ -158,6 +189,11 @@ internal static class KeyCommands
     private static async Task<List<StreamKey>> ListAsync(RedisSession session)
     {
         await session.SyncAsync();
+        return List(session);
+    }
+
+    private static List<StreamKey> List(RedisSession session)
+    {
         var broker = session.Gateway.Broker;
         return
         [

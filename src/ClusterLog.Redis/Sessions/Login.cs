@@ -2,6 +2,7 @@ using System.Net;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Redis.Wire;
 
 namespace ClusterLog.Redis.Sessions;
@@ -17,13 +18,34 @@ internal sealed class Login(RedisGateway gateway, IPAddress address) : IDisposab
     /// <summary>Null before the login.</summary>
     public ClientLease? Lease { get; private set; }
 
+    /// <summary>The client's certificate, if the listener asks for one.</summary>
+    public CertificateLogin? Certificate { get; set; }
+
     public bool IsRevoked =>
         Lease is { } lease && (!lease.Caller.Session.IsValid || lease.Ended.IsCancellationRequested);
 
-    /// <summary>Logs in as the anonymous user, if the broker allows that.</summary>
-    public Task AnonymouslyAsync(CancellationToken cancellationToken) => gateway.Shared.RequiresLogin
-        ? throw new RedisException("NOAUTH Authentication required.")
-        : SwitchAsync(gateway.Callers.Anonymous(address), cancellationToken);
+    /// <summary>Logs in with the certificate, or else as the anonymous user if the broker allows that.</summary>
+    public async Task WithoutSecretAsync(CancellationToken cancellationToken)
+    {
+        var (caller, refusal) = ((GatewayCaller?)null, "Authentication required.");
+        if (Certificate is not null)
+        {
+            RequireServing();
+            try
+            {
+                caller = await gateway.Callers.LogInAsync(address, Certificate, cancellationToken);
+            }
+            catch (ClusterLogException error) when (error.Code == ErrorCode.AuthenticationFailed)
+            {
+                refusal += $" {error.Message}";
+            }
+        }
+
+        caller ??= gateway.Shared.RequiresLogin
+            ? throw new RedisException($"NOAUTH {refusal}")
+            : gateway.Callers.Anonymous(address);
+        await SwitchAsync(caller.Value, cancellationToken);
+    }
 
     /// <summary>Checks a password, or a token of the default user. A failure keeps the current login.</summary>
     public async Task WithSecretAsync(string user, string secret, CancellationToken cancellationToken)

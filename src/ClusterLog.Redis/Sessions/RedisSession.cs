@@ -71,6 +71,8 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
 
     public DeferredReplies Deferred { get; }
 
+    public GivenNames Names { get; } = new();
+
     /// <summary>Whether EXEC runs the current command, which then must not block.</summary>
     public bool IsExecuting { get; set; }
 
@@ -136,6 +138,7 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
     {
         Outbox.Add(Reply.Written);
         Reply.Truncate(0);
+        Names.Clear();
         KeepReply();
     }
 
@@ -149,7 +152,7 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
 
     public void WriteError(Exception error)
     {
-        var message = RedisException.ReplyTo(error)!;
+        var message = Names.Show(RedisException.ReplyTo(error)!);
         Reply.Error(message);
         Gateway.Broker.CountRedisError(message.Split(' ', 2)[0]);
     }

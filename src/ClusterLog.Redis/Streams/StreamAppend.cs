@@ -1,5 +1,6 @@
 using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.Redis.Sessions;
@@ -49,6 +50,10 @@ internal sealed class StreamAppend(RedisSession session, StreamKey key) : IDefer
             : (rule, idAt + 1);
     }
 
+    /// <summary>An XADD that fails this way still trims, so that a capped stream can free its space.</summary>
+    public static bool LacksSpace(ClusterLogException? error) =>
+        error?.Code is ErrorCode.TenantLimitExceeded or ErrorCode.StorageFull;
+
     public void Add(Arguments arguments, TrimRule rule, int firstField)
     {
         if (rule.Trims && !Rule.Trims)
@@ -86,7 +91,7 @@ internal sealed class StreamAppend(RedisSession session, StreamKey key) : IDefer
         session.Uses?.Record(ResourceUse.Producer(key.Topic));
         session.LastWrittenTopic = key.Topic;
         stream.Remember(reports.Select(static report => report.Id));
-        if (Rule.Trims && Array.Exists(reports, static report => report.Error is null))
+        if (Rule.Trims && Array.Exists(reports, static report => report.Error is null || LacksSpace(report.Error)))
         {
             // The entries are stored, so an error would make the client add them twice. The next XADD trims again.
             Task trimming = Rule.ApplyAsync(stream.Log, Count, session.Closing);

@@ -45,14 +45,18 @@ internal static class StreamCommands
             throw RedisException.Syntax();
         }
 
-        var stream = await session.FindAsync(StreamKey.Read(session, arguments, 1, AclOperation.Delete));
+        var key = StreamKey.Read(session, arguments, 1, AclOperation.Delete);
+        var stream = await session.FindAsync(key);
+        rule = session.FindState<EarlyEntries>()?.Spare(key, rule) ?? rule;
         session.Reply.Integer(stream is null ? 0 : await rule.ApplyAsync(stream.Log, 1, session.Closing));
     }
 
     private static async ValueTask LengthAsync(RedisSession session, Arguments arguments)
     {
-        var stream = await session.FindAsync(StreamKey.Read(session, arguments, 1, AclOperation.Describe));
-        session.Reply.Integer(stream is null ? 0 : (await stream.Log.DescribeAsync(session.Closing)).Length);
+        var key = StreamKey.Read(session, arguments, 1, AclOperation.Describe);
+        var stream = await session.FindAsync(key);
+        var length = stream is null ? 0 : (await stream.Log.DescribeAsync(session.Closing)).Length;
+        session.Reply.Integer(Math.Max(0, length - (session.FindState<EarlyEntries>()?.CountOf(key) ?? 0)));
     }
 
     private static async ValueTask RangeAsync(RedisSession session, Arguments arguments)

@@ -13,6 +13,7 @@ internal sealed record StreamKey(string Name, string Topic)
     {
         var name = StreamNames.Read(arguments, index);
         var key = new StreamKey(name, QueueNames.Of(name));
+        session.Names.Add(key.Topic, name);
         session.Authorize(AclResourceType.Topic, key.Topic, operation);
         return key;
     }

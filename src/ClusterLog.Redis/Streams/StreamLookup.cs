@@ -26,6 +26,9 @@ internal static class StreamLookup
             [TopicSetting.RetentionBytes] = "-1",
             [TopicSetting.MaxRecordBytes] = $"{ProtocolLimits.LargeRecordBytesMax}",
             [TopicSetting.HiddenRetentionTime] = "1h",
+
+            // A later timestamp of another protocol's record would become the time of all ids that follow it.
+            [TopicSetting.TimestampAfterMax] = "1h",
         },
     };
 
@@ -64,8 +67,20 @@ internal static class StreamLookup
         session.Gateway.Broker.Authorize(
             session.Lease.Caller, $"Redis {session.LastCommand?.Name.Replace('|', ' ')}", type, name, operation);
 
+    /// <summary>As in Kafka, Create on the cluster covers every topic.</summary>
+    public static void AuthorizeCreation(this RedisSession session, StreamKey key)
+    {
+        if (!session.May(AclResourceType.Cluster, SecurityNames.Any, AclOperation.Create))
+        {
+            session.Authorize(AclResourceType.Topic, key.Topic, AclOperation.Create);
+        }
+    }
+
+    public static bool May(this RedisSession session, AclResourceType type, string name, AclOperation operation) =>
+        session.Gateway.Broker.Allows(session.Lease.Caller, type, name, operation);
+
     public static bool MayDescribe(this RedisSession session, AclResourceType type, string name) =>
-        session.Gateway.Broker.Allows(session.Lease.Caller, type, name, AclOperation.Describe);
+        session.May(type, name, AclOperation.Describe);
 
     /// <summary>Waits until this broker knows all topics and subscriptions that existed at the call.</summary>
     public static async Task SyncAsync(this RedisSession session)

@@ -40,6 +40,8 @@ internal static class TlsSettingTable
             o => o.Tls.Login.Http, (o, v) => o.Tls.Login.Http = v),
         Setting.Flag("Tls.Login.SchemaRegistry", "Whether the schema registry's port asks for a client certificate.",
             o => o.Tls.Login.SchemaRegistry, (o, v) => o.Tls.Login.SchemaRegistry = v),
+        Setting.Flag("Tls.Login.Redis", "Whether the Redis port asks for a client certificate.",
+            o => o.Tls.Login.Redis, (o, v) => o.Tls.Login.Redis = v),
         File("Tls.Login.IssuersFile", "If set, only certificates that one of these CAs issued directly log in.",
             o => o.Tls.Login.IssuersFile, (o, v) => o.Tls.Login.IssuersFile = v),
         Setting.Choice("Tls.Login.UserFrom", null, "The part of a client certificate that names its user.",

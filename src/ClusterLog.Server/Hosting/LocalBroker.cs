@@ -6,6 +6,7 @@ using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Broker.Services;
+using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.Services.Authentication;
 using ClusterLog.Broker.Services.Schemas;
 using ClusterLog.Broker.State.Accounts;
@@ -76,6 +77,18 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
             var changeId = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) | 1;
             await Services.MetadataService.CommitAsync(
                 new AlterCatalogCommand(changeId, changes), Services.AdminTimeout(0), cancellationToken);
+        }
+        catch (BrokerException error)
+        {
+            throw Convert(error);
+        }
+    }
+
+    public async Task DeleteExpiredTopicAsync(CatalogEntry entry, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await TopicExpiry.DeleteAsync(Services, entry, cancellationToken);
         }
         catch (BrokerException error)
         {

@@ -3,6 +3,7 @@ using System.Reflection;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.Services.Logs;
 using ClusterLog.Broker.State.Accounts;
@@ -61,6 +62,7 @@ public sealed class LimitsPageTests
         ["Ranges of markers and aborted records that counts leave out, per partition"] = EmptyOffsets.RangesMax,
         ["Ranges of hidden records per partition"] = HiddenOffsets.RangesMax,
         ["Records, offsets or ids in one request or response"] = LogReadService.CountMax,
+        ["Wait of reads and trims for one open transaction"] = TransactionWait.WaitMsMax,
         ["Ranges of delayed records per partition"] = DelayedRanges.RangesMax,
         ["Append time marks per partition"] = AppendTimes.MarksMax,
         ["Tiered objects per partition"] = RemoteManifest.SegmentsMax,

@@ -148,6 +148,33 @@ public sealed class RedisStreamTests(SecureCluster secure) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task InfoAndMemoryUsage_CoverTheCallersStreams()
+    {
+        var replies = await _redis.PipeAsync(
+            "INFO keyspace", $"MEMORY USAGE {Key}", $"XADD {Key} * a {new string('x', 5000)}", $"EXPIRE {Key} 5000",
+            "INFO keyspace", $"MEMORY USAGE {Key} SAMPLES 0");
+
+        Assert.Equal(["# Keyspace\r\n", "nil"], replies[..2]);
+        Assert.Matches(@"^# Keyspace\r\ndb0:keys=1,expires=1,avg_ttl=\d{7}\r\n$", replies[4]);
+        Assert.InRange(long.Parse(replies[5][1..], provider: null), 5000, 50_000);
+    }
+
+    [Fact]
+    public async Task Stream_ThatAddHasCreated_RefusesAFarFutureTimestamp()
+    {
+        await _redis.RunAsync($"XADD {Key} * a 1");
+        await secure.Cluster.SyncAsync();
+        await using var producer = secure.Cluster.Client.CreateProducer();
+        var future = new ProducerRecord(Topic, "x"u8.ToArray()) { Timestamp = DateTimeOffset.UnixEpoch.AddYears(900) };
+
+        var error = await Assert.ThrowsAnyAsync<ClusterLogException>(
+            async () => await producer.ProduceAsync(future, _user.Token));
+
+        Assert.Equal(ErrorCode.InvalidBatch, error.Code);
+        Assert.Matches(@"^\d{13}-1$", await _redis.RunAsync($"XADD {Key} * a 2"));
+    }
+
+    [Fact]
     public async Task Expire_DeletesTheStreamWithItsGroups()
     {
         await _redis.RunAsync($"XGROUP CREATE {Key} g $ MKSTREAM");

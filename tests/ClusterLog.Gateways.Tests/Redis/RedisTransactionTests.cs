@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Gateways.Tests.Contract;
 using ClusterLog.Protocol;
@@ -5,7 +6,7 @@ using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Gateways.Tests.Redis;
 
-public sealed class RedisTransactionTests(SecureCluster secure) : IAsyncLifetime
+public sealed partial class RedisTransactionTests(SecureCluster secure) : IAsyncLifetime
 {
     private ContractUser _user = null!;
     private RespClient _redis = null!;
@@ -29,9 +30,7 @@ public sealed class RedisTransactionTests(SecureCluster secure) : IAsyncLifetime
     [Fact]
     public async Task Exec_WithAddsToTwoStreams_StoresAllOrNone()
     {
-        var right = new AclEntry($"User:{_user.Name}", AclResourceType.TransactionalId, A, AclOperation.Write);
-        await secure.Admin.Security.AddAclsAsync([right with { IsPrefix = true }], _user.Token);
-        await secure.Cluster.SyncAsync();
+        await AllowTransactionsAsync();
         string[] commands = [$"XADD {A} * n 1", $"XADD {B} * n {new string('x', 2000)}", $"XLEN {A}", $"XLEN {B}"];
         await _redis.RunAsync($"XGROUP CREATE {B} g $ MKSTREAM");
         await LimitAsync(B, "1000");
@@ -57,22 +56,82 @@ public sealed class RedisTransactionTests(SecureCluster secure) : IAsyncLifetime
             await ExecAsync([.. settle, $"XADD {A} * n 2", $"XADD {A} * n 3", $"XLEN {A}"]));
     }
 
+    /// <summary>Stream A starts with the entries 1, 2 and 3.</summary>
+    [Theory]
+    [InlineData("DEL A,XADD A * n 4", ":1 ID", "4")]
+    [InlineData("DEL A,DEL B,XADD A * n 4,XADD B * n 5,DEL B,XADD A * n 6", ":1 :0 ID ID :1 ID", "4 6")]
+    [InlineData("XADD A * n 4,XTRIM A MAXLEN 2,XADD A * n 5,XTRIM A MAXLEN 2", "ID :2 ID :1", "4 5")]
+    [InlineData("XTRIM A MAXLEN 0,XLEN A,XADD A * n 4,XLEN A,XADD A * n 5", ":3 :0 ID :1 ID", "4 5")]
+    [InlineData("XADD A * n 4,XTRIM A MINID 9999999999999,XADD A * n 5", "ID :4 ID", "5")]
+    [InlineData("XADD A MAXLEN 1 * n 4,XADD A MAXLEN 9 * n 5,XADD A * n 6", "ID ID ID", "4 5 6")]
+    [InlineData("XADD A * n 4,XREVRANGE A + - COUNT 1,XADD A MAXLEN 2 * n 5", "ID [[ID [n 4]]] ID", "4 5")]
+    [InlineData("XADD A * n 4,EXPIRE A 0,EXPIRE A 500,XADD A * n 5,TTL A", "ID :1 :0 ID :-1", "5")]
+    [InlineData("XADD B NOMKSTREAM * n 4,XADD B * n 5,FLUSHDB,XADD A * n 6", "nil ID +OK ID", "6")]
+    [Trait("Category", "Sweep")]
+    public async Task Exec_OfAnySequence_AnswersAsRedisDoes(string script, string replies, string values)
+    {
+        await AllowTransactionsAsync();
+        await _redis.PipeAsync(Parse("XADD A * n 1,XADD A * n 2,XADD A * n 3"));
+
+        Assert.Equal($"[{replies}]", Id().Replace(await ExecAsync(Parse(script)), "ID"));
+        Assert.Equal(
+            $"[{string.Join(' ', values.Split(' ').Select(static value => $"[ID [n {value}]]"))}]",
+            Id().Replace(await _redis.RunAsync($"XRANGE {A} - +"), "ID"));
+    }
+
+    [Fact]
+    public async Task Exec_WhoseLastAddFails_NeitherAddsNorTrimsNorDeletes()
+    {
+        await AllowTransactionsAsync();
+        await _redis.PipeAsync(Parse("XADD A * n 1,XADD B * n 1"));
+        await LimitAsync(A, "1000");
+        var large = $"XADD A * n {new string('x', 2000)}";
+
+        Assert.Matches(
+            @"^\[-EXECABORT .* -ERR .* -EXECABORT .* -ERR .*\]$",
+            await ExecAsync(Parse($"DEL B,XADD A MAXLEN 0 * n 2,XTRIM A MAXLEN 0,{large}")));
+        Assert.Matches(
+            @"^\[-ERR .* -EXECABORT .* -EXECABORT .*\]$", await ExecAsync(Parse($"{large},DEL A,XADD A * n 3")));
+        Assert.Equal([":1", ":1"], await _redis.PipeAsync(Parse("XLEN A,XLEN B")));
+    }
+
+    [Fact]
+    public async Task Info_AfterATransaction_LeavesOutItsMarker()
+    {
+        await AllowTransactionsAsync();
+        await _redis.PipeAsync(Parse("XADD A * n 1,XLEN A"));
+        var id = Id().Match(await ExecAsync(Parse("XADD A * n 2,XADD B * n 1"))).Value;
+
+        Assert.Contains(
+            $"last-generated-id {id} max-deleted-entry-id 0-0 entries-added :2 ",
+            await _redis.RunAsync($"XINFO STREAM {A}"));
+    }
+
     [Theory]
     [InlineData("XADD A * n 1,XADD B * n 1", "-NOPERM")]
-    [InlineData("XADD A * n 1,XLEN A,XADD A * n 1", "-ERR This transaction cannot be atomic")]
-    [InlineData("DEL A,XADD A * n 1", "-ERR This transaction cannot be atomic")]
+    [InlineData("XADD A * n 1,DEL other", "-NOPERM")]
     [InlineData("XADD A * n 1,XADD A 1-1 n 1", "-ERR Explicit IDs")]
     [InlineData("XADD A * n 1,INCR B", "-ERR unknown command")]
     public async Task Queue_OfACommandThatCannotBeHonoured_DiscardsTheTransaction(string script, string error)
     {
-        var commands = script.Split(',').Select(line =>
-            string.Join(' ', line.Split(' ').Select(word => word == "A" ? A : word == "B" ? B : word)));
-
-        var replies = await _redis.PipeAsync(["MULTI", .. commands, "EXEC", $"EXISTS {A} {B}"]);
+        var replies = await _redis.PipeAsync(["MULTI", .. Parse(script), "EXEC", $"EXISTS {A} {B}"]);
 
         Assert.StartsWith(error, replies[^3]);
         Assert.StartsWith("-EXECABORT", replies[^2]);
         Assert.Equal(":0", replies[^1]);
+    }
+
+    [GeneratedRegex(@"\d{13}-\d+")]
+    private static partial Regex Id();
+
+    private string[] Parse(string script) => Array.ConvertAll(script.Split(','), line =>
+        string.Join(' ', line.Split(' ').Select(word => word == "A" ? A : word == "B" ? B : word)));
+
+    private async Task AllowTransactionsAsync()
+    {
+        var right = new AclEntry($"User:{_user.Name}", AclResourceType.TransactionalId, _user.Name, AclOperation.Write);
+        await secure.Admin.Security.AddAclsAsync([right with { IsPrefix = true }], _user.Token);
+        await secure.Cluster.SyncAsync();
     }
 
     private async Task<string> ExecAsync(string[] commands) =>

@@ -8,6 +8,7 @@ using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Services.Authentication;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Gateways.Tests.Redis;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Testing;
 using RabbitMQ.Client;
@@ -77,6 +78,26 @@ public sealed class CertificateLoginTests : IDisposable
         using var response = await http.GetAsync($"{cluster.RegistryUrl()}/subjects", Cancellation);
 
         Assert.Equal(expected, response.StatusCode);
+    }
+
+    [Fact]
+    public async Task Certificate_OnTheRedisPort_LogsInUnlessAuthDoes()
+    {
+        await using var cluster = await StartClusterAsync(static login => login.Redis = true);
+        await cluster.Client.Admin.Security.CreateUserAsync("ann", "password", cancellationToken: Cancellation);
+        using var admin = await ConnectRedisAsync(cluster, "admin");
+        using var ann = await ConnectRedisAsync(cluster, "ann");
+        using var nobody = await ConnectRedisAsync(cluster, "nobody");
+        var large = new string('x', 100_000);
+
+        Assert.Equal(large, await admin.CallAsync("ECHO", large));
+        Assert.Equal(
+            ["admin", "+OK", "ann", "+RESET", "admin"],
+            await admin.PipeAsync("ACL WHOAMI", "AUTH ann password", "ACL WHOAMI", "RESET", "ACL WHOAMI"));
+        Assert.StartsWith("%[server redis", await ann.RunAsync("HELLO 3"));
+        Assert.StartsWith("-NOPERM User:ann", await ann.RunAsync("XLEN a"));
+        Assert.Matches("^-NOAUTH .*which is not a user", await nobody.RunAsync("PING"));
+        Assert.Equal(["+OK", "ann"], await nobody.PipeAsync("AUTH ann password", "ACL WHOAMI"));
     }
 
     [Theory]
@@ -239,6 +260,15 @@ public sealed class CertificateLoginTests : IDisposable
                 CertificateValidationCallback = IsBroker,
             },
         }.CreateConnectionAsync(Cancellation);
+
+    private async Task<RespClient> ConnectRedisAsync(GatewayCluster cluster, string user)
+    {
+        var tls = new SslStream(await RespClient.OpenAsync(cluster), leaveInnerStreamOpen: false, IsBroker);
+        var identity = SslStreamCertificateContext.Create(Issue(user, _pki.Ours), [_pki.Ours], true);
+        await tls.AuthenticateAsClientAsync(
+            new() { TargetHost = Host, ClientCertificateContext = identity }, Cancellation);
+        return new(tls);
+    }
 
     private bool IsBroker(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
         certificate?.Issuer == _pki.Ours.Subject;

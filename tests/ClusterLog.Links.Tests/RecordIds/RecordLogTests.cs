@@ -39,7 +39,7 @@ public sealed class RecordLogTests(TwoSites sites) : IAsyncLifetime
         Assert.Equal(4, await Log.TrimToLengthAsync(1, default, Cancelled));
         Assert.Equal("40-4", await ReadAsync());
         Assert.Equal(1, await Log.TrimToLengthAsync(0, default, Cancelled));
-        Assert.Equal(new(0, 5, 5, new(40, 4), RecordId.Min), await Log.DescribeAsync(Cancelled));
+        Assert.Equal(new(0, 5, 5, new(40, 4), RecordId.Min) { RecordsAdded = 5 }, await Log.DescribeAsync(Cancelled));
         Assert.Equal(new RecordId(40, 5), (await ProduceAsync(new() { ReportIds = true }, [7]))[0].Id);
     }
 
@@ -118,7 +118,7 @@ public sealed class RecordLogTests(TwoSites sites) : IAsyncLifetime
         await Client.Admin.AlterTopicAsync(_topic, setting, Cancelled);
 
         await UntilAsync(async () => (await Log.DescribeAsync(Cancelled)).FirstOffset >= 2);
-        Assert.Equal(new(1, 2, 4, ids[3], ids[2]), await Log.DescribeAsync(Cancelled));
+        Assert.Equal(new(1, 2, 4, ids[3], ids[2]) { RecordsAdded = 4 }, await Log.DescribeAsync(Cancelled));
     }
 
     private ProducerRecord At(long timestamp) =>

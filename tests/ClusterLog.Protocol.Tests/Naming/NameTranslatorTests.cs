@@ -78,6 +78,15 @@ public class NameTranslatorTests
     }
 
     [Fact]
+    public void Resolve_AclPrefixOfRedisKeys_SuggestsThePrefixOfTheirStoredNames()
+    {
+        var acl = AclText.ToEntry("ann", AclResourceType.Topic, "my_app:*", AclOperation.Read);
+
+        Assert.Contains("Use 'my-app-*'", Assert.Throws<ArgumentException>(() => _names.Resolve(acl, null)).Message);
+        Assert.StartsWith("my-app-", QueueName.Resolve("my_app:orders"));
+    }
+
+    [Fact]
     public void Find_RandomNames_ReturnsTheGivenName()
     {
         var random = new Random(1);

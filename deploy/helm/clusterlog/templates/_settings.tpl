@@ -47,6 +47,7 @@ Tls.Login.Enabled: {{ eq (toJson .enabled) "false" | ternary "false" "" }}
 Tls.Login.Amqp: {{ .amqp | default "" }}
 Tls.Login.Http: {{ .http | default "" }}
 Tls.Login.SchemaRegistry: {{ .schemaRegistry | default "" }}
+Tls.Login.Redis: {{ .redis | default "" }}
 Tls.Login.UserFrom: {{ quote .userFrom }}
 Tls.Login.UserRules: {{ quote .userRules }}
 {{- end }}

@@ -15,6 +15,9 @@ internal sealed class CertificateLoginSettings
     /// <summary>Whether the schema registry's port asks for a certificate.</summary>
     public bool SchemaRegistry { get; set; }
 
+    /// <summary>Whether the Redis port asks for a certificate.</summary>
+    public bool Redis { get; set; }
+
     /// <summary>If set, only certificates that one of these CAs issued directly log in.</summary>
     public string IssuersFile { get; set; } = string.Empty;
 
@@ -40,6 +43,11 @@ internal sealed class CertificateLoginSettings
             _ => "true",
             _ => "false, unless Tls.ClientMode, Authentication.Mode and a client CA are set",
             o => !o.Tls.Login.SchemaRegistry || CanLogIn(o, o.Tls.ClientMode)),
+        new(
+            "Tls.Login.Redis",
+            _ => "true",
+            _ => "false, unless Tls.ClientMode, Authentication.Mode and a client CA are set",
+            o => !o.Tls.Login.Redis || CanLogIn(o, o.Tls.ClientMode)),
         new(
             "Tls.Login.IssuersFile",
             o => $"\"{o.Tls.Login.IssuersFile}\"",

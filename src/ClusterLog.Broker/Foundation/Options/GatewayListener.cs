@@ -47,7 +47,11 @@ internal sealed record GatewayListener(
         {
             HasCertificateLogin = options.Tls.Login.SchemaRegistry,
         },
-        new("Redis", "Redis", options.Redis, ConnectionProtocol.Redis) { TlsRequired = RedisTlsRequired },
+        new("Redis", "Redis", options.Redis, ConnectionProtocol.Redis)
+        {
+            HasCertificateLogin = options.Tls.Login.Redis,
+            TlsRequired = RedisTlsRequired,
+        },
         new("PubSub", "Google Pub/Sub", options.PubSub, ConnectionProtocol.PubSub)
         {
             Http = HttpProtocols.Http2,

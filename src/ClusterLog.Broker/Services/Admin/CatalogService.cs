@@ -62,7 +62,7 @@ internal sealed class CatalogService(ClientServices services)
         var catalog = request.Services.Metadata.Snapshot.Catalog;
         var stamped = PolicyRules.Admit(request, changes).Select(
             change => change with { Entry = Stamp(request, RedriveRules.KeepDestination(catalog, change.Entry)) });
-        return RouteRules.Admit(request, [.. stamped]);
+        return RouteRules.Admit(request, [.. stamped.Select(change => TopicExpiry.Admit(request, change))]);
     }
 
     public async Task<long> AlterAsync(ServiceRequest request, long changeId, IReadOnlyList<CatalogChange> changes, int timeoutMs)

@@ -11,7 +11,7 @@ namespace ClusterLog.Broker.Services.Fetching;
 /// </summary>
 internal static class TransactionWait
 {
-    private const int WaitMsMax = 2_000;
+    public const int WaitMsMax = 2_000;
 
     /// <summary>What a waiting request takes, about.</summary>
     private const int WaitBytes = 1024;

@@ -77,18 +77,19 @@ internal sealed class LogReadService(ClientServices services)
         return times[..offsets.Count(offset => offset < scan.Position)];
     }
 
-    public async Task<(long Length, long First, long End, RecordId LastId, RecordId LastHiddenId)> DescribeAsync(
-        ServiceRequest request, PartitionKey key)
+    public async Task<(long Length, long First, long End, RecordId LastId, RecordId LastHiddenId, long Added)>
+        DescribeAsync(ServiceRequest request, PartitionKey key)
     {
         var address = LogView.Find(request, key, AclOperation.Describe);
         await LogView.OpenAsync(request, address);
         var search = new IdSearch(services, address);
-        var (length, first, end, floor, hiddenId) = await search.AskAsync(static (_, ids) =>
-            (ids.Visible.Count(), ids.Visible.First, ids.Visible.End, ids.Marks.All[0].Time, ids.LastHiddenId));
+        var (length, first, end, floor, hiddenId, added) = await search.AskAsync(static (partition, ids) =>
+            (ids.Visible.Count(), ids.Visible.First, ids.Visible.End, ids.Marks.All[0].Time, ids.LastHiddenId,
+                partition.Records.CountEver(ids.Visible.End)));
 
         // The time is unknown if an open transaction begins where the log was cut.
         var time = await search.FindTimeAsync(Math.Max(0, end - 1));
-        return (length, first, end, end == 0 ? RecordId.Min : new(time > 0 ? time : floor, end - 1), hiddenId);
+        return (length, first, end, end == 0 ? RecordId.Min : new(time > 0 ? time : floor, end - 1), hiddenId, added);
     }
 
     /// <summary>Waits until the last stable offset exceeds an offset, or the time is up. Returns the former.</summary>

@@ -101,6 +101,16 @@ internal sealed record SecuritySnapshot
         return IsAdmin(user) || Acls.AllowsPrefix(query, type, prefix, Administers(query, type, prefix));
     }
 
+    /// <summary>Whether a deny rule covers the name, or any name with it as a prefix.</summary>
+    public bool Denies(
+        string user, string host, AclResourceType type, string name, bool isPrefix, AclOperation operation)
+    {
+        var query = new AclQuery(user, RolesOf(user), host, operation);
+        return !IsAdmin(user) && !(isPrefix
+            ? Acls.AllowsPrefix(query, type, name, isAllowed: true)
+            : Acls.Allows(query, type, name, isAllowed: true));
+    }
+
     // A tenant's administrators need no allow rule for its resources. Deny rules still apply to them.
     private bool Administers(in AclQuery query, AclResourceType type, string name) =>
         type != AclResourceType.Cluster && query.Administers(Tenants.Of(name));

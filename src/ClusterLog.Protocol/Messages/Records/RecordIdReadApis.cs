@@ -59,9 +59,15 @@ internal sealed partial record DescribeLogRequest(LogAddress Log);
 /// <param name="StableOffset">The offset after the last readable record.</param>
 /// <param name="LastId">The id of the offset before that; 0-0 if there is none.</param>
 /// <param name="LastHiddenId">The highest id that was ever hidden; 0-0 for none.</param>
+/// <param name="EmptyOffsets">How many offsets below the stable one are known to be markers or aborted.</param>
 [WireRecord]
 internal sealed partial record DescribeLogResponse(
-    long Length, long FirstOffset, long StableOffset, WireRecordId LastId, WireRecordId LastHiddenId);
+    long Length,
+    long FirstOffset,
+    long StableOffset,
+    WireRecordId LastId,
+    WireRecordId LastHiddenId,
+    [WireOptional] long EmptyOffsets = 0);
 
 /// <summary>Waits at the partition's leader until it has readable offsets from a given one on.</summary>
 /// <param name="Offset">The <c>stableOffset</c> of an earlier response.</param>

@@ -12,7 +12,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// </summary>
 internal static class StreamEntries
 {
-    public const string ExpiryKind = "redis.expiry";
+    public const string ExpiryKind = ExpiryEntry.Kind;
     public const string SubscriptionKind = "pubsub.subscription";
     public const string SnapshotKind = "pubsub.snapshot";
 
