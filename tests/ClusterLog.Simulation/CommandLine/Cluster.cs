@@ -3,6 +3,7 @@ using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Migration;
 using ClusterLog.Simulation.Mirrors;
 using ClusterLog.Simulation.Shrinking;
+using ClusterLog.Simulation.Snapshots;
 using ClusterLog.Simulation.Tiering;
 using ClusterLog.Simulation.Transactions;
 using ClusterLog.Simulation.Workload;
@@ -23,6 +24,7 @@ internal static class Cluster
         var result = Run(scenario, scenario.All, text);
         var worlds = seed % MirrorWorkload.SeedsPerRun == 0 ? [.. ShortWorlds, MirrorWorkload.Run] : ShortWorlds;
         worlds = seed % PendingWorkload.SeedsPerRun == 1 ? [.. worlds, PendingWorkload.Run] : worlds;
+        worlds = seed % SnapshotWorkload.SeedsPerRun == 2 ? [.. worlds, SnapshotWorkload.Run] : worlds;
         foreach (var run in worlds.TakeWhile(_ => result.Violation is null))
         {
             var next = run(seed, text);
@@ -50,13 +52,14 @@ internal static class Cluster
         TenantWorkload.Name => TenantWorkload.Run,
         RecordIdWorkload.Name => RecordIdWorkload.Run,
         SchemaWorkload.Name => SchemaWorkload.Run,
+        SnapshotWorkload.Name => SnapshotWorkload.Run,
         TieredWorld.Name => static (seed, text) => RunTiered(seed, text).Result,
         var other => throw new UsageException(
             $"Option --world takes {ExpiryWorkload.Name} or {TransactionWorkload.Name} or {TieredWorld.Name} "
             + $"or {FullDiskWorkload.Name} or {ClockWorkload.Name} or {RedriveWorkload.Name} "
             + $"or {MigrationWorkload.Name} or {MigrationWorkload.PauseName} or {MirrorWorkload.Name} "
             + $"or {PendingWorkload.Name} "
-            + $"or {RecordIdWorkload.Name} "
+            + $"or {RecordIdWorkload.Name} or {SnapshotWorkload.Name} "
             + $"or {SessionWorkload.Name} or {TenantWorkload.Name} or {SchemaWorkload.Name}, found {other}."),
     };
 

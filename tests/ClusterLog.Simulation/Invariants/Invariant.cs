@@ -214,6 +214,12 @@ internal enum Invariant
     /// <summary>A record stays hidden once that was acknowledged, and the length leaves it out.</summary>
     HiddenRecordsStayHidden,
 
+    /// <summary>A seek to a snapshot delivers exactly its unfinished and later records, which are kept.</summary>
+    SnapshotsRestoreUnfinishedRecords,
+
+    /// <summary>A retired topic frees its name, takes no records, and lasts as long as its subscriptions.</summary>
+    RetiredTopicsServeTheirSubscriptions,
+
     /// <summary>Once faults have stopped, the logs of a group become equal.</summary>
     Convergence,
 
