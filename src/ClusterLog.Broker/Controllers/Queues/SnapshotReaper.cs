@@ -12,11 +12,13 @@ internal sealed class SnapshotReaper(IMetadataGroup metadata, MetadataService se
     /// <summary>Deletes the snapshot that expires first, if it has expired.</summary>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
-        var subscriptions = metadata.Snapshot.Subscriptions;
-        if (!ReferenceEquals(subscriptions, _next.Source))
+        var state = metadata.Snapshot;
+        if (!ReferenceEquals(state, _next.Source))
         {
-            var snapshots = subscriptions.Values.Where(static one => one.Settings.SnapshotExpiresAt > 0);
-            _next = (subscriptions, snapshots.MinBy(static one => one.Settings.SnapshotExpiresAt));
+            // A restore would create the snapshot again, or fail because its retired topic went with it.
+            var snapshots = state.Subscriptions.Values.Where(one => one.Settings.SnapshotExpiresAt > 0
+                && state.Topics.GetValueOrDefault(one.Topic) is not { Config.IsRestoring: true });
+            _next = (state, snapshots.MinBy(static one => one.Settings.SnapshotExpiresAt));
         }
 
         if (_next.First is not { } first || first.Settings.SnapshotExpiresAt > clock.ConfirmedMs
