@@ -5,6 +5,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Naming;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Client;
 
@@ -123,6 +124,12 @@ public sealed class SnapshotAdmin
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         var found = await new SubscriptionLookup(_access).FindAsync(name, cancellationToken).ConfigureAwait(false);
+        if (found.Topic == NameFilter.Hidden)
+        {
+            throw new ClusterLogException(
+                ErrorCode.AccessDenied, $"Snapshots need Read on the topic of subscription '{name}'.");
+        }
+
         return TopicName.IsPattern(found.Topic)
             ? throw new ClusterLogException(
                 ErrorCode.InvalidArgument, $"Subscription '{name}' reads a topic pattern, so it cannot use snapshots.")
