@@ -86,13 +86,17 @@ internal static class BrokerOptionsMapping
         var peerAddress = founder?.ToListenAddress()
             ?? options.PeerAdvertised
             ?? options.PeerListen with { Port = peer.Port };
+        var levels = FeatureLevel.Spoken with
+        {
+            Highest = Math.Min(FeatureLevel.Spoken.Highest, options.FeatureLevelMax),
+        };
         return new BrokerInfo(
             options.BrokerId,
             advertised.Host,
             advertised.Port,
             peerAddress.ToString(),
             (options.HttpListen with { Port = http.Port }).ToString(),
-            FeatureLevel.Spoken.Announce(BrokerVersion.Text),
+            levels.Announce(BrokerVersion.Text),
             directoryId)
         {
             Rack = options.Rack,

@@ -138,6 +138,9 @@ internal sealed class BrokerOptions
 
     public WebSettings Web { get; } = new();
 
+    /// <summary>The highest feature level to register with; tests keep a cluster below one. Not a setting.</summary>
+    internal int FeatureLevelMax { get; set; } = int.MaxValue;
+
     /// <summary>Lets the hosting process add middleware and routes, which health checks and metrics bypass. Not a setting.</summary>
     internal Action<WebApplication>? MapHttp { get; set; }
 
