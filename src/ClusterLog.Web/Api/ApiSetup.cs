@@ -36,7 +36,9 @@ internal static class ApiSetup
         var api = application.MapGroup(Root);
         TopicRoutes.Map(api);
         RecordRoutes.Map(api);
+        RecordIdRoutes.Map(api);
         SubscriptionRoutes.Map(api);
+        SnapshotRoutes.Map(api);
         QueueAdminRoutes.Map(api);
         QueueRoutes.Map(api);
         DeadLetterRoutes.Map(api);

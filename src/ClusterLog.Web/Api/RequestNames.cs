@@ -25,11 +25,13 @@ internal sealed record RequestNames(NameTranslator Translator, string? VirtualHo
     private static readonly string[] PathParameters = ["topic", "subscription"];
 
     /// <summary>Names that are not translated, but can also be "." or "..".</summary>
-    private static readonly string[] PlainParameters = ["group", "user", "role"];
+    private static readonly string[] PlainParameters = ["group", "user", "role", "snapshot"];
 
     /// <summary>The routes that have queue names only in their body.</summary>
     private static readonly string[] BodyRoutes =
-        ["createQueue", "createSubscription", "resetGroup", "addAcls", "removeAcls"];
+    [
+        "createQueue", "createSubscription", "resetGroup", "addAcls", "removeAcls", "createSnapshot", "seekToSnapshot",
+    ];
 
     /// <summary>The query parameters that a route takes for its queue names.</summary>
     public static string[] QueryParametersOf(string? pattern, string? operationId)

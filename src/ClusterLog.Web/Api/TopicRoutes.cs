@@ -17,8 +17,8 @@ internal static class TopicRoutes
         topics.MapPost("", CreateAsync).Named("createTopic", "Create a topic");
         topics.MapGet("/{topic}", static (ApiCall call, string topic) => call.Admin.DescribeTopicAsync(topic, call.Aborted))
             .Named("describeTopic", "Get a topic's settings, leaders, offsets and size");
-        topics.MapDelete("/{topic}", static (ApiCall call, string topic) => call.Admin.DeleteTopicAsync(topic, call.Aborted).NoContentAsync())
-            .Named("deleteTopic", "Delete a topic");
+        topics.MapDelete("/{topic}", DeleteAsync)
+            .Named("deleteTopic", "Delete a topic; keepSubscriptions lets its subscriptions finish their records");
         topics.MapPatch("/{topic}/config", static (ApiCall call, string topic, Dictionary<string, ScalarText> body) =>
                 call.Admin.AlterTopicAsync(topic, Require.Settings(body), call.Aborted))
             .Named("configureTopic", "Change a topic's settings");
@@ -57,6 +57,11 @@ internal static class TopicRoutes
         WarnIfEven(response, topic.ReplicaCount);
         return TypedResults.Created($"{ApiSetup.Root}/topics/{Uri.EscapeDataString(body.Name)}", topic);
     }
+
+    private static Task<NoContent> DeleteAsync(ApiCall call, string topic, bool keepSubscriptions = false) =>
+        keepSubscriptions
+            ? call.Admin.RetireTopicAsync(topic, call.Aborted).NoContentAsync()
+            : call.Admin.DeleteTopicAsync(topic, call.Aborted).NoContentAsync();
 
     private static async Task<NoContent> ResizeAsync(ApiCall call, HttpResponse response, string topic, ResizeBody body)
     {

@@ -18,6 +18,8 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
     private const string Describe = "Describe Cluster *";
     private const string Count = "Describe Subscription b-shop, Describe Topic b-shop";
     private const string Letters = "subscriptions/$-work/dead-letters";
+    private const string Log = "topics/$/partitions/0/log";
+    private const string Saved = "b-shop-new._snapshot";
     private const string SeeJobs = "Describe Subscription b-shop-work";
     private const string RunJobs = "Alter Subscription b-shop-work";
     private const string Drop = RunJobs + ", Read Subscription b-shop-work, Read Topic b-shop-work, "
@@ -43,6 +45,10 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
         Of("fetch", "GET topics/$/records", "Read Topic b-shop"),
         Of("tail", "GET topics/$/tail?from=earliest", "Read Topic b-shop"),
         Of("getByKey", "GET topics/$/latest?key=k", "Read Topic b-shop", "409"),
+        Of("describeLog", $"GET {Log}", "Describe Topic b-shop"),
+        Of("readLog", $"GET {Log}/records", "Read Topic b-shop"),
+        Of("hideRecords", $"POST {Log}/hide {{'ids':['1-0']}}", "Delete Topic b-shop"),
+        Of("trimLog", $"POST {Log}/trim {{'before':'0-0'}}", "Delete Topic b-shop"),
         List("listQueues", "queues", "Describe Subscription b-shop"),
         Of("createQueue", "POST queues {'name':'$-new'}",
             "Create Subscription b-shop-new, Read Topic b-shop-new, Create Topic b-shop-new"),
@@ -63,6 +69,12 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
         Of("traceRecord", "GET subscriptions/$/trace/0/0", Work),
         Of("listNamedConsumers", "GET subscriptions/$/consumers", Count),
         Of("listPending", "GET subscriptions/$/pending", Count),
+        List("listSnapshots", "snapshots", $"Describe Subscription {Saved}").WithSnapshot(),
+        Route("createSnapshot", "POST snapshots {'name':'$-new','subscription':'$'}",
+            $"{Work}, Create Subscription {Saved}, Alter Subscription {Saved}"),
+        Route("seekToSnapshot", "POST snapshots/$-new/seek {'subscription':'$'}",
+            $"{Change}, Read Subscription {Saved}").WithSnapshot(),
+        Of("deleteSnapshot", "DELETE snapshots/$-new", $"Delete Subscription {Saved}").WithSnapshot(),
         Of("receive", "POST subscriptions/$/receive {}", Work),
         Of("ack", "POST subscriptions/$/ack {'receipts':['{receipt}']}", Work),
         Of("nack", "POST subscriptions/$/nack {'receipts':['{receipt}'],'action':'release'}", Work),

@@ -34,6 +34,21 @@ internal sealed record Operation(string Name, string Rights, Func<Call, Task<Ans
             return await CallAsync(call);
         },
     };
+
+    /// <summary>The scene removes the snapshot <c>b-shop-new</c> again, as it does all that is new.</summary>
+    public Operation WithSnapshot() => this with
+    {
+        CallAsync = async call =>
+        {
+            var exists = call.Cluster.Host.Metadata.Snapshot.Subscriptions.ContainsKey("b-shop-new._snapshot");
+            if (call.User == AccessCluster.User && !exists)
+            {
+                await call.Cluster.Scene.Admin.Snapshots.CreateAsync("b-shop-new", "b-shop", null, AccessCluster.Token);
+            }
+
+            return await CallAsync(call);
+        },
+    };
 }
 
 /// <summary>Who calls, and the name from which the request's resource names are made.</summary>

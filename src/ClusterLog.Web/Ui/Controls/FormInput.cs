@@ -16,6 +16,10 @@ internal static class FormInput
         : SizeParser.TryParse(text, out var bytes) ? bytes
         : throw new FormatException($"{label} must be {SizeParser.Expected}.");
 
+    public static TimeSpan? Duration(string label, string? text) => string.IsNullOrWhiteSpace(text) ? null
+        : DurationParser.TryParse(text.Trim(), out var duration) ? duration
+        : throw new FormatException($"{label} must be {DurationParser.Expected}.");
+
     /// <summary>Reads one <c>name=value</c> per line.</summary>
     public static Dictionary<string, string> Settings(string label, string text)
     {

@@ -1,3 +1,5 @@
+using ClusterLog.Client;
+using ClusterLog.Protocol;
 using ClusterLog.Web.Records;
 using ClusterLog.Web.Ui.Controls;
 using Microsoft.AspNetCore.Components;
@@ -94,8 +96,21 @@ public sealed partial class RecordBrowser
 
         var isNewestFirst = query.From.Trim() is "" or "newest" or "latest";
         spans = isNewestFirst ? spans : await reader.FromAsync(
-            spans, FormInput.Position("From", query.From, Client.Options.TimeProvider), cancellationToken);
+            spans, await FindStartAsync(query.From, spans, cancellationToken), cancellationToken);
         _search = new(reader.ReadDecodedAsync, spans, filter, isNewestFirst, Time);
+    }
+
+    private async Task<StartPosition> FindStartAsync(
+        string from, OffsetSpan[] spans, CancellationToken cancellationToken)
+    {
+        if (!RecordId.TryParse(from.Trim(), out var id))
+        {
+            return FormInput.Position("From", from, Client.Options.TimeProvider);
+        }
+
+        return spans is [var only] && _offline == 0
+            ? StartPosition.AtOffset(await Client.GetLog(Topic, only.Partition).FindOffsetAsync(id, cancellationToken))
+            : throw new FormatException("A record id belongs to one partition. Enter one that has a leader.");
     }
 
     private async Task<(TopicReader Reader, OffsetSpan[] Spans)> DescribeAsync(CancellationToken cancellationToken)
