@@ -122,3 +122,15 @@ export class SourceCluster extends Cluster {
     await this.waitUntilReady([1]);
   }
 }
+
+/** One broker without logins, with the console and the Redis and AWS gateways. */
+export class GatewayCluster extends Cluster {
+  async start() {
+    this.spawnIfStopped(1, [
+      'run', '--broker-id', 1, '--data-dir', 'broker-1', '--web', 'console', '--cluster', `1=${this.address(1, 1)}`,
+      '--client-listen', this.address(1), '--peer-listen', this.address(1, 1), '--http-listen', this.address(1, 2),
+      '--aws-listen', this.address(1, 5), '--redis-listen', this.address(1, 7), '--set', 'Storage.WalFileBytes=32MiB',
+    ]);
+    await this.waitUntilReady([1]);
+  }
+}

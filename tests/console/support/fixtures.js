@@ -1,5 +1,5 @@
 import { test as base, expect } from '@playwright/test';
-import { DemoCluster, SecureCluster, SourceCluster } from './cluster.js';
+import { DemoCluster, GatewayCluster, SecureCluster, SourceCluster } from './cluster.js';
 
 export { expect };
 
@@ -28,6 +28,13 @@ export const test = base.extend({
     await source.start();
     await use(source);
     await source.stop();
+  },
+
+  gateways: async ({}, use) => {
+    const gateways = new GatewayCluster(30);
+    await gateways.start();
+    await use(gateways);
+    await gateways.stop();
   },
 
   baseURL: `http://127.0.0.1:${Number(process.env.PORT_BASE ?? 19400) + 2}`,
