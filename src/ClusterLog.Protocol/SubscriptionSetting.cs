@@ -125,6 +125,12 @@ public static class SubscriptionSetting
     /// </summary>
     public const string SnapshotExpiry = "snapshot.expiry";
 
+    /// <summary>
+    /// <c>true</c> applies <c>backoff</c>, without jitter, also to a record whose lease has expired. With
+    /// <c>false</c> it is redelivered at once. Listed only when it is set.
+    /// </summary>
+    public const string LeaseBackoff = "lease.backoff";
+
     // The CLI cannot ask a broker for its help, so each name is listed here with a hint at its values.
     internal static IReadOnlyList<(string Name, string Hint)> Hints { get; } =
     [
@@ -154,6 +160,7 @@ public static class SubscriptionSetting
         (RetentionAcked, "such as 7d"),
         (KeyRedelivery, "one or rest"),
         (SnapshotExpiry, "Unix milliseconds"),
+        (LeaseBackoff, "true or false"),
     ];
 
     /// <summary>All setting names, in the order in which brokers list them.</summary>

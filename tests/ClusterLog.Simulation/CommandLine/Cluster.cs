@@ -45,6 +45,7 @@ internal static class Cluster
         ClockWorkload.Name => ClockWorkload.Run,
         MigrationWorkload.Name => MigrationWorkload.Run,
         MigrationWorkload.PauseName => MigrationWorkload.RunWithPauses,
+        BackoffWorkload.Name => BackoffWorkload.Run,
         MirrorWorkload.Name => MirrorWorkload.Run,
         PendingWorkload.Name => PendingWorkload.Run,
         RedriveWorkload.Name => RedriveWorkload.Run,
@@ -58,7 +59,7 @@ internal static class Cluster
             $"Option --world takes {ExpiryWorkload.Name} or {TransactionWorkload.Name} or {TieredWorld.Name} "
             + $"or {FullDiskWorkload.Name} or {ClockWorkload.Name} or {RedriveWorkload.Name} "
             + $"or {MigrationWorkload.Name} or {MigrationWorkload.PauseName} or {MirrorWorkload.Name} "
-            + $"or {PendingWorkload.Name} "
+            + $"or {BackoffWorkload.Name} or {PendingWorkload.Name} "
             + $"or {RecordIdWorkload.Name} or {SnapshotWorkload.Name} "
             + $"or {SessionWorkload.Name} or {TenantWorkload.Name} or {SchemaWorkload.Name}, found {other}."),
     };

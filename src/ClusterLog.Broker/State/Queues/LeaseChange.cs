@@ -35,9 +35,15 @@ internal sealed record LeaseChange(
     /// <inheritdoc cref="QueueRun.Session"/>
     public long Session { get; init; }
 
+    /// <summary>How long a record waits after its first expired lease; 0 for not at all. From level 31.</summary>
+    public int BackoffMs { get; init; }
+
+    /// <summary>The limit of that wait, which doubles with each failure.</summary>
+    public int BackoffMaxMs { get; init; }
+
     // Hand-written, because the picks take two fields and the limits are spread over three:
     // [subscription, recordsMax, leaseMs, failuresMax, outstandingMax,
-    //  picks or nil?, priorities?, isStrict?, leasedMax?, isolation?, rules?, session?]
+    //  picks or nil?, priorities?, isStrict?, leasedMax?, isolation?, rules?, session?, backoffMs?, backoffMaxMs?]
     public static LeaseChange ReadFields(ref WireReader reader, int count)
     {
         WireArray.Require(ref reader, count, RequiredFieldCount);
@@ -61,12 +67,16 @@ internal sealed record LeaseChange(
         };
         var rules = optional > 5 ? (LeaseRules)reader.ReadByte() : LeaseRules.None;
         var session = optional > 6 ? reader.ReadInt64() : 0;
-        WireArray.SkipFields(ref reader, optional - 7);
+        var backoffMs = optional > 7 ? ReadInt(ref reader, min: 0, "backoffMs") : 0;
+        var backoffMaxMs = optional > 8 ? ReadInt(ref reader, min: 0, "backoffMaxMs") : 0;
+        WireArray.SkipFields(ref reader, optional - 9);
         return new(subscription, recordsMax, leaseMs, failuresMax, limits, picks)
         {
             IsStrict = isStrict,
             Rules = rules,
             Session = session,
+            BackoffMs = backoffMs,
+            BackoffMaxMs = backoffMaxMs,
         };
 
         static int ReadInt(ref WireReader reader, int min, string field) =>
@@ -113,10 +123,17 @@ internal sealed record LeaseChange(
         {
             writer.Write(Session);
         }
+
+        if (optional > 7)
+        {
+            writer.Write(BackoffMs);
+            writer.Write(BackoffMaxMs);
+        }
     }
 
     private int CountOptionalFields() =>
-        Session != 0 ? 7
+        BackoffMs != 0 || BackoffMaxMs != 0 ? 9
+        : Session != 0 ? 7
         : Rules != LeaseRules.None ? 6
         : Limits.Isolation != IsolationMode.Off ? 5
         : Limits.LeasedMax < int.MaxValue ? 4

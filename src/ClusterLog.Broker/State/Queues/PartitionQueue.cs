@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 
@@ -9,7 +10,7 @@ namespace ClusterLog.Broker.State.Queues;
 /// above <see cref="Next"/> is new, one in <see cref="Aside"/> yet to be delivered, one in <see cref="Runs"/> outstanding, and any other
 /// done, unless it is <see cref="Pending"/>. Owned by the shard of its group.
 /// </summary>
-/// <param name="subscription">The <see cref="Metadata.SubscriptionInfo.Id"/>.</param>
+/// <param name="subscription">The <see cref="SubscriptionInfo.Id"/>.</param>
 /// <param name="next">See <see cref="Next"/>.</param>
 /// <param name="nextLetter">See <see cref="NextLetter"/>.</param>
 internal sealed partial class PartitionQueue(LogIndex subscription, long next, long nextLetter = 0)
@@ -199,7 +200,7 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
         return count;
     }
 
-    /// <summary>Dead-letters expired records, or queues them as suspects. False if they are simply to be leased again.</summary>
+    /// <summary>Dead-letters expired records, or has them wait. False if they are simply to be leased again.</summary>
     private bool TryWithdrawExpired(QueueRun run, LeaseChange change, long now)
     {
         if (Runs.Keys.IsInBatch(run))
@@ -213,7 +214,7 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
             return true;
         }
 
-        if (!DiesOfExpiry(run, change) && !Suspects.Expire(run, change, now).IsSuspect)
+        if (change.BackoffMs == 0 && !DiesOfExpiry(run, change) && !Suspects.Expire(run, change, now).IsSuspect)
         {
             return false;
         }
@@ -233,7 +234,14 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
         else
         {
             var token = change.Rules.HasFlag(LeaseRules.KeepsTokens) ? run.Token : 0;
-            Runs.Add(Suspects.Expire(run, change, now) with { State = RunState.Waiting, Token = token });
+            var expired = Suspects.Expire(run, change, now);
+
+            // The backoff counts from the end of the lease, however much later this change finds it.
+            var dueAt = change.BackoffMs == 0
+                ? expired.At
+                : run.At + SubscriptionSettings.BackoffAfter(
+                    Math.Max(1, expired.Failures), change.BackoffMs, change.BackoffMaxMs);
+            Runs.Add(expired with { State = RunState.Waiting, Token = token, At = dueAt });
         }
     }
 

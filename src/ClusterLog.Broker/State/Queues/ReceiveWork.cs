@@ -174,6 +174,7 @@ internal sealed class ReceiveWork(
             return;
         }
 
+        var backsOff = subscription.Settings.BacksOffAfterExpiry;
         var lease = new LeaseChange(
             subscription.Id,
             room,
@@ -185,6 +186,8 @@ internal sealed class ReceiveWork(
             IsStrict = _picks?.Backlog.Order == QueueOrder.Strict,
             Rules = ShrinksRetries ? rules | LeaseRules.ShrinksRetries : rules,
             Session = Session,
+            BackoffMs = backsOff ? (int)subscription.Settings.BackoffMs : 0,
+            BackoffMaxMs = backsOff ? (int)subscription.Settings.BackoffMaxMs : 0,
         };
         changes.Add(Named is null ? lease : Named.ToChange(lease, queues.BudgetOf(subscription)));
     }

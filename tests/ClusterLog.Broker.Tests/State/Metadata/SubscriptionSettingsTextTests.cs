@@ -20,7 +20,13 @@ public sealed class SubscriptionSettingsTextTests
     public void Format_NamesEachSettingInOrder() => Assert.Equal(
         SubscriptionSetting.All,
         SubscriptionSettingsText
-            .Format(new() { AckedRetentionMs = 1, RedeliversRestOfKey = true, SnapshotExpiresAt = 1 })
+            .Format(new()
+            {
+                AckedRetentionMs = 1,
+                RedeliversRestOfKey = true,
+                SnapshotExpiresAt = 1,
+                BacksOffAfterExpiry = true,
+            })
             .Select(static setting => setting.Key));
 
     [Theory]

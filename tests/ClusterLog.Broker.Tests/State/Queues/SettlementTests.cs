@@ -19,6 +19,7 @@ public sealed class SettlementTests
     private QueueTable _table = new();
     private QueueLimits _limits = QueueLimits.None;
     private int _failuresMax;
+    private int _backoffMs;
     private ulong _index;
     private long _now = 1;
 
@@ -190,6 +191,38 @@ public sealed class SettlementTests
         Assert.Equal([1, 3], Receive(10, Batches));
     }
 
+    [Fact]
+    public void LeaseBackoff_AfterEachExpiry_DoublesUpToItsLimitAndKeepsTheKeysOrder()
+    {
+        (_backoffMs, _failuresMax) = (100, 4);
+        ReceiveBatch();
+        foreach (var backoffMs in new[] { 100, 200, 250 })
+        {
+            _now += LeaseMs + backoffMs - 1;
+            Assert.Empty(Receive(10, Batches));
+            Assert.Equal(++_now, Queue.Runs.NextDue);
+            Assert.Equal([0, 1, 3], Receive(10, Batches));
+        }
+
+        _now += LeaseMs;
+        Assert.Empty(Receive(10, Batches));
+        Assert.Equal(3, Queue.Runs.Dead);
+    }
+
+    [Fact]
+    public void LeaseBackoff_LetsOtherRecordsPass_AcceptsALateAck_AndCountsFromTheExpiry()
+    {
+        _backoffMs = 100;
+        Assert.Equal([0], Receive(1));
+        var token = _index;
+        _now += LeaseMs;
+
+        Assert.Equal([2], Receive(1));
+        Assert.Equal(ErrorCode.None, Settle(SettleVerb.Ack, 0, token));
+        _now += LeaseMs + _backoffMs;
+        Assert.Equal([2], Receive(1));
+    }
+
     /// <summary>Leases everything and acks the record of the other key.</summary>
     private ulong ReceiveBatch()
     {
@@ -201,8 +234,12 @@ public sealed class SettlementTests
 
     private long[] Receive(int count, LeaseRules rules = LeaseRules.KeepsTokens) =>
     [
-        .. Apply(new LeaseChange(Id, count, LeaseMs, _failuresMax, _limits, Picks) { Rules = rules }).Leases
-            .SelectMany(static lease => Enumerable.Range(0, lease.Count).Select(i => lease.First + i)),
+        .. Apply(new LeaseChange(Id, count, LeaseMs, _failuresMax, _limits, Picks)
+        {
+            Rules = rules,
+            BackoffMs = _backoffMs,
+            BackoffMaxMs = _backoffMs * 5 / 2,
+        }).Leases.SelectMany(static lease => Enumerable.Range(0, lease.Count).Select(i => lease.First + i)),
     ];
 
     private ErrorCode Settle(SettleVerb verb, long offset, ulong token, int delayMs = 0) => Apply(

@@ -218,6 +218,16 @@ internal static class SubscriptionDescriptors
             before == 0 && after != 0 ? "snapshot.expiry can be set only on a new subscription" : null,
     };
 
+    public static readonly Setting<SubscriptionSettings, bool> LeaseBackoff = new(
+        SubscriptionSetting.LeaseBackoff,
+        Either("false", "true"),
+        settings => settings.BacksOffAfterExpiry,
+        (settings, value) => settings with { BacksOffAfterExpiry = value })
+    {
+        Level = FeatureLevel.StreamLifecycle,
+        IsListed = settings => settings.BacksOffAfterExpiry,
+    };
+
     /// <summary>The stored layout. A new setting is a new group at the end.</summary>
     public static readonly SettingTable<SubscriptionSettings> Table = new(
         "subscription",
@@ -232,7 +242,8 @@ internal static class SubscriptionDescriptors
         },
         new(ShareGroup),
         new(Paused),
-        new(RetentionAcked, KeyRedelivery, SnapshotExpiry));
+        new(RetentionAcked, KeyRedelivery, SnapshotExpiry),
+        new(LeaseBackoff));
 
     private static ChoiceType<bool> Either(string whenFalse, string whenTrue) =>
         new((whenFalse, false), (whenTrue, true));

@@ -101,6 +101,9 @@ internal sealed record SubscriptionSettings
     /// <summary>When a snapshot is deleted, in Unix milliseconds; 0 for any other subscription.</summary>
     public long SnapshotExpiresAt { get; init; }
 
+    /// <summary>Whether a record whose lease has expired waits for the backoff, like one that has failed.</summary>
+    public bool BacksOffAfterExpiry { get; init; }
+
     /// <summary>Which of the records that are ready comes next.</summary>
     public QueueOrder Order => IsByKey ? QueueOrder.Key : IsWeighted ? QueueOrder.Weighted : QueueOrder.Strict;
 
@@ -108,6 +111,11 @@ internal sealed record SubscriptionSettings
     /// Whether records have to be looked at before they are handed out, also where none has a delivery time or a priority.
     /// </summary>
     public bool IsSorted => IsByKey || RoutingKeys.Length > 0 || Filter.Length > 0;
+
+    /// <summary>The backoff in milliseconds, without jitter. Part of the replicated state machine.</summary>
+    /// <param name="failures">1 or more.</param>
+    public static long BackoffAfter(int failures, long firstMs, long maxMs) =>
+        Math.Min(maxMs, firstMs << Math.Min(failures - 1, DoublingsMax));
 
     /// <summary>What is wrong with it, in words; null when it can be used. Part of the replicated state machine.</summary>
     public string? Refuse() => SubscriptionDescriptors.Table.Refuse(this) ?? RefuseCombination();
@@ -117,7 +125,7 @@ internal sealed record SubscriptionSettings
     /// <param name="random">From 0 to below 1.</param>
     public long PauseAfter(int failures, double random)
     {
-        var pause = Math.Min(BackoffMaxMs, BackoffMs << Math.Min(failures - 1, DoublingsMax));
+        var pause = BackoffAfter(failures, BackoffMs, BackoffMaxMs);
         return JitterMs == Proportional
             ? (long)(pause * (0.5 + random))
             : Math.Min(BackoffMaxMs, pause + (long)((JitterMs + 1) * random));
