@@ -45,6 +45,24 @@ internal sealed class SubscriptionLookup(ClusterAccess access)
             cancellationToken);
     }
 
+    /// <summary>
+    /// The one topic that a subscription reads, with the name that it has now. Deleting a topic but keeping its
+    /// subscriptions renames it. Null if the subscription is deleted too, or may not be described.
+    /// </summary>
+    public async Task<MetadataTopic?> FindOnlyTopicAsync(string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var response = await access.CallAnyOnceAsync<MetadataRequest, MetadataResponse>(
+                new MetadataRequest(null) { Subscription = name }, cancellationToken).ConfigureAwait(false);
+            return response.Topics is [var only] ? only : null;
+        }
+        catch (ClusterLogException error) when (!error.IsTransient)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Whether a subscription's <see cref="RedriveSubscription"/> exists and reads this topic.</summary>
     public async Task<bool> HasRedriveAsync(string subscription, string topic, CancellationToken cancellationToken)
     {

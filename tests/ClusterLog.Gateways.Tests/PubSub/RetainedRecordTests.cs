@@ -43,6 +43,35 @@ public sealed class RetainedRecordTests(SecureCluster secure) : PubSubTest(secur
         Assert.Equal(ErrorCode.UnknownTopic, (await Assert.ThrowsAsync<ClusterLogException>(() => write)).Code);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task RetireTopic_UnderARunningWorker_LetsItSettleAndDrain(bool isCreatedAgain)
+    {
+        await SubscribeAsync();
+        await PublishAsync("acked", "released");
+        await using var client = Cluster.Connect(User.Credentials);
+        await using var worker = client.OpenWorker(Stored("work"));
+        var held = await worker.ReceiveAsync(2, cancellationToken: Token);
+        var next = worker.ReceiveAsync(1, TimeSpan.FromMinutes(1), Token);
+
+        await Publisher.DeleteTopicAsync(new() { Topic = Topic }, Call);
+        if (isCreatedAgain)
+        {
+            await Publisher.CreateTopicAsync(new() { Name = Topic }, Call);
+            await PublishAsync("for nobody");
+        }
+
+        await Cluster.SyncAsync();
+        await worker.AckAsync([held[0]], Token);
+        await worker.ReleaseAsync([held[1]], cancellationToken: Token);
+        var again = Assert.Single(await next);
+        await worker.AckAsync([again], Token);
+
+        Assert.Equal("released"u8.ToArray(), again.Record.Value!.Value.ToArray());
+        Assert.Equal(0, await CountAsync());
+    }
+
     [Fact]
     public async Task Snapshot_CannotBeResumed_FeedsAnotherFilter_AndExpires()
     {

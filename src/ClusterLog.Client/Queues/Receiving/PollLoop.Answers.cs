@@ -133,6 +133,10 @@ internal sealed partial class PollLoop
         _access.Outages.OnRetry(partitions[0].Leader, _lastError, partitions[0].FailingSince);
         QueuesLog.Paused(_access.Logger, _subscription, partitions[0].Id, partitions.Count - 1, pause, error.Message);
         _running.Add(CatchUpAsync(failures));
+        if (unknown > 0)
+        {
+            _running.Add(_topics.LookForRenameAsync(_stopping.Token));
+        }
     }
 
     // Woken when the answer is there: another leader may be asked before the pause is over.

@@ -1,6 +1,7 @@
 using ClusterLog.Client.Foundation;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Naming;
 
 namespace ClusterLog.Client.Queues;
 
@@ -23,6 +24,7 @@ internal sealed class PolledTopics(ClusterAccess access, string subscription, Ac
     private long _askedAt;
     private long _knownAt = long.MinValue;
     private bool _isLooking;
+    private bool _followsRename;
 
     /// <summary>Those that are known.</summary>
     public List<PolledPartition> Partitions { get; } = [];
@@ -46,7 +48,7 @@ internal sealed class PolledTopics(ClusterAccess access, string subscription, Ac
         if (topic is null)
         {
             var found = await _lookup.FindAsync(subscription, cancellationToken).ConfigureAwait(false);
-            topic = found.Topic;
+            (topic, _followsRename) = (found.Topic, !TopicName.IsPattern(found.Topic));
             AreAcksAwaited = found.Settings.Any(static setting =>
                 setting is (SubscriptionSetting.Order, "key") or (SubscriptionSetting.InFlightMax, not "0"));
             ExpiresWhenIdle = found.Settings.Any(static one => one is (SubscriptionSetting.IdleTimeout, not "none"));
@@ -89,6 +91,34 @@ internal sealed class PolledTopics(ClusterAccess access, string subscription, Ac
         }
 
         onFound();
+    }
+
+    /// <summary>
+    /// Asks whether a topic that brokers no longer know was deleted and kept for the subscription, under another name.
+    /// Does not fail: <see cref="Take"/> switches to that name.
+    /// </summary>
+    public async Task LookForRenameAsync(CancellationToken cancellationToken)
+    {
+        if (!_followsRename || _names is not [var polled] || RetiredTopics.IsName(polled))
+        {
+            return;
+        }
+
+        try
+        {
+            var topic = await _lookup.FindOnlyTopicAsync(subscription, cancellationToken).ConfigureAwait(false);
+            if (topic is not null && RetiredTopics.IsName(topic.Name))
+            {
+                await access.Metadata.GetTopicAsync(topic.Name, cancellationToken).ConfigureAwait(false);
+                _found = new Found([topic.Name], null);
+                onFound();
+            }
+        }
+        catch (Exception error) when (
+            error is ClusterLogException or OperationCanceledException or ObjectDisposedException)
+        {
+            // The next poll that fails asks again.
+        }
     }
 
     /// <summary>Takes the brokers' answer, if there is one, and returns why there is none.</summary>

@@ -15,10 +15,14 @@ internal sealed class PartitionSettler(
     // As many as a request may name one by one.
     private const int RecordsMax = 10_000;
 
+    // Brokers learn of a renamed topic one after the other. With the default pauses this is about a second.
+    private const int UnknownAnswersMax = 6;
+
     private readonly Lock _gate = new();
     private readonly Queue<SettlingRecord> _waiting = [];
     private Task _run = Task.CompletedTask;
     private bool _isRunning;
+    private TopicPartition _partition = partition;
 
     /// <summary>When nothing is under way.</summary>
     public Task Run
@@ -112,7 +116,7 @@ internal sealed class PartitionSettler(
 
                 last = error.After(last);
                 failures++;
-                QueuesLog.NotSettled(access.Logger, subscription, partition, error.Message);
+                QueuesLog.NotSettled(access.Logger, subscription, _partition, error.Message);
             }
             catch (ClusterLogException error)
             {
@@ -122,12 +126,40 @@ internal sealed class PartitionSettler(
             {
                 batch.Fail(last ?? new ClusterLogException(
                     ErrorCode.RequestTimedOut,
-                    $"No broker confirmed the settlement of records of {partition}.", error));
+                    $"No broker confirmed the settlement of records of {_partition}.", error));
             }
         }
     }
 
+    /// <summary>Follows a topic that is deleted and kept for the subscription, which renames it.</summary>
     private async Task<SettleResponse> AskAsync(IReadOnlyList<SettledItem> items)
+    {
+        for (var unknown = 1; ; unknown++)
+        {
+            try
+            {
+                return await AskLeaderAsync(_partition, items).ConfigureAwait(false);
+            }
+            catch (ClusterLogException error) when (
+                topicId != Guid.Empty && unknown < UnknownAnswersMax && IsUnknown(error.Code))
+            {
+                var lookup = new SubscriptionLookup(access);
+                var topic = await lookup.FindOnlyTopicAsync(subscription, stopping).ConfigureAwait(false);
+                if (topic is null || topic.TopicId != topicId)
+                {
+                    throw;
+                }
+
+                _partition = new(topic.Name, _partition.Partition);
+                await access.Backoff.DelayAsync(unknown, default, stopping).ConfigureAwait(false);
+            }
+        }
+
+        static bool IsUnknown(ErrorCode code) => code is ErrorCode.UnknownTopic or ErrorCode.UnknownPartition
+            or ErrorCode.TopicIdMismatch or ErrorCode.UnknownSubscription;
+    }
+
+    private async Task<SettleResponse> AskLeaderAsync(TopicPartition partition, IReadOnlyList<SettledItem> items)
     {
         await access.AwaitPartitionAsync(partition, stopping).ConfigureAwait(false);
         var leader = access.Metadata.Current.FindLeader(partition)
