@@ -51,10 +51,10 @@ internal sealed class PubSubPush(string subscription, PubSubNames names, ILocalB
 
         foreach (var (name, value) in AttributesOf(record).Where(static one => !IsReserved(one.Key)))
         {
-            request.Headers.TryAddWithoutValidation(name, PushRequest.Escape(value));
+            request.Headers.TryAddWithoutValidation(name, PercentEncoding.Escape(value));
         }
 
-        void Add(string name, string value) => request.Headers.Add(name, PushRequest.Escape(value));
+        void Add(string name, string value) => request.Headers.Add(name, PercentEncoding.Escape(value));
     }
 
     private static bool IsReserved(string name) => ReservedHeaders.Contains(name)

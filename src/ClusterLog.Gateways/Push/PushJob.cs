@@ -25,6 +25,7 @@ internal sealed class PushJob(PushDestinations destinations, ILocalBroker broker
         using var http = new HttpClient(destinations.CreateHandler()) { Timeout = TimeSpan.FromMilliseconds(target.TimeoutMs) };
         var options = new WorkerOptions { Workers = target.Concurrency, InFlightMax = 4 * target.Concurrency, StopTimeout = TimeSpan.FromMilliseconds(500) };
         var failures = new PushFailureLog(entry, broker, time);
+        var fence = new PushFence(entry, broker, time);
         try
         {
             await lease.Client.WorkAsync(subscription, DeliverAsync, options, cancellationToken);
@@ -38,6 +39,7 @@ internal sealed class PushJob(PushDestinations destinations, ILocalBroker broker
 
         async Task DeliverAsync(LeasedRecord leased, CancellationToken token)
         {
+            await fence.PassAsync(leased, token);
             try
             {
                 await PostAsync(http, entry, target, secret, leased, token);
@@ -59,12 +61,6 @@ internal sealed class PushJob(PushDestinations destinations, ILocalBroker broker
         CancellationToken token)
     {
         var subscription = entry.Key.Resource;
-        if (broker.FindSubscription(subscription)?.Version > entry.Version)
-        {
-            // This endpoint must not see a later subscription's record. The job is about to be stopped.
-            await Task.Delay(Timeout.InfiniteTimeSpan, time, token);
-        }
-
         var id = PushRequest.IdOf(leased.Record, broker.WasRecovered);
         var google = target.Format == PushFormat.Raw ? null : new PubSubPush(subscription, names, broker);
         using var request = PushRequest.Create(

@@ -42,18 +42,19 @@ internal static class PushRequest
         };
         if (record.Key is { } recordKey)
         {
-            request.Headers.Add("clusterlog-key", Escape(recordKey));
+            request.Headers.Add("clusterlog-key", PercentEncoding.Escape(recordKey));
         }
 
         foreach (var (name, value) in record.Headers)
         {
-            if (name.Equals("content-type", StringComparison.OrdinalIgnoreCase) && MediaTypeHeaderValue.TryParse(Escape(value), out var type))
+            if (name.Equals("content-type", StringComparison.OrdinalIgnoreCase)
+                && MediaTypeHeaderValue.TryParse(PercentEncoding.Escape(value), out var type))
             {
                 request.Content.Headers.ContentType = type;
             }
             else if (target.Forwards(name))
             {
-                request.Headers.TryAddWithoutValidation(name, Escape(value));
+                request.Headers.TryAddWithoutValidation(name, PercentEncoding.Escape(value));
             }
         }
 
@@ -66,20 +67,5 @@ internal static class PushRequest
         hmac.AppendData(Encoding.ASCII.GetBytes($"{id}.{timestamp}."));
         hmac.AppendData(body);
         return "v1," + Convert.ToBase64String(hmac.GetHashAndReset());
-    }
-
-    /// <inheritdoc cref="Escape(ReadOnlyMemory{byte}?)"/>
-    public static string Escape(string text) => Escape(Encoding.UTF8.GetBytes(text));
-
-    /// <summary>Percent-encodes '%' and every byte that is not printable ASCII.</summary>
-    private static string Escape(ReadOnlyMemory<byte>? value)
-    {
-        var text = new StringBuilder();
-        foreach (var one in value.GetValueOrDefault().Span)
-        {
-            _ = one is >= 0x20 and < 0x7F and not (byte)'%' ? text.Append((char)one) : text.Append(Uri.HexEscape((char)one));
-        }
-
-        return text.ToString();
     }
 }
