@@ -5,6 +5,7 @@ using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Producing;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Backup;
 
@@ -68,10 +69,10 @@ internal sealed class BackupWriter(ClusterAccess access, BackupRepository reposi
 
     private void WarnAboutSecrets(BackupSummary summary)
     {
-        if (summary.OmittedSecrets > 0)
+        if (summary.OmittedSecrets is > 0 and { } count)
         {
-            run.Warn($"The backup is not encrypted, so it leaves out {summary.OmittedSecrets} secrets, such as "
-                + "passwords, access keys and push targets. To keep them, use --key-file or Backup.KeyFile.");
+            run.Warn($"The backup is not encrypted, so it leaves out {HumanFormat.Count(count, "secret")}. To keep "
+                + "secrets, such as passwords, access keys and push targets, use --key-file or Backup.KeyFile.");
         }
         else if (summary is { KeyId: null, OmittedSecrets: null })
         {

@@ -56,7 +56,8 @@ internal sealed class CallInterceptor(TimeProvider time, ILogger logger) : Inter
         {
             var failure = Statuses.Translate(error, call.Method, logger, context.CancellationToken);
             call.Host.CountCall(call.Method, failure.StatusCode.ToString());
-            throw failure;
+            var status = new Status(failure.StatusCode, call.Given.Restore(failure.Status.Detail));
+            throw StatusDetails.Attach(status, failure.Trailers, context.GetHttpContext().Request.IsHttps);
         }
     }
 }

@@ -1,3 +1,4 @@
+using ClusterLog.Gateways;
 using ClusterLog.Gateways.Messages;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.PubSub.Calls;
@@ -37,7 +38,10 @@ internal sealed class PubSubEndpoint(
             host.CountCall(method, status.StatusCode.ToString());
             context.Response.ContentType = "application/grpc";
             context.Response.Headers.GrpcStatus = $"{(int)status.StatusCode}";
-            context.Response.Headers.GrpcMessage = Uri.EscapeDataString(status.Detail);
+            context.Response.Headers[StatusDetails.Key] = Convert.ToBase64String(StatusDetails.Encode(status));
+
+            // Node's client would leave an escaped ':', ',' or '/' as it is.
+            context.Response.Headers.GrpcMessage = PercentEncoding.Escape(status.Detail);
         }
     }
 

@@ -9,7 +9,7 @@ namespace ClusterLog.Client.Administration;
 internal static class QueueCollector
 {
     private const string AmqpKind = "amqp.queue";
-    private const string PubSubKind = "pubsub.subscription";
+    private const string PubSubKind = PubSubDefinition.SubscriptionKind;
     private const string BindingKind = BindingDefinition.Kind;
 
     private static readonly string[] Kinds =

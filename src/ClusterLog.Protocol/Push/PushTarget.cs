@@ -19,6 +19,9 @@ internal sealed record PushTarget(Uri Url, int Concurrency, long TimeoutMs, IRea
     /// <summary>Other than raw only from feature level 30.</summary>
     public PushFormat Format { get; init; }
 
+    /// <summary>Whether the URL is stored as it was typed, if that is printable ASCII, and not normalized.</summary>
+    public bool KeepsUrlText { get; init; }
+
     public static CatalogKey KeyOf(string subscription) => new(Kind, AclResourceType.Subscription, subscription);
 
     public static CatalogKey SecretKeyOf(string subscription) => KeyOf(subscription) with { Kind = "secret/push" };
@@ -41,7 +44,8 @@ internal sealed record PushTarget(Uri Url, int Concurrency, long TimeoutMs, IRea
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
         writer.WriteArrayHeader(Format == PushFormat.Raw ? 4 : 5);
-        writer.Write(Url.AbsoluteUri);
+        var isPlain = Url.OriginalString is { Length: <= 2048 } text && text.All(static c => c is > ' ' and <= '~');
+        writer.Write(KeepsUrlText && isPlain ? Url.OriginalString : Url.AbsoluteUri);
         writer.Write(Concurrency);
         writer.Write(TimeoutMs);
         WireList.WriteStrings(ref writer, ForwardHeaders);

@@ -26,6 +26,9 @@ internal sealed record PubSubCall(
     /// <summary>Takes the resources that the call uses, for the connection registry.</summary>
     public HttpConnectionOwner? Connection { get; init; }
 
+    /// <summary>The resources that the call has authorized, for its error message.</summary>
+    public GivenNames Given { get; } = new();
+
     public ClusterLogClient Client => Lease.Client;
 
     public Admin Admin => Lease.Client.Admin;
@@ -44,6 +47,7 @@ internal sealed record PubSubCall(
     public string Authorize(ResourceName name, params ReadOnlySpan<AclOperation> operations)
     {
         var stored = Stored(name);
+        Given.Add(stored, name.Id);
         foreach (var operation in operations)
         {
             Broker.Authorize(Lease.Caller, Method, TypeOf(name.Collection), stored, operation);

@@ -22,6 +22,12 @@ internal static class Reading
         {
             var subscription = await call.FindSubscriptionAsync(name);
             call.AuthorizeTopicOf(subscription);
+            if (PushMapping.IsPushed(call, subscription.Name))
+            {
+                // Push may just have been turned off through another broker.
+                await call.SyncAsync();
+            }
+
             try
             {
                 await call.FollowAsync(subscription.Topic);

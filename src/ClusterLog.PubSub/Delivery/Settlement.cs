@@ -1,5 +1,4 @@
-using Google.Protobuf;
-using Google.Protobuf.WellKnownTypes;
+using ClusterLog.PubSub.Wire;
 using Google.Rpc;
 using Grpc.Core;
 
@@ -17,7 +16,7 @@ internal sealed class Settlement
     public List<string> Unordered { get; } = [];
 
     /// <summary>
-    /// Fails a unary call with the details that Google's clients read. Ids that they omit have succeeded.
+    /// Fails a unary call with the details that Google's clients read. Ids that are not listed have succeeded.
     /// </summary>
     public void ThrowIfFailed()
     {
@@ -30,14 +29,7 @@ internal sealed class Settlement
         var info = new ErrorInfo { Reason = "EXACTLY_ONCE_ACKID_FAILURE", Domain = "pubsub.googleapis.com" };
         Invalid.ForEach(id => info.Metadata[id] = "PERMANENT_FAILURE_INVALID_ACK_ID");
         Unordered.ForEach(id => info.Metadata[id] = "TRANSIENT_FAILURE_UNORDERED_ACK_ID");
-        var details = new Google.Rpc.Status
-        {
-            Code = (int)StatusCode.InvalidArgument,
-            Message = Message,
-            Details = { Any.Pack(info) },
-        };
-        throw new RpcException(
-            new(StatusCode.InvalidArgument, Message),
-            new Metadata { { "grpc-status-details-bin", details.ToByteArray() } });
+        var status = new Grpc.Core.Status(StatusCode.InvalidArgument, Message);
+        throw new RpcException(status, new Metadata { { StatusDetails.Key, StatusDetails.Encode(status, info) } });
     }
 }

@@ -1,4 +1,5 @@
 using ClusterLog.Protocol.Naming;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 using ClusterLog.PubSub.Calls;
 using ClusterLog.PubSub.Wire;
@@ -13,15 +14,17 @@ internal static class Lookup
     /// <summary>The topic of a subscription that has outlived it.</summary>
     public const string DeletedTopic = "_deleted-topic_";
 
-    public static DefinitionKind<Topic> Topics { get; } = new("pubsub.topic", AclResourceType.Topic);
+    public static DefinitionKind<Topic> Topics { get; } = new(PubSubDefinition.TopicKind, AclResourceType.Topic);
 
     public static DefinitionKind<Subscription> Subscriptions { get; } =
-        new("pubsub.subscription", AclResourceType.Subscription);
+        new(PubSubDefinition.SubscriptionKind, AclResourceType.Subscription);
 
     /// <summary>All that remains of a detached subscription.</summary>
-    public static DefinitionKind<Subscription> Detached { get; } = new("pubsub.detached", AclResourceType.Subscription);
+    public static DefinitionKind<Subscription> Detached { get; } =
+        new(PubSubDefinition.DetachedKind, AclResourceType.Subscription);
 
-    public static DefinitionKind<Snapshot> Snapshots { get; } = new("pubsub.snapshot", AclResourceType.Subscription);
+    public static DefinitionKind<Snapshot> Snapshots { get; } =
+        new(PubSubDefinition.SnapshotKind, AclResourceType.Subscription);
 
     public static async ValueTask<StoredTopic> FindTopicAsync(this PubSubCall call, ResourceName name)
     {

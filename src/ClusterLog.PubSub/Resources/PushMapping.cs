@@ -33,6 +33,7 @@ internal static class PushMapping
         var target = (existing ?? new(url, Concurrency, timeoutMs, [])) with
         {
             Url = url,
+            KeepsUrlText = true,
             TimeoutMs = timeoutMs,
             Format = config.NoWrapper switch
             {
@@ -51,7 +52,7 @@ internal static class PushMapping
             CatalogChange.Put(new(key, value) { OwnerSubscription = stored });
     }
 
-    /// <param name="given">The config as it was last set through this gateway.</param>
+    /// <param name="given">The config as it was last set through this gateway, without its endpoint.</param>
     public static PushConfig Describe(PubSubCall call, string stored, PushConfig? given)
     {
         if (Find(call, stored) is not { } target)
@@ -59,8 +60,8 @@ internal static class PushMapping
             return new();
         }
 
-        var isCurrent = Uri.TryCreate(given?.PushEndpoint, UriKind.Absolute, out var url) && url == target.Url;
-        var config = isCurrent ? given!.Clone() : new() { PushEndpoint = target.Url.AbsoluteUri };
+        var config = given?.Clone() ?? new();
+        config.PushEndpoint = target.Url.OriginalString;
         if (target.Format != PushFormat.PubSub)
         {
             config.NoWrapper = new() { WriteMetadata = target.Format == PushFormat.PubSubHeaders };

@@ -113,7 +113,7 @@ internal static class SubscriptionActions
         var subscription = await DescribeAsync(call, name);
         if (!subscription.Detached)
         {
-            (subscription.Topic, subscription.DeadLetterPolicy) = ("", null);
+            (subscription.Topic, subscription.DeadLetterPolicy, subscription.PushConfig) = ("", null, new());
             var note = Lookup.Detached.Put(call.Broker.Catalog, stored, subscription, isOwned: false);
             await call.Admin.Catalog.ChangeAsync([note], call.Aborted);
             await call.Admin.DeleteSubscriptionAsync(stored, call.Aborted);

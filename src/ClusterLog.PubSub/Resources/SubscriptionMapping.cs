@@ -35,7 +35,7 @@ internal static class SubscriptionMapping
             "retain_acked_messages" or "message_retention_duration" => MapRetention(call, subscription, topic),
             "expiration_policy" => MapExpiration(subscription),
             "dead_letter_policy" => MapDeadLetters(call, subscription),
-            "retry_policy" or Push => MapRetries(subscription, isChanged: field != Push),
+            "retry_policy" or Push => MapRetries(call, subscription, isChanged: field != Push),
             "enable_message_ordering" when subscription.EnableMessageOrdering =>
                 [(SubscriptionSetting.Order, "key"), (SubscriptionSetting.KeyRedelivery, "rest")],
             "filter" when NativeFilterOf(call, subscription) is [_, ..] filter =>
@@ -60,7 +60,9 @@ internal static class SubscriptionMapping
         MessageRetentionDuration = subscription.MessageRetentionDuration,
         RetryPolicy = subscription.RetryPolicy,
         EnableExactlyOnceDelivery = subscription.EnableExactlyOnceDelivery,
-        PushConfig = subscription.PushConfig is { PushEndpoint: not "" } push ? push : null,
+
+        // The URL often holds a token, so only the push target has it.
+        PushConfig = subscription.PushConfig is { PushEndpoint: not "" } push ? new(push) { PushEndpoint = "" } : null,
     };
 
     public static Subscription Describe(PubSubCall call, ResourceName name, StoredSubscription stored)
@@ -170,7 +172,7 @@ internal static class SubscriptionMapping
         ];
     }
 
-    private static (string, string)[] MapRetries(Subscription subscription, bool isChanged)
+    private static (string, string)[] MapRetries(PubSubCall call, Subscription subscription, bool isChanged)
     {
         if (subscription.RetryPolicy is { } policy)
         {
@@ -187,12 +189,16 @@ internal static class SubscriptionMapping
         }
 
         var backoff = BackoffOf(subscription);
-        return
+        (string, string)[] settings =
         [
             (SubscriptionSetting.Backoff, Durations.ToSetting(backoff.Min)),
             (SubscriptionSetting.BackoffMax, Durations.ToSetting(backoff.Max)),
             (SubscriptionSetting.BackoffJitter, "0ms"),
         ];
+
+        // A retry policy also applies to a message whose ack deadline has expired.
+        var afterExpiry = (SubscriptionSetting.LeaseBackoff, subscription.RetryPolicy is null ? "false" : "true");
+        return call.Host.HasLeaseBackoff ? [.. settings, afterExpiry] : settings;
     }
 
     private static (long Min, long Max) BackoffOf(Subscription subscription) => subscription switch

@@ -3,7 +3,6 @@ using System.Text;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
-using ClusterLog.PubSub.Resources;
 
 namespace ClusterLog.Gateways.Tests.Mirrors;
 
@@ -23,7 +22,7 @@ public sealed class CopiedKindTests
         "clusterlog.push-failure", "clusterlog.redrive", "kafka.broker.throttle", "sqs.move",
     ];
 
-    /// <summary>It finds the constants whose names end in "Kind", and the definitions of Pub/Sub.</summary>
+    /// <summary>It finds the constants whose names end in "Kind".</summary>
     [Fact]
     public void EveryKind_IsCopiedByLinks_OrListedAsNotCopied()
     {
@@ -33,9 +32,7 @@ public sealed class CopiedKindTests
             from member in type.GetFields(Statics)
             where member.IsLiteral && member.Name.EndsWith("Kind", StringComparison.Ordinal)
             select member.GetRawConstantValue();
-        var definitions = typeof(Lookup).GetProperties(Statics)
-            .Select(static one => one.PropertyType.GetProperty("Kind")?.GetValue(one.GetValue(null)));
-        var kinds = constants.Concat(definitions).OfType<string>().ToHashSet();
+        var kinds = constants.OfType<string>().ToHashSet();
 
         // Whether an SNS subscription is copied depends on its value.
         var others = kinds.Where(kind => kind != "sns.subscription" && !QueueSelection.IsCopied(Entry(kind, "{}")));
@@ -45,28 +42,17 @@ public sealed class CopiedKindTests
     }
 
     [Theory]
-    [InlineData("pubsub.subscription", """{"filter":"f","pushConfig":{"pushEndpoint":"u"}}""", """{"filter":"f"}""")]
-    [InlineData("pubsub.detached", """{"pushConfig":{},"push_config":{"push_endpoint":"u"}}""", "{}")]
-    [InlineData("pubsub.subscription", """{"pushConfig":{"pushEndpoint":"u"}""", "")]
-    public void PushConfig_IsRemovedAtTheSource_AndRefusedAtTheTarget(string kind, string value, string expected)
+    [InlineData("pubsub.subscription", """{ "pushConfig": { "pushEndpoint": "https://host/?token=t" } }""", false)]
+    [InlineData("pubsub.detached", """{ "pushConfig": { "pushEndpoint": "https://host/?token=t" } }""", false)]
+    [InlineData("pubsub.subscription", """{ "filter": "attributes:\"pushEndpoint\"", "pushConfig": { } }""", true)]
+    public void Definition_WithAPushUrl_IsNeitherCopiedNorInAnUnencryptedBackup(string kind, string value, bool isKept)
     {
-        var copy = StreamEntries.WithoutPush(Entry(kind, value));
-
-        Assert.Equal(expected, Encoding.UTF8.GetString(copy.Value.Span));
-        Assert.Equal((false, true), (QueueSelection.IsCopied(Entry(kind, value)), QueueSelection.IsCopied(copy)));
-    }
-
-    [Theory]
-    [InlineData("pubsub.subscription")]
-    [InlineData("pubsub.detached")]
-    public void PushConfig_IsLeftOutOfAnUnencryptedBackup(string kind)
-    {
-        var entry = Entry(kind, """{"filter":"f","pushConfig":{"pushEndpoint":"https://host/?token=t"}}""");
+        var entry = Entry(kind, value);
         var snapshot = MetadataSnapshot.Empty with { Catalog = MetadataSnapshot.Empty.Catalog.With(entry) };
 
-        var kept = BackupSecrets.Remove(snapshot).Snapshot.Catalog.Find(entry.Key);
+        var saved = BackupSecrets.Remove(snapshot).Snapshot.Catalog.Find(entry.Key);
 
-        Assert.Equal("""{"filter":"f"}""", Encoding.UTF8.GetString(kept!.Value.Span));
+        Assert.Equal((isKept, isKept), (saved is not null, QueueSelection.IsCopied(entry)));
     }
 
     private static CatalogEntry Entry(string kind, string value) =>

@@ -99,6 +99,19 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
     }
 
     [Fact]
+    public async Task RetryPolicy_ExpiredDeadline_DelaysTheRedelivery()
+    {
+        await SubscribeAsync(new() { RetryPolicy = new() { MinimumBackoff = new() { Seconds = 600 } } });
+        await PublishAsync("expires");
+        await using var worker = Cluster.Client.OpenWorker(Stored("work"));
+        await worker.ExtendAsync(await worker.ReceiveAsync(1, cancellationToken: Token), TimeSpan.Zero, Token);
+        await PublishAsync("next");
+
+        Assert.Equal(["next"], TextsOf(await PullAsync(1)));
+        Assert.Equal(1, (await Admin.Queues.CountAsync(Stored("work"), Token)).Retrying);
+    }
+
+    [Fact]
     public async Task DeadLetterPolicy_FiveNacks_ForwardTheMessageWithItsSource()
     {
         var (topic, letters) = ($"{Project}/topics/letters", $"{Project}/subscriptions/letters");

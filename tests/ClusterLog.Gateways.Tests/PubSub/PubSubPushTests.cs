@@ -42,6 +42,54 @@ public sealed class PubSubPushTests(SecureCluster secure) : PubSubTest(secure)
     }
 
     [Fact]
+    public async Task ModifyPushConfig_OnceItHasReturned_NoNewMessageGoesToTheOldEndpoint()
+    {
+        await using var first = await PushEndpoint.StartAsync();
+        await using var second = await PushEndpoint.StartAsync();
+        using var elsewhere = PubSubClients.Of(User, broker: 1);
+        await SubscribeAsync(new() { PushConfig = new() { PushEndpoint = first.Url.AbsoluteUri } });
+        await PublishAsync("for the first");
+        await first.NextAsync();
+        await GatewayCluster.UntilAsync(async () => await CountAsync() == 0);
+
+        await ModifyAsync(second.Url.AbsoluteUri);
+        await PublishAsync("for the second");
+        await second.NextAsync();
+        await GatewayCluster.UntilAsync(async () => await CountAsync() == 0);
+        await ModifyAsync("");
+        await PublishAsync("pulled");
+
+        Assert.Equal(["pulled"], TextsOf(await PullAsync(1)));
+        Assert.Equal(0, first.UnreadCount);
+
+        async Task ModifyAsync(string url) => await elsewhere.Subscriber.ModifyPushConfigAsync(
+            new() { Subscription = Work, PushConfig = new() { PushEndpoint = url } }, Call);
+    }
+
+    [Fact]
+    public async Task PushEndpoint_IsReportedAsGiven_AndStoredOnlyInThePushTarget()
+    {
+        await using var endpoint = await PushEndpoint.StartAsync();
+        var config = new PushConfig
+        {
+            PushEndpoint = $"http://{endpoint.Url.Authority}?token=hidden",
+            Attributes = { ["x-goog-version"] = "v1beta2" },
+            PubsubWrapper = new(),
+        };
+
+        Assert.Equal(config, (await SubscribeAsync(new() { PushConfig = config })).PushConfig);
+        Assert.Equal(["push"], KindsWithTheUrl());
+        await Publisher.DetachSubscriptionAsync(new() { Subscription = Work }, Call);
+        await Cluster.SyncAsync();
+        Assert.Empty(KindsWithTheUrl());
+
+        IEnumerable<string> KindsWithTheUrl() =>
+            from entry in Cluster.Brokers[2].Metadata.Snapshot.Catalog.Entries
+            where entry.Key.Resource == Stored("work") && entry.Value.Span.IndexOf("hidden"u8) >= 0
+            select entry.Key.Kind;
+    }
+
+    [Fact]
     public async Task Push_OutsideTheAllowListOrWithAToken_IsRefusedAndCreatesNothing()
     {
         PushConfig outside = new() { PushEndpoint = "http://127.0.0.2:1/" };

@@ -52,7 +52,7 @@ public sealed class PubSubResourceTests(SecureCluster secure) : PubSubTest(secur
         string[] expected =
         [
             "lease=10m", "failures.max=5", "backoff=10s", "backoff.max=10m", "order=key", "key.redelivery=rest",
-            "ttl=1h",
+            "ttl=1h", "lease.backoff=true",
             "retention.acked=1h", "idle.timeout=31d", "crash.isolation=false", $"dead.letter.topic={Stored("letters")}",
         ];
         var settings = (await Admin.DescribeSubscriptionAsync(Stored("work"), Token)).Settings;

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Gateways.Tests.Contract;
@@ -35,7 +36,7 @@ public abstract class PubSubTest(SecureCluster secure) : IAsyncLifetime
     {
         User = await ContractUser.CreateAsync(secure);
         Clients = PubSubClients.Of(User);
-        await Cluster.Brokers[2].WaitForFeatureLevelAsync(Broker.Foundation.Features.FeatureLevel.Streams, Token);
+        await Cluster.Brokers[2].WaitForFeatureLevelAsync(FeatureLevel.StreamLifecycle, Token);
         await Publisher.CreateTopicAsync(new() { Name = Topic });
     }
 

@@ -16,7 +16,7 @@ internal static class QueueEntryRules
     {
         var key = entry.Key;
         if (key.Kind is not ("amqp.queue" or DeadLetterRoute.Kind or "sqs.queue" or "sqs.move"
-            or "pubsub.subscription"))
+            or PubSubDefinition.SubscriptionKind))
         {
             return;
         }

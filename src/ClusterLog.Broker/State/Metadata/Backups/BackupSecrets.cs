@@ -43,11 +43,6 @@ internal static class BackupSecrets
                 .Select(static key => PushTarget.SecretKeyOf(key.Resource))),
         ];
         var catalog = entries.Aggregate(snapshot.Catalog, static (rest, key) => rest.Without(key));
-
-        // A Pub/Sub subscription repeats the URL of its push target.
-        catalog = catalog.List(StreamEntries.SubscriptionKind).Concat(catalog.List(StreamEntries.DetachedKind))
-            .Select(StreamEntries.WithoutPush)
-            .Aggregate(catalog, static (all, entry) => all.With(entry));
         catalog = omitted.Aggregate(catalog, static (all, key) =>
             all.With(new(key with { Kind = NotePrefix + key.Kind }, default) { OwnerTopic = NoteOwner }));
         var locked = users.Count + security.AccessKeys.Count == 0 ? security : security with
@@ -119,6 +114,7 @@ internal static class BackupSecrets
 
     public static bool HoldsSecret(CatalogEntry entry) => entry.Key.IsSecret
         || entry.Key.Kind == PushTarget.Kind
+        || PubSubDefinition.HoldsPushUrl(entry)
         || (entry.Key.Kind == SnsSubscriptionDefinition.Kind && !IsToQueue(entry));
 
     private static bool IsToQueue(CatalogEntry subscription)

@@ -16,7 +16,7 @@ internal sealed class QueueSelection
     private static readonly string[] QueueKinds =
     [
         QueueRules.OwnershipKind, AmqpKind, QueueNameEntry.SqsKind, QueueNameEntry.Kind, DeadLetterRoute.Kind,
-        StreamEntries.SubscriptionKind, StreamEntries.SnapshotKind,
+        PubSubDefinition.SubscriptionKind, PubSubDefinition.SnapshotKind,
     ];
 
     private static readonly string[] PolicyKinds =
@@ -41,11 +41,11 @@ internal sealed class QueueSelection
         (Subscriptions, Temporary) = ([.. all[false]], [.. all[true]]);
         _queues = [.. Subscriptions.Select(static one => one.Name)];
         List<CatalogEntry> entries = [.. OfQueues(), .. OfAmqp(allRoutes), .. OfSns(allRoutes)];
-        var detached = _catalog.List(StreamEntries.DetachedKind).Where(_ => allRoutes);
+        var detached = _catalog.List(PubSubDefinition.DetachedKind).Where(_ => allRoutes);
         Entries =
         [
             .. StreamEntries.OfTopics(_catalog, names),
-            .. entries.Concat(detached).Select(StreamEntries.WithoutPush),
+            .. entries.Concat(detached).Where(static entry => !BackupSecrets.HoldsSecret(entry)),
             .. PoliciesOf(entries, allRoutes),
         ];
     }
@@ -65,7 +65,6 @@ internal sealed class QueueSelection
     /// <summary>Whether links copy this kind. No such entry holds a secret or makes brokers call a URL.</summary>
     public static bool IsCopied(CatalogEntry entry) => entry.Key.Kind is var kind
         && !BackupSecrets.HoldsSecret(entry)
-        && ReferenceEquals(StreamEntries.WithoutPush(entry), entry)
         && (IsOfQueue(entry) || StreamEntries.Includes(entry)
             || RouteDefinition.IsKind(kind) || PolicyKinds.Contains(kind)
             || kind is ExchangeDefinition.BoundKind or SnsSubscriptionDefinition.DetachedKind or GroupSettings.Kind);
