@@ -37,6 +37,7 @@ internal static class RedisSetup
         .AddSingleton(new MemoryBudget(options.MemoryBytesMax))
         .AddSingleton(Commands)
         .AddSingleton<IdCache>()
+        .AddSingleton<FailoverPoints>()
         .AddSingleton<IBackgroundJob, ExpiryJob>()
         .AddSingleton<RedisGateway>();
 

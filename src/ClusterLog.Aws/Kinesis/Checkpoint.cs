@@ -1,5 +1,4 @@
 using ClusterLog.Aws.Wire;
-using ClusterLog.Protocol;
 
 namespace ClusterLog.Aws.Kinesis;
 
@@ -29,15 +28,32 @@ internal sealed record Checkpoint(SequenceNumber Number, bool IsAfter)
     {
         var log = call.Lease.Client.GetLog(stream.Name, Number.Shard, stream.Topic.Id);
         var offset = await log.FindOffsetAsync(Number.FirstId(IsAfter), call.Aborted);
-        var hasName = Number.Stream == SequenceNumber.StartOf(stream.Name, Number.Shard).Stream;
+        if (Number.Record.Offset >= 0
+            && (await log.GetIdsAsync([Number.Record.Offset], call.Aborted))[0] == Number.Record)
+        {
+            return offset;
+        }
 
-        // With append times, whatever was written after a restore, failover or deletion has a later id.
-        var isSafe = (hasName && stream.Topic.HasAppendTime && Number.Time <= call.Now.ToUnixTimeMilliseconds())
-            || (Number.Record.Offset >= 0
-                && (await log.GetIdsAsync([Number.Record.Offset], call.Aborted))[0] == Number.Record)
-            || (hasName && offset <= await log.FindOffsetAsync(RecordId.Min, call.Aborted));
-        return isSafe ? offset : throw KinesisErrors.Invalid(
-            $"Sequence number {Number} is invalid because shard {ShardMap.IdOf(Number.Shard)} of stream {stream.Name} "
-            + "does not have its record. Continue with TRIM_HORIZON or AT_TIMESTAMP.");
+        var hasName = Number.Stream == SequenceNumber.StartOf(stream.Name, Number.Shard).Stream;
+        var described = await log.DescribeAsync(call.Aborted);
+        if (hasName && offset <= described.FirstOffset)
+        {
+            return offset;
+        }
+
+        // Going back to the failover would not do: the KCL drops records whose numbers are below its checkpoint.
+        if (hasName && offset > described.PromotionOffset)
+        {
+            throw Refuse(stream, "and has earlier records that were written after a failover");
+        }
+
+        // With append times, whatever is written after a restore, failover or deletion has a later id.
+        return hasName && stream.Topic.HasAppendTime && Number.Time <= call.Now.ToUnixTimeMilliseconds()
+            ? offset
+            : throw Refuse(stream, "so the reader could miss records");
     }
+
+    private AwsException Refuse(DataStream stream, string detail) => KinesisErrors.Invalid(
+        $"Sequence number {Number} is invalid because shard {ShardMap.IdOf(Number.Shard)} of stream {stream.Name} "
+        + $"does not have its record, {detail}. Continue with TRIM_HORIZON or AT_TIMESTAMP.");
 }

@@ -39,8 +39,7 @@ internal sealed class KinesisActions(Subscribing subscribing)
         ["SplitShard"] = new(NoResult(ShardActions.RefuseReshardingAsync), Stream + "ShardToSplit NewStartingHashKey"),
         ["MergeShards"] = new(
             NoResult(ShardActions.RefuseReshardingAsync), Stream + "ShardToMerge AdjacentShardToMerge"),
-        ["UpdateShardCount"] = new(
-            NoResult(ShardActions.RefuseReshardingAsync), Stream + "TargetShardCount ScalingType"),
+        ["UpdateShardCount"] = Synced(ShardActions.UpdateCountAsync, Stream + "TargetShardCount ScalingType"),
         ["IncreaseStreamRetentionPeriod"] = Retention(isIncrease: true),
         ["DecreaseStreamRetentionPeriod"] = Retention(isIncrease: false),
         ["UpdateMaxRecordSize"] = Synced(NoResult(StreamSettings.ChangeRecordSizeAsync), ByArn + "MaxRecordSizeInKiB"),

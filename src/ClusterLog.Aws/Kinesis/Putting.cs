@@ -14,8 +14,7 @@ internal static class Putting
     public const string Fields = "Data PartitionKey ExplicitHashKey";
     public const int RecordsMax = 500;
     public const int RequestBytesMax = 10 << 20;
-
-    private const int KeyLengthMax = 256;
+    public const int KeyLengthMax = 256;
 
     private static readonly string[] EntryFields = Fields.Split(' ');
 

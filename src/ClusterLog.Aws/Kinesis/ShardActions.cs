@@ -39,14 +39,28 @@ internal static class ShardActions
         };
     }
 
-    public static async Task RefuseReshardingAsync(AwsCall call)
+    /// <summary>Accepts only the current count, which provisioning tools send. It changes nothing.</summary>
+    public static async Task<Reply?> UpdateCountAsync(AwsCall call)
     {
         var stream = await DataStream.OfAsync(call);
-        throw KinesisErrors.Validation(stream.Mode == DataStream.OnDemand
-            ? $"Request is invalid. Stream {stream.Name} under account {call.Names.AccountId} is in On-Demand mode."
-            : $"{call.Request.Action} is not supported: ClusterLog does not reshard streams. A shard has no throughput "
-                + "limit here. For more parallel readers, create a stream with more shards.");
+        call.Input["ScalingType"].OneOf("UNIFORM_SCALING");
+        var target = call.Input["TargetShardCount"].Number(1, int.MaxValue);
+        if (target != stream.Shards.Count || stream.Mode == DataStream.OnDemand)
+        {
+            throw RefusalOf(call, stream);
+        }
+
+        return new()
+        {
+            ["StreamName"] = stream.Name,
+            ["StreamARN"] = stream.ArnFor(call),
+            ["CurrentShardCount"] = (long)stream.Shards.Count,
+            ["TargetShardCount"] = (long)stream.Shards.Count,
+        };
     }
+
+    public static async Task RefuseReshardingAsync(AwsCall call) =>
+        throw RefusalOf(call, await DataStream.OfAsync(call));
 
     public static (List<int> Shards, bool HasMore) PageOf(DataStream stream, string after, int size) =>
         Page.Cut(Enumerable.Range(0, stream.Shards.Count), after, size, ShardMap.IdOf);
@@ -68,6 +82,12 @@ internal static class ShardActions
             },
         };
     }
+
+    private static AwsException RefusalOf(AwsCall call, DataStream stream) => KinesisErrors.Validation(
+        stream.Mode == DataStream.OnDemand
+            ? $"Request is invalid. Stream {stream.Name} under account {call.Names.AccountId} is in On-Demand mode."
+            : $"{call.Request.Action} is not supported: ClusterLog does not reshard streams. A shard has no throughput "
+                + "limit here. For more parallel readers, create a stream with more shards.");
 
     /// <summary>The id after which the listing starts. No shard ever closes, so other filters match all.</summary>
     private static string StartOf(AwsCall call)

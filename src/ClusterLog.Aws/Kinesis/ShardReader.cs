@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Unicode;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
@@ -161,7 +163,7 @@ internal sealed class ShardReader(AwsCall call, DataStream stream, ShardPosition
         ["EncryptionType"] = stream.Encryption is not "NONE" and var type ? type : null,
     };
 
-    // Other protocols write records without a key, or with one that is no text. Most SDKs require a key.
+    // Other protocols write records without a key, or with one that is no text or too long. Most SDKs require a key.
     private object? PartitionKeyOf(PartitionPage.Entry record)
     {
         if (record.Key is not { IsEmpty: false } key)
@@ -169,7 +171,17 @@ internal sealed class ShardReader(AwsCall call, DataStream stream, ShardPosition
             return stream.Distribution == DataStream.ByPartitionKey ? $"{record.Offset}" : null;
         }
 
-        return Utf8.IsValid(key.Span) ? key : Convert.ToBase64String(key.Span);
+        var isText = Utf8.IsValid(key.Span);
+        if (isText && key.Length <= Putting.KeyLengthMax)
+        {
+            return key;
+        }
+
+        // A hash keeps equal keys equal and different ones apart.
+        var text = isText ? Encoding.UTF8.GetString(key.Span) : Convert.ToBase64String(key.Span);
+        return text.EnumerateRunes().Skip(Putting.KeyLengthMax).Any()
+            ? Convert.ToHexStringLower(SHA256.HashData(key.Span))
+            : text;
     }
 
     // A native producer can store any number as a timestamp.

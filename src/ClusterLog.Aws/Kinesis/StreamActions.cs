@@ -65,7 +65,15 @@ internal static class StreamActions
     public static async Task DeleteAsync(AwsCall call)
     {
         var stream = await DataStream.OfAsync(call, AclOperation.Delete);
-        if (!call.Input["EnforceConsumerDeletion"].Flag() && KinesisResource.Consumers(call.Catalog, stream.Name).Any())
+        var isForced = call.Input["EnforceConsumerDeletion"].Flag();
+        if (!isForced && stream.Topic.Subscriptions.Any())
+        {
+            throw KinesisErrors.InUse(
+                $"Stream {stream.Name} has the messages of a queue, a subscription or a Redis consumer group. "
+                + "Delete that first, or set EnforceConsumerDeletion to delete it with the stream.");
+        }
+
+        if (!isForced && KinesisResource.Consumers(call.Catalog, stream.Name).Any())
         {
             throw KinesisErrors.InUse(
                 $"Stream {stream.Name} has registered consumers. Deregister them, or set EnforceConsumerDeletion.");

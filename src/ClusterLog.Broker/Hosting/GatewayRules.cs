@@ -32,6 +32,8 @@ internal static class GatewayRules
             o => DestinationList.Parse(o.Push.AllowedDestinations) is not null),
         new("Links.AllowedSources", o => $"\"{o.Links.AllowedSources}\"", _ => DestinationList.Expected,
             o => DestinationList.ParseSources(o.Links.AllowedSources) is not null),
+        OptionRule.Time(
+            "Links.OldCopyRetention", o => o.Links.OldCopyRetention, TimeSpan.Zero, TimeSpan.FromDays(3_650)),
         OptionRule.Number("Gateways.ClientsMax", o => o.Gateways.ClientsMax, 1, 4096),
         OptionRule.Time("Gateways.RequestTimeout", o => o.Gateways.RequestTimeout, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5)),
     ];

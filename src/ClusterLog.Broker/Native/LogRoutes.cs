@@ -37,9 +37,9 @@ internal static class LogRoutes
         }),
         ApiRoute.Async<DescribeLogRequest>(async (request, body) =>
         {
-            var (length, first, end, last, hidden, added) = await reads.DescribeAsync(request, KeyOf(body.Log));
+            var (length, first, end, last, hidden, added, fence) = await reads.DescribeAsync(request, KeyOf(body.Log));
             request.Succeed(new DescribeLogResponse(
-                length, first, end, WireRecordId.Of(last), WireRecordId.Of(hidden), end - added));
+                length, first, end, WireRecordId.Of(last), WireRecordId.Of(hidden), end - added, fence));
         }),
         ApiRoute.Async<AwaitRecordsRequest>(async (request, body) => request.Succeed(new AwaitRecordsResponse(
             await reads.AwaitAsync(request, KeyOf(body.Log), body.Offset, body.MaxWaitMs)))),

@@ -2,7 +2,7 @@ using ClusterLog.Protocol.Links;
 
 namespace ClusterLog.Cli.Output;
 
-/// <summary>A link. Its lag is that of the topics that are not promoted yet.</summary>
+/// <summary>A link. Its lag is that of the unpromoted topics, and finally that of the failed over ones.</summary>
 internal sealed record LinkJson(
     string Name,
     string Protocol,

@@ -77,36 +77,29 @@ internal static class LinkText
     public static string Loss(IReadOnlyList<MirrorJson> mirrors, Palette palette)
     {
         var table = new TextTable("TOPIC", ">PARTITION", ">MISSING FROM", ">KNOWN MISSING", "MAY BE LOST AFTER");
-        long known = 0;
         foreach (var mirror in mirrors)
         {
             foreach (var one in mirror.Partitions)
             {
-                known += one.LagRecords ?? 0;
-                var missing = IsRecreated(mirror) ? null : one.LagRecords;
                 table.Add(
                     mirror.Topic,
                     Number(one.Partition),
                     Number(one.EndOffset),
-                    new Cell(Number(missing), missing == 0 ? Tone.Plain : Tone.Bad),
+                    new Cell(Number(one.LagRecords), one.LagRecords == 0 ? Tone.Plain : Tone.Bad),
                     one.CaughtUpAt is { } time ? Time(time) : "any time");
             }
         }
 
         var stops = mirrors.Where(static mirror => mirror.StopReason is not null).Select(static mirror =>
             PrintableText.Escape($"Topic {mirror.Topic} stopped with {mirror.StopReason}. {mirror.Message}") + "\n");
-        var (recreated, records) = (mirrors.Count(IsRecreated), HumanFormat.Count(known, "record"));
-        var lost = recreated == 0
-            ? records
-            : $"all records of {HumanFormat.Count(recreated, "topic")} that the source created again, which were "
-                + $"not copied{(known > 0 ? $", and {records} more" : "")}";
-        var deleted = mirrors.Any(static mirror => mirror.StopReason == nameof(MirrorStopReason.SourceDeleted))
+        var lost = MirrorDescription.DescribeLoss(
+            [.. mirrors.SelectMany(static mirror => mirror.Partitions).Select(static one => one.LagRecords)]);
+        var deleted = mirrors.Any(static mirror =>
+            mirror.StopReason is nameof(MirrorStopReason.SourceDeleted) or nameof(MirrorStopReason.SourceRecreated))
             ? " If the source created a deleted topic again, the new topic's records were not copied."
             : "";
-        return $"{Write(table, palette)}\n{string.Concat(stops)}Known to be missing: {lost}. Anything that the source "
+        return $"{Write(table, palette)}\n{string.Concat(stops)}Missing: {lost}. Anything that the source "
             + $"accepted after the times above may be missing too.{deleted}\n";
-
-        static bool IsRecreated(MirrorJson mirror) => mirror.StopReason == nameof(MirrorStopReason.SourceRecreated);
     }
 
     public static string OffsetsTime(LinkJson link) =>

@@ -99,6 +99,7 @@ public sealed class RecordLog
         return new(found.Length, found.FirstOffset, found.StableOffset, found.LastId.ToId(), found.LastHiddenId.ToId())
         {
             RecordsAdded = found.StableOffset - found.EmptyOffsets,
+            PromotionOffset = found.PromotionOffset >= 0 ? found.PromotionOffset : null,
         };
     }
 

@@ -19,4 +19,10 @@ public sealed record RecordLogDescription(
     /// change, it can include those of them that were already deleted.
     /// </summary>
     public long RecordsAdded { get; init; }
+
+    /// <summary>
+    /// For a promoted mirror, the first offset that was not copied; otherwise null. From there on, the source's ids
+    /// name other records than this partition's.
+    /// </summary>
+    public long? PromotionOffset { get; init; }
 }

@@ -22,7 +22,9 @@ internal sealed class LinkResources
     public LinkResources(MetadataSnapshot snapshot, LinkInfo link, IReadOnlySet<string> mirrors)
     {
         (Snapshot, _link, _mirrors) = (snapshot, link, mirrors);
-        var local = snapshot.Topics.Values.Where(topic => !topic.IsInternal && !mirrors.Contains(topic.Name)).ToList();
+        var local = snapshot.Topics.Values
+            .Where(topic => !topic.IsInternal && !mirrors.Contains(topic.Name) && !RetirementRules.IsOldCopy(topic))
+            .ToList();
         _local = [.. local.Select(static topic => topic.Name)];
 
         // Clients that wait here have temporary queues, and dead-letter buffers for the queues that they declare.

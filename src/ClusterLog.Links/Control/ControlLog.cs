@@ -33,4 +33,8 @@ internal static partial class ControlLog
         LogLevel.Warning,
         "Link {Link} promoted {Topic} without {Missing} known offsets of the source; later ones may be missing too")]
     public static partial void PromotedWithLoss(this ILogger logger, string link, string topic, long missing);
+
+    [LoggerMessage(
+        9508, LogLevel.Warning, "The source of link {Link} deleted {Topic}; its records are kept as an old copy")]
+    public static partial void MirrorRetired(this ILogger logger, string link, string topic);
 }

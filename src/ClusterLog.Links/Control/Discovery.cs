@@ -14,6 +14,7 @@ internal sealed class Discovery(ControlledLink link, Action onCreated) : IDispos
     private readonly SemaphoreSlim _turn = new(1);
     private readonly SourceListing _listing = new(link);
     private readonly MirrorTopics _mirrors = new(link);
+    private readonly OldCopies _oldCopies = new(link);
     private Dictionary<string, (long Since, int Rounds)> _suspects = [];
     private volatile Discovered? _latest;
     private volatile string _error = "";
@@ -42,7 +43,8 @@ internal sealed class Discovery(ControlledLink link, Action onCreated) : IDispos
             var before = _latest;
             var found = _latest = await DiscoverAsync(isFinal, cancellationToken);
             SetError("");
-            if (before is null || found.Mirrored.Keys.Any(topic => !before.Mirrored.ContainsKey(topic)))
+            if (before is null
+                || found.Mirrored.Any(one => before.Mirrored.GetValueOrDefault(one.Key)?.Id != one.Value.Id))
             {
                 onCreated();
             }
@@ -75,6 +77,7 @@ internal sealed class Discovery(ControlledLink link, Action onCreated) : IDispos
         var topics = cluster.Topics.ToDictionary(static topic => topic.Name);
         await LocateUnlistedAsync(cluster.Id, topics, cancellationToken);
         await StopChangedAsync(topics, cancellationToken);
+        var kept = await _oldCopies.FollowAsync(topics, cancellationToken);
         var findings = await _mirrors.FollowAsync(topics.Values, isFinal, cancellationToken);
 
         var view = link.Read();
@@ -89,7 +92,7 @@ internal sealed class Discovery(ControlledLink link, Action onCreated) : IDispos
             .Select(static topic => topic.Name)
             .Concat(unreadable)
             .FirstOrDefault(name => !view.Link.Mirrors.ContainsKey(name));
-        return new(cluster, startedAtMs, mirrored, leftOut, findings);
+        return new(cluster, startedAtMs, mirrored, leftOut, [.. findings, .. kept]);
     }
 
     private async Task RequireSameClusterAsync(SourceCluster cluster, CancellationToken cancellationToken)

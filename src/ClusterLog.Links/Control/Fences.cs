@@ -58,7 +58,8 @@ internal sealed class Fences(ControlledLink link, LinkProgress progress, StateRo
             await rounds.StoreOffsetsTimeAsync(cancellationToken);
             await ControlledLink.ForEachAsync(
                 topics,
-                topic => PromoteAsync(info, topic, [.. PositionsOf(topic, status, ranges)], cancellationToken),
+                topic => PromoteAsync(
+                    info, topic, [.. PositionsOf(topic, status, ranges, isFailover)], cancellationToken),
                 cancellationToken);
         }
         catch (Exception error)
@@ -98,14 +99,15 @@ internal sealed class Fences(ControlledLink link, LinkProgress progress, StateRo
     }
 
     private static IEnumerable<MirrorPartition> PositionsOf(
-        TopicInfo topic, LinkStatus status, IReadOnlyDictionary<TopicPartition, SourceRange>? ranges)
+        TopicInfo topic, LinkStatus status, IReadOnlyDictionary<TopicPartition, SourceRange>? ranges, bool isFailover)
     {
         foreach (var partition in topic.Partitions)
         {
             var position = status.PositionOf(partition) with { Error = status.ProgressErrorOf(partition) };
             if (ranges is null || !ranges.TryGetValue(new(topic.Name, position.Partition), out var range))
             {
-                yield return position;
+                // Without the source's last word, it is unknown whether a failover has missed records.
+                yield return isFailover && position.LagMs == 0 ? position with { LagMs = -1 } : position;
                 continue;
             }
 

@@ -26,6 +26,7 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
     private const long ResendMs = 30_000;
 
     private readonly Dictionary<(string Group, string Topic, int Partition), OffsetTrack> _tracks = [];
+    private MetadataSnapshot _snapshot = MetadataSnapshot.Empty;
     private long _readAtMs;
     private long _resendAtMs;
     private long _installedAtMs;
@@ -39,6 +40,8 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
 
     public async Task CopyAsync(CopyRound round, ICollection<LinkFinding> findings, CancellationToken cancellationToken)
     {
+        ForgetReplacedTopics();
+
         // Earlier readings are installed even if the source is gone, because a failover follows then.
         ExceptionDispatchInfo? failure = null;
         try
@@ -93,6 +96,19 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
 
     private static LinkFinding NotCopied(string group, string reason) =>
         new(FindingSeverity.Warning, "group", PrintableText.Shorten(group), $"Offsets are not copied. {reason}");
+
+    /// <summary>Fixes the round's metadata before it reads, so that no offset reaches a later mirror.</summary>
+    private void ForgetReplacedTopics()
+    {
+        var before = _snapshot;
+        _snapshot = Services.Metadata.Snapshot;
+        foreach (var key in _tracks.Keys.Where(key => IdIn(before, key.Topic) != IdIn(_snapshot, key.Topic)).ToList())
+        {
+            _tracks.Remove(key);
+        }
+
+        static Guid? IdIn(MetadataSnapshot snapshot, string topic) => snapshot.Topics.GetValueOrDefault(topic)?.Id;
+    }
 
     private async Task<List<SourceOffset>> ReadAsync(
         IReadOnlySet<string> topics, ICollection<LinkFinding> findings, CancellationToken cancellationToken)
@@ -156,18 +172,17 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
     private async Task<(List<Change> Changes, List<TopicPartition> Unknown)> ChooseAsync(
         CopyRound round, bool isSourceDown, CancellationToken cancellationToken)
     {
-        var snapshot = Services.Metadata.Snapshot;
         var tracks = _tracks.Values.Where(track => round.Topics.Contains(track.Latest.Topic)).ToList();
 
         // A start matters while a later offset waits, or may never be read. So idle partitions are not asked.
         var unsettled = tracks.Where(track => isSourceDown || track.SafeUntilMs is not null);
-        var starts = await ReadStartsAsync(snapshot, unsettled, cancellationToken);
+        var starts = await ReadStartsAsync(_snapshot, unsettled, cancellationToken);
         var (changes, unknown) = (new List<Change>(), new List<TopicPartition>());
         foreach (var track in tracks)
         {
             var partition = new TopicPartition(track.Latest.Topic, track.Latest.Partition);
             var start = starts.TryGetValue(partition, out var first) ? first : (long?)null;
-            if (!snapshot.Topics.TryGetValue(partition.Topic, out var topic)
+            if (!_snapshot.Topics.TryGetValue(partition.Topic, out var topic)
                 || (uint)partition.Partition >= topic.Partitions.Length)
             {
                 continue;

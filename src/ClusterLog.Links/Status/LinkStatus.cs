@@ -111,8 +111,21 @@ internal sealed class LinkStatus
         return findings.Complete();
     }
 
-    private MirrorPartition[] PartitionsOf(MirrorInfo mirror, MetadataSnapshot snapshot) =>
-        mirror.State == MirrorState.Promoted
-            ? [.. mirror.Fenced.Select(static one => one with { Error = "" })]
-            : [.. (snapshot.Topics.GetValueOrDefault(mirror.Topic)?.Partitions ?? []).Select(PositionOf)];
+    private MirrorPartition[] PartitionsOf(MirrorInfo mirror, MetadataSnapshot snapshot)
+    {
+        var positions = mirror.State == MirrorState.Promoted
+            ? mirror.Fenced.Select(static one => one with { Error = "" })
+            : (snapshot.Topics.GetValueOrDefault(mirror.Topic)?.Partitions ?? []).Select(PositionOf);
+        return [.. positions.Select(one => mirror.StopReason switch
+        {
+            // The source's offsets no longer mean the same records.
+            MirrorStopReason.SourceRecreated or MirrorStopReason.SourceTruncated =>
+                one with { SourceEndOffset = -1, LagMs = one.LagMs == 0 ? -1 : one.LagMs },
+
+            // The last answer may be recent, but it came before the stop.
+            not MirrorStopReason.None when one.LagMs == 0 && mirror.State != MirrorState.Promoted =>
+                one with { LagMs = -1 },
+            _ => one,
+        })];
+    }
 }

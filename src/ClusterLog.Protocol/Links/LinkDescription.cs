@@ -37,17 +37,18 @@ public sealed partial record LinkDescription(
     /// <summary>
     /// The sum over the topics that are not promoted. Null if that is unknown: while the link has no topics, has not
     /// discovered them, or cannot read its source. So 0 means that the mirrors have all of the source's records.
+    /// Once the whole link is promoted, it is the sum over the topics that were failed over.
     /// </summary>
-    public long? LagRecords => HasEnded ? 0
-        : Mirrors.Count == 0 || !IsDiscovered || Error.Length > 0 ? null
-        : MirrorDescription.SumLag(Unpromoted, isFinal: false);
+    public long? LagRecords => Mirrors.Count > 0 && (HasEnded || (IsDiscovered && Error.Length == 0))
+        ? MirrorDescription.SumLag(Counted)
+        : null;
 
-    /// <summary>The maximum over the topics that are not promoted; null if that is unknown.</summary>
-    public long? LagMs => Mirrors.Count == 0 && !HasEnded ? null : MirrorDescription.MaxLag(Unpromoted);
+    /// <summary>The maximum over the same topics; null if that is unknown.</summary>
+    public long? LagMs => Mirrors.Count == 0 ? null : MirrorDescription.MaxLag(Counted);
 
     private bool HasEnded => IsEnding && Mirrors.All(static mirror => mirror.State == MirrorState.Promoted);
 
-    private IEnumerable<MirrorPartition> Unpromoted => Mirrors
-        .Where(static mirror => mirror.State != MirrorState.Promoted)
+    private IEnumerable<MirrorPartition> Counted => Mirrors
+        .Where(HasEnded ? static mirror => mirror.IsFailover : static mirror => mirror.State != MirrorState.Promoted)
         .SelectMany(static mirror => mirror.Partitions);
 }

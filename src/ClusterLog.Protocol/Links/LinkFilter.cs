@@ -1,4 +1,5 @@
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Patterns;
 
 namespace ClusterLog.Protocol.Links;
@@ -23,8 +24,9 @@ internal sealed class LinkFilter(IEnumerable<string> included, IEnumerable<strin
         private readonly HashSet<string> _names = [.. byIsPattern[false]];
         private readonly GlobPattern[] _patterns = [.. byIsPattern[true].Select(static text => new GlobPattern(text))];
 
-        // The hidden dead-letter buffer of an AMQP queue goes with its queue.
-        public bool Has(string name) => Lists(name) || (DeadLetterRoute.QueueOf(name) is { } queue && Lists(queue));
+        // The hidden dead-letter buffer of an AMQP queue goes with its queue, and a retired topic with its former name.
+        public bool Has(string name) =>
+            Lists(name) || ((DeadLetterRoute.QueueOf(name) ?? RetiredTopics.FormerNameOf(name)) is { } of && Lists(of));
 
         private bool Lists(string name) => _names.Contains(name) || Array.Exists(_patterns, one => one.Matches(name));
     }

@@ -11,6 +11,9 @@ internal static class LinkLimits
     /// <summary>The text of all definitions together. The metadata must fit one peer frame.</summary>
     public const int DefinitionCharsMax = 4 << 20;
 
+    /// <summary>Per topic name: the mirrors that are kept after the source has deleted their topics.</summary>
+    public const int OldCopiesMax = 10;
+
     public const int BootstrapMax = 100;
 
     /// <summary>Per list of topics or groups. Plain names count only towards a request's limit on lists.</summary>

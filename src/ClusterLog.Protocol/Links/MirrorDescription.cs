@@ -1,4 +1,5 @@
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Protocol.Links;
 
@@ -22,26 +23,33 @@ public sealed partial record MirrorDescription(
     [WireField]
     public bool IsFailover { get; init; }
 
-    /// <summary>
-    /// The sum over its partitions; null if unknown. Until the promotion, it is 0 only while the source answers.
-    /// </summary>
-    public long? LagRecords =>
-        Partitions.Count == 0 ? null : SumLag(Partitions, isFinal: State == MirrorState.Promoted);
+    /// <summary>The sum over its partitions; null if unknown. It is 0 only if the source confirms that.</summary>
+    public long? LagRecords => Partitions.Count == 0 ? null : SumLag(Partitions);
 
     /// <summary>The maximum over its partitions; null if that is unknown.</summary>
     public long? LagMs => Partitions.Count == 0 ? null : MaxLag(Partitions);
 
-    internal static long? SumLag(IEnumerable<MirrorPartition> partitions, bool isFinal)
+    internal static long? SumLag(IEnumerable<MirrorPartition> partitions)
     {
         // A partition's time lag grows when its source's end is outdated.
         var (sum, isCurrent) = ((long?)0, true);
         foreach (var partition in partitions)
         {
-            sum += partition.LagRecords;
+            sum += partition.LastSeenLag;
             isCurrent &= partition.LagMs == 0;
         }
 
-        return sum == 0 && !isCurrent && !isFinal ? null : sum;
+        return sum == 0 && !isCurrent ? null : sum;
+    }
+
+    /// <summary>What a failover of these partitions is known to lose, in words.</summary>
+    internal static string DescribeLoss(IReadOnlyCollection<long?> lags)
+    {
+        var (known, unknown) = (lags.Sum() ?? 0, lags.Count(static lag => lag is null));
+        var (records, partitions) = (HumanFormat.Count(known, "record"), HumanFormat.Count(unknown, "partition"));
+        return unknown == 0 ? records
+            : known == 0 ? $"an unknown number of records in {partitions}"
+            : $"{records}, and an unknown number in {partitions}";
     }
 
     internal static long? MaxLag(IEnumerable<MirrorPartition> partitions) => partitions.Aggregate(

@@ -20,6 +20,10 @@ public sealed partial record MirrorPartition(
     [WireField]
     public string Error { get; init; } = "";
 
-    /// <summary>The offsets that are known to be missing; null if either end is unknown.</summary>
-    public long? LagRecords => EndOffset < 0 || SourceEndOffset < 0 ? null : Math.Max(0, SourceEndOffset - EndOffset);
+    /// <summary>The offsets that are known to be missing; null if unknown. 0 only if the source confirms it.</summary>
+    public long? LagRecords => LastSeenLag == 0 && LagMs != 0 ? null : LastSeenLag;
+
+    /// <summary>How far the source was ahead when it was last read; null if either end is unknown.</summary>
+    internal long? LastSeenLag =>
+        EndOffset < 0 || SourceEndOffset < 0 ? null : Math.Max(0, SourceEndOffset - EndOffset);
 }

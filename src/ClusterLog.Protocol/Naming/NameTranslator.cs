@@ -151,8 +151,10 @@ internal sealed partial class NameTranslator(Func<string, QueueName?> lookUp)
     [GeneratedRegex(@"\._[0-9a-f]{20}")]
     private static partial Regex Hash();
 
-    /// <summary>An AMQP queue's dead letters wait in a queue with this suffix. An ACL prefix has no id.</summary>
-    [GeneratedRegex(@"(?<=.)\._dlx-([0-9a-f]{8})?\z")]
+    /// <summary>
+    /// The suffix of an AMQP queue's dead-letter buffer, whose ACL prefix has no id, or that of a retired topic.
+    /// </summary>
+    [GeneratedRegex(@"(?<=.)\._(dlx-([0-9a-f]{8})?|deleted-[0-9]+(T[0-9]{6}Z)?)\z")]
     private static partial Regex BufferSuffix();
 
     private QueueName? LookUp(string stored) => Hash().IsMatch(stored) ? lookUp(stored) : null;

@@ -4,6 +4,7 @@ using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.Redis.Sessions;
 using ClusterLog.Redis.Wire;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Redis.Streams;
 
@@ -69,6 +70,12 @@ internal sealed class StreamRead(RedisSession session, ReadOptions options, Stre
     private async Task FindAsync(int index)
     {
         var stream = _streams[index] = await session.FindAsync(keys[index]);
+        if (stream is not null && _after[index] is { } given)
+        {
+            var failovers = session.Gateway.Services.GetRequiredService<FailoverPoints>();
+            _after[index] = await failovers.ResumeAfterAsync(session, stream, given);
+        }
+
         _after[index] ??= stream is null ? RecordId.Min : (await stream.Log.DescribeAsync(session.Closing)).LastId;
         if (stream is not null)
         {

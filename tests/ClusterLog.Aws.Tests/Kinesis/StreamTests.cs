@@ -1,4 +1,6 @@
 using System.Reflection;
+using System.Security.Cryptography;
+using System.Text;
 using Amazon.Kinesis;
 using Amazon.Kinesis.Model;
 using ClusterLog.Aws.Kinesis;
@@ -77,6 +79,43 @@ public sealed class StreamTests(AwsCluster cluster)
         var split = await Assert.ThrowsAsync<ValidationException>(() => Kinesis.UpdateShardCountAsync(
             new() { StreamName = stream.Name, TargetShardCount = 6, ScalingType = "UNIFORM_SCALING" }, Token));
         Assert.Contains("does not reshard", split.Message, StringComparison.Ordinal);
+        var same = await Kinesis.UpdateShardCountAsync(
+            new() { StreamName = stream.Name, TargetShardCount = 3, ScalingType = "UNIFORM_SCALING" }, Token);
+        Assert.Equal((3, 3, stream.Arn), (same.CurrentShardCount, same.TargetShardCount, same.StreamARN));
+    }
+
+    [Fact]
+    public async Task DeleteStream_OfAQueue_NeedsEnforceConsumerDeletion()
+    {
+        var queue = (await cluster.Sqs[1].CreateQueueAsync("k-queue", Token)).QueueUrl;
+        await cluster.Sqs[1].SendMessageAsync(queue, "kept", Token);
+        var (stream, delete) = (new TestStream(Kinesis, "k-queue"), new DeleteStreamRequest { StreamName = "k-queue" });
+
+        await Assert.ThrowsAsync<ResourceInUseException>(() => Kinesis.DeleteStreamAsync(delete, Token));
+        Assert.Equal("kept", await stream.ReadAsync());
+
+        delete.EnforceConsumerDeletion = true;
+        await Kinesis.DeleteStreamAsync(delete, Token);
+        await Assert.ThrowsAsync<ResourceNotFoundException>(stream.SummaryAsync);
+    }
+
+    [Fact]
+    public async Task GetRecords_KeyOfAnotherProtocolIsTooLong_HasItsHash()
+    {
+        var stream = await TestStream.CreateAsync(Kinesis, "k-long-keys");
+        var longest = new string('é', 256);
+        byte[][] keys = [Encoding.UTF8.GetBytes(longest), Encoding.UTF8.GetBytes(longest + "a"), new byte[193]];
+        keys[2][0] = 0xff;
+        await using var producer = cluster.Native.CreateProducer();
+        foreach (var key in keys)
+        {
+            await producer.ProduceAsync(new(stream.Name, "v"u8.ToArray()) { Key = key }, Token);
+        }
+
+        var records = (await stream.GetAsync(await stream.IteratorAsync())).Records;
+
+        var hashes = keys[1..].Select(static key => Convert.ToHexStringLower(SHA256.HashData(key)));
+        Assert.Equal([longest, .. hashes], records.Select(static record => record.PartitionKey));
     }
 
     [Fact]

@@ -103,6 +103,7 @@ public sealed class LimitsPageTests
         ["Subscriptions to channels"] = ChannelLimits.SubscriptionBytesMax,
         ["Links"] = LinkLimits.LinksMax,
         ["Topics of one link, including promoted ones"] = LinkLimits.MirrorsMax,
+        ["Old copies of one topic"] = LinkLimits.OldCopiesMax,
         ["Definitions of all links"] = LinkLimits.DefinitionCharsMax,
         ["Bootstrap addresses of a link"] = LinkLimits.BootstrapMax,
         ["Patterns in one filter of a link"] = LinkLimits.PatternsMax,

@@ -25,16 +25,18 @@ public sealed class LinkOutputTests
     {
         var text = LinkText.Loss([MirrorJson.From(Behind), MirrorJson.From(Unknown)], Palette.Plain);
         Assert.Matches(@"a +0 +5 +3 +1970-01-01T00:00:01.000Z\nb +0 +4 +\? +any time", text);
-        Assert.Contains("Known to be missing: 3 records.", text, StringComparison.Ordinal);
+        Assert.Contains("Missing: 3 records, and an unknown number in 1 partition.", text, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData(MirrorStopReason.SourceRecreated, @"(?s) 5 +\? .*missing: all records of 1 topic .* not copied\. ")]
-    [InlineData(MirrorStopReason.SourceDeleted, "the new topic's records were not copied")]
-    public void Loss_SourceTopicGone_SaysThatANewOneWasNotCopied(MirrorStopReason reason, string expected)
+    [InlineData(MirrorStopReason.SourceRecreated)]
+    [InlineData(MirrorStopReason.SourceDeleted)]
+    public void Loss_SourceTopicGone_SaysThatANewOneWasNotCopied(MirrorStopReason reason)
     {
-        var mirror = new MirrorDescription("a", MirrorState.Promoted, [new(0, 5, 5, 1000, 0)]) { StopReason = reason };
-        Assert.Matches(expected, LinkText.Loss([MirrorJson.From(mirror)], Palette.Plain));
+        var mirror = new MirrorDescription("a", MirrorState.Promoted, [new(0, 5, 5, 1000, 9)]) { StopReason = reason };
+        Assert.Matches(
+            @"(?s) 5 +\? .*Missing: an unknown number .* the new topic's records were not copied",
+            LinkText.Loss([MirrorJson.From(mirror)], Palette.Plain));
     }
 
     [Fact]

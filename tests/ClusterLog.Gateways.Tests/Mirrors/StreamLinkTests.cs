@@ -1,9 +1,12 @@
 using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Services;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Gateways.Tests.Redis;
+using ClusterLog.Links;
+using ClusterLog.Links.Control;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Links;
-using ClusterLog.Server.Hosting;
 using Google.Cloud.PubSub.V1;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -11,27 +14,38 @@ using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
 
 namespace ClusterLog.Gateways.Tests.Mirrors;
 
-/// <summary>What Redis and Pub/Sub clients find on a standby, before and after its failover.</summary>
+/// <summary>What Redis, Pub/Sub and Kinesis clients find on a standby, before and after its failover.</summary>
 [Trait("Category", "Sweep")]
-public sealed class StreamLinkTests : IAsyncLifetime
+public sealed partial class StreamLinkTests : IAsyncLifetime
 {
+    private static readonly LinkTimings Timings = new()
+    {
+        Poll = TimeSpan.FromMilliseconds(50),
+        Status = TimeSpan.FromMilliseconds(100),
+        Discovery = TimeSpan.FromMilliseconds(150),
+        Absence = TimeSpan.FromMilliseconds(300),
+        RoundIntervalMax = TimeSpan.FromMilliseconds(300),
+    };
+
     private GatewayCluster _source = null!;
     private GatewayCluster _target = null!;
 
     private static CallOptions Call => new(cancellationToken: Cancellation);
 
-    private CatalogSnapshot Copy => _target.Brokers[0].Metadata.Snapshot.Catalog;
+    private MetadataSnapshot Standby => _target.Brokers[0].Metadata.Snapshot;
+
+    private CatalogSnapshot Copy => Standby.Catalog;
 
     public async ValueTask InitializeAsync()
     {
         _source = await StartAsync(1);
         _target = await StartAsync(1, static options =>
         {
-            LinkHosting.AddTo(options);
+            LinkHost.AddTo(options, static (services, loggers) => new LinkEngine(services, loggers, Timings));
             options.Links.AllowedSources = Host;
         });
         await _source.Brokers[0].WaitForFeatureLevelAsync(FeatureLevel.Streams, Cancellation);
-        await _target.Brokers[0].WaitForFeatureLevelAsync(FeatureLevel.Streams, Cancellation);
+        await _target.Brokers[0].WaitForFeatureLevelAsync(FeatureLevel.StreamLifecycle, Cancellation);
     }
 
     public async ValueTask DisposeAsync()
@@ -105,10 +119,10 @@ public sealed class StreamLinkTests : IAsyncLifetime
         Assert.Equal(subscription, await here.GetSubscriptionAsync(new() { Subscription = Work }, Call));
         Assert.Equal(snapshot, await here.GetSnapshotAsync(new() { Snapshot = Saved }, Call));
         Assert.True((await here.GetSubscriptionAsync(new() { Subscription = Gone }, Call)).Detached);
-
-        static GrpcChannel Connect(GatewayCluster cluster) =>
-            GrpcChannel.ForAddress($"http://{cluster.Brokers[0].Options.PubSub.Listen}");
     }
+
+    private static GrpcChannel Connect(GatewayCluster cluster) =>
+        GrpcChannel.ForAddress($"http://{cluster.Brokers[0].Options.PubSub.Listen}");
 
     private async Task LinkAsync()
     {

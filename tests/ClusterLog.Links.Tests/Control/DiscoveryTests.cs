@@ -45,27 +45,23 @@ public sealed class DiscoveryTests(TwoSites sites)
     [Theory]
     [InlineData(LinkProtocol.ClusterLog)]
     [InlineData(LinkProtocol.Kafka)]
-    public async Task Link_SourceTopicsChange_StopsOnlyTheDeletedAndRecreatedOnes(LinkProtocol protocol)
+    public async Task Link_SourceTopicsChange_StopsOnlyTheDeletedOne(LinkProtocol protocol)
     {
         await using var link = new TestLink(Source, Target, protocol);
-        var (deleted, recreated) = (await link.AddTopicAsync("deleted"), await link.AddTopicAsync("recreated"));
-        var excluded = await link.AddTopicAsync("excluded");
-        await link.StartAsync(deleted, recreated, excluded);
+        var (deleted, excluded) = (await link.AddTopicAsync("deleted"), await link.AddTopicAsync("excluded"));
+        await link.StartAsync(deleted, excluded);
 
         await link.Admin.PauseAsync(link.Name, Cancelled);
         await link.Admin.AlterAsync(link.Definition with { ExcludedTopics = [excluded] }, null, Cancelled);
         await Source.Native.Admin.DeleteTopicAsync(deleted, Cancelled);
-        await Source.Native.Admin.DeleteTopicAsync(recreated, Cancelled);
-        await link.AddTopicAsync("recreated", records: 5);
         await link.Admin.ResumeAsync(link.Name, cancellationToken: Cancelled);
 
         await link.UntilAsync(deleted, static mirror => mirror.StopReason == MirrorStopReason.SourceDeleted);
-        await link.UntilAsync(recreated, static mirror => mirror.StopReason == MirrorStopReason.SourceRecreated);
         await Source.ProduceAsync(excluded);
         await link.CatchUpAsync(excluded);
         await link.AssertSameAsync(excluded);
         Assert.Equal(3, (await Target.DumpAsync(deleted)).Length);
-        Assert.Equal(3, (await Target.DumpAsync(recreated)).Length);
+        Assert.Null((await link.FailoverAsync(deleted)).Mirrors[0].LagRecords);
     }
 
     [Fact]

@@ -61,7 +61,8 @@ public sealed class OutageTests(TwoSites sites)
 
         var position = report.Mirrors[0].Partitions[0];
         Assert.NotEqual(0, report.OffsetsReadAtMs);
-        Assert.True(position is { EndOffset: 3, LagRecords: 0, CaughtUpAtMs: > 0 }, $"{position}");
+        Assert.Equal((null, null), (report.LagRecords, report.Mirrors[0].LagRecords));
+        Assert.True(position is { EndOffset: 3, LagRecords: null, CaughtUpAtMs: > 0 }, $"{position}");
         Assert.Equal(records, await sites.Target.DumpAsync(topic));
         Assert.Equal(2, await sites.Target.CommittedAsync(link.Prefix, topic));
     }

@@ -21,14 +21,14 @@ internal sealed class LinkedMetadata
 
     private long _nextId = 100;
 
-    public LinkedMetadata(bool hasLink = true)
+    public LinkedMetadata(bool hasLink = true, int level = FeatureLevel.Links)
     {
         foreach (var id in Enumerable.Range(1, 3))
         {
             Require(new RegisterBrokerCommand(new BrokerInfo(id, "host", id, $"host:{id}", "", "", id)));
         }
 
-        Snapshot = Snapshot with { FeatureLevel = FeatureLevel.Links };
+        Snapshot = Snapshot with { FeatureLevel = level };
         if (hasLink)
         {
             Require(new CreateLinkCommand(new(Id, Definition) { Secrets = new() { Password = "hunter2" } }));

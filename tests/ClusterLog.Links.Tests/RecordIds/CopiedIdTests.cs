@@ -30,6 +30,8 @@ public sealed class CopiedIdTests(TwoSites sites)
 
         await link.PromoteAsync(topic);
 
+        var promoted = await copy.DescribeAsync(Cancelled);
+        Assert.Equal(promoted.EndOffset, promoted.PromotionOffset);
         for (var i = 0; i < 20; i++)
         {
             await model.CheckAsync(copy);
@@ -58,7 +60,10 @@ public sealed class CopiedIdTests(TwoSites sites)
         foreach (var copy in new[] { source.Native.GetLog("copy"), sites.Target.Native.GetLog(topic) })
         {
             Assert.Equal(expected, await ReadAsync(copy));
-            Assert.Equal(description, await copy.DescribeAsync(Cancelled));
+            var copied = await copy.DescribeAsync(Cancelled);
+
+            // Only the original can count deleted records exactly.
+            Assert.Equal(description, copied with { RecordsAdded = description.RecordsAdded, PromotionOffset = null });
         }
     }
 

@@ -35,7 +35,7 @@ internal sealed class LogModel(ClusterLogClient client, string topic, int seed) 
     /// <summary>Compares the figures, a range and some offsets of a log that should equal this one.</summary>
     public async Task CheckAsync(RecordLog log)
     {
-        var described = await log.DescribeAsync(Cancellation);
+        var described = await log.DescribeAsync(Cancellation) with { RecordsAdded = 0, PromotionOffset = null };
         var first = described.FirstOffset;
         Assert.Equal(new(_visible.Count, first, _all.Count, _all[^1], _lastHidden), described);
 

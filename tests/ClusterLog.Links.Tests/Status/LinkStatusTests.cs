@@ -59,8 +59,9 @@ public sealed class LinkStatusTests
             link with { IsDiscovered = false },
             link with { Error = "Refused." },
             link with { Mirrors = [current, silent] },
+            link with { IsEnding = true, Mirrors = [silent with { State = MirrorState.Promoted, IsFailover = true }] },
         ];
-        var ended = link with { IsEnding = true, Mirrors = [silent with { State = MirrorState.Promoted }] };
+        var ended = link with { IsEnding = true, Mirrors = [current with { State = MirrorState.Promoted }] };
 
         Assert.All(unknown, static one => Assert.Null(one.LagRecords));
         Assert.Equal((0, 3), (link.LagRecords, (link with { Mirrors = [silent, behind] }).LagRecords));

@@ -15,7 +15,7 @@ internal static partial class GoldenMessages
             new GoldenRequest<ReadOffsetsRequest>("ReadOffsetsRequest", 229, new(log, [7, 8], 9)),
             Response(ApiKey.ReadOffsets, 229, new ReadOffsetsResponse(2, [batch], [8, 9])),
             new GoldenRequest<DescribeLogRequest>("DescribeLogRequest", 230, new(log)),
-            Response(ApiKey.DescribeLog, 230, new DescribeLogResponse(1, 2, 3, new(4, 5), new(6, 7), 8)),
+            Response(ApiKey.DescribeLog, 230, new DescribeLogResponse(1, 2, 3, new(4, 5), new(6, 7), 8, 9)),
             new GoldenRequest<HideRecordsRequest>("HideRecordsRequest", 231, new(log, [new(3, 4)])),
             Response(ApiKey.HideRecords, 231, new HideRecordsResponse(1)),
             new GoldenRequest<TrimLogRequest>("TrimLogRequest", 232, new(log, 3, new(4, 5), true, 6)),

@@ -5,4 +5,9 @@ internal sealed class LinkSettings
 {
     /// <summary>The addresses that links may connect to. Empty, the default, allows none.</summary>
     public string AllowedSources { get; set; } = "";
+
+    /// <summary>
+    /// How long the mirror of a deleted topic is kept; at most 3,650 d. Zero, the default, lets links delete none.
+    /// </summary>
+    public TimeSpan OldCopyRetention { get; set; }
 }

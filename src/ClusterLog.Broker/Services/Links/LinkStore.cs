@@ -80,6 +80,10 @@ internal sealed class LinkStore(ClientServices services)
         return CommitAsync(command with { Guard = TopicGuard.Of(topic, topicId) }, cancellationToken);
     }
 
+    /// <summary>Makes a mirror an old copy. Refused unless it is stopped.</summary>
+    public Task RetireAsync(LinkInfo link, TopicInfo topic, DateTimeOffset now, CancellationToken cancellationToken) =>
+        CommitAsync(new RetireMirrorCommand(link.Id, topic.Name, topic.Id, now.ToUnixTimeSeconds()), cancellationToken);
+
     /// <summary>Skips topics that are not Promoting. Fence only those that are Fencing afterwards.</summary>
     public Task BeginFencingAsync(
         LinkInfo link, IEnumerable<string> topics, CancellationToken cancellationToken = default) =>

@@ -123,7 +123,8 @@ internal sealed class SourceService(ClientServices services)
 
     private static bool IsCopyable(MetadataSnapshot snapshot, TopicInfo topic) =>
         topic is { IsInternal: false, Config.IsRestoring: false, Name: not InternalTopics.Audit }
-        && !QueueRules.IsTemporary(snapshot, topic);
+        && !QueueRules.IsTemporary(snapshot, topic)
+        && !RetirementRules.IsOldCopy(topic);
 
     private DescribedSourceTopic Describe(ServiceRequest request, TopicInfo topic, bool withSettings) => new(
         topic.Name,

@@ -77,19 +77,21 @@ internal sealed class LogReadService(ClientServices services)
         return times[..offsets.Count(offset => offset < scan.Position)];
     }
 
-    public async Task<(long Length, long First, long End, RecordId LastId, RecordId LastHiddenId, long Added)>
+    /// <summary>Fence is the first offset that a link did not copy, or -1.</summary>
+    public async Task<(long Length, long First, long End, RecordId LastId, RecordId HiddenId, long Added, long Fence)>
         DescribeAsync(ServiceRequest request, PartitionKey key)
     {
         var address = LogView.Find(request, key, AclOperation.Describe);
         await LogView.OpenAsync(request, address);
         var search = new IdSearch(services, address);
-        var (length, first, end, floor, hiddenId, added) = await search.AskAsync(static (partition, ids) =>
+        var (length, first, end, floor, hiddenId, added, mirror) = await search.AskAsync(static (partition, ids) =>
             (ids.Visible.Count(), ids.Visible.First, ids.Visible.End, ids.Marks.All[0].Time, ids.LastHiddenId,
-                partition.Records.CountEver(ids.Visible.End)));
+                partition.Records.CountEver(ids.Visible.End), partition.MirrorProgress));
 
         // The time is unknown if an open transaction begins where the log was cut.
         var time = await search.FindTimeAsync(Math.Max(0, end - 1));
-        return (length, first, end, end == 0 ? RecordId.Min : new(time > 0 ? time : floor, end - 1), hiddenId, added);
+        var lastId = end == 0 ? RecordId.Min : new(time > 0 ? time : floor, end - 1);
+        return (length, first, end, lastId, hiddenId, added, mirror is { IsFenced: true } ? mirror.Offset : -1);
     }
 
     /// <summary>Waits until the last stable offset exceeds an offset, or the time is up. Returns the former.</summary>

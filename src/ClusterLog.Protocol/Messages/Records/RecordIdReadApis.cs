@@ -60,6 +60,7 @@ internal sealed partial record DescribeLogRequest(LogAddress Log);
 /// <param name="LastId">The id of the offset before that; 0-0 if there is none.</param>
 /// <param name="LastHiddenId">The highest id that was ever hidden; 0-0 for none.</param>
 /// <param name="EmptyOffsets">How many offsets below the stable one are known to be markers or aborted.</param>
+/// <param name="PromotionOffset">For a promoted mirror, the first offset that was not copied; otherwise -1.</param>
 [WireRecord]
 internal sealed partial record DescribeLogResponse(
     long Length,
@@ -67,7 +68,8 @@ internal sealed partial record DescribeLogResponse(
     long StableOffset,
     WireRecordId LastId,
     WireRecordId LastHiddenId,
-    [WireOptional] long EmptyOffsets = 0);
+    [WireOptional] long EmptyOffsets = 0,
+    [WireOptional] long PromotionOffset = -1);
 
 /// <summary>Waits at the partition's leader until it has readable offsets from a given one on.</summary>
 /// <param name="Offset">The <c>stableOffset</c> of an earlier response.</param>

@@ -53,6 +53,7 @@ public sealed class MetadataCommandFormatTests
             "28 AlterSchemaSettings DeleteSchemas RegisterSchema RestoreSchemas",
             "29 AdoptTopic AlterLink BeginFencing ConfigureMirror ControlLink CopyAcls CopyDefinitions CreateLink "
             + "CreateMirror FinishPromotion GrowMirror RecordLinkSource RecordOffsetsTime StopMirror",
+            "31 RetireMirror",
         ];
         Assert.Equal(expected, gated);
     }

@@ -33,6 +33,7 @@ internal static class MetadataCommandSamples
         .With<CreateMirrorCommand>("Topic", static s => Plain(s.Next<CreateTopicCommand>()))
         .With<LinkInfo>("Definitions", static s => new LinkInfo(1, null!).Definitions.Add(s.Next<long>(), 1))
         .With<LinkInfo>("Mirrors", static s => new LinkInfo(1, null!).With([s.Next<MirrorInfo>()]).Mirrors)
+        .With<RetireMirrorCommand>("UnixSeconds", static s => (long)s.Next<uint>())
         .With<AlterCatalogCommand>("Guard", static _ => null)
         .With<CreateQueueCommand>("Guard", static _ => null)
         .With<AlterQueueCommand>("Guard", static _ => null)

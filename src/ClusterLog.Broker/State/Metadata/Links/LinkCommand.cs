@@ -120,6 +120,16 @@ internal sealed partial record StopMirrorCommand(long LinkId, string Topic, Mirr
     protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) => MirrorRules.Stop(before, link, this);
 }
 
+/// <summary>Frees the name of a stopped mirror, and keeps its records as an old copy.</summary>
+/// <param name="UnixSeconds">The time in the copy's name.</param>
+[Command(218, Level = FeatureLevel.StreamLifecycle, Feature = "following a topic that the source has deleted")]
+internal sealed partial record RetireMirrorCommand(
+    long LinkId, string Topic, Guid TopicId, [WireField(Min = 0, Max = uint.MaxValue)] long UnixSeconds) : LinkCommand
+{
+    protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) =>
+        RetirementRules.RetireMirror(before, link, this);
+}
+
 [Command(184, Level = FeatureLevel.Links, Feature = Feature)]
 internal sealed partial record BeginFencingCommand(long LinkId, ImmutableArray<string> Topics) : LinkCommand
 {

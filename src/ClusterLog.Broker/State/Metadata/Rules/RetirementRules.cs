@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Naming;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -7,7 +8,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// <summary>
 /// Deletes a topic but keeps its subscriptions. The topic moves to a new name, where it takes no more records, so a
 /// later topic of the old name is unrelated. Its id and Raft groups stay, and with them all leases. Pure.
-/// Invariant: a retired topic matches no pattern, and is deleted with its last subscription.
+/// Invariant: a retired topic matches no pattern, and is deleted with its last subscription unless it is an old copy.
 /// </summary>
 internal static class RetirementRules
 {
@@ -30,19 +31,62 @@ internal static class RetirementRules
             return deleted;
         }
 
-        var (after, retired) = (deleted.Snapshot, Rename(topic, FindName(before, name)));
-        after = after with
-        {
-            Topics = after.Topics.Add(retired.Name, retired),
-            ByGroup = after.ByGroup.AddRange(retired.Partitions.Select(one => KeyValuePair.Create(one.Group, one))),
-        };
+        var retired = Rename(topic, FindName(before, name), topic.Config with { RetiredFrom = name });
+        var after = With(deleted.Snapshot, retired);
         var moved = kept.Select(one => KeyValuePair.Create(one.Name, one with { Topic = retired.Name }));
         return Applied.Done(after.With(after.Subscriptions.AddRange(moved)));
     }
 
+    /// <summary>
+    /// Makes a stopped mirror an old copy: a retired topic outside its link that deletes no records. Its subscriptions
+    /// and catalog entries are deleted, because those of the source's new topic may have the same names.
+    /// </summary>
+    public static Applied RetireMirror(MetadataSnapshot before, LinkInfo link, RetireMirrorCommand command)
+    {
+        var topic = before.Topics.GetValueOrDefault(command.Topic);
+        if (topic?.Id != command.TopicId)
+        {
+            return Applied.Done(before);
+        }
+
+        if (link.Mirrors.GetValueOrDefault(topic.Name) is not { State: MirrorState.Stopped })
+        {
+            return Applied.Refuse(before, ErrorCode.InvalidLinkState, $"Topic '{topic.Name}' is not a stopped mirror.");
+        }
+
+        var (former, time) = (FormerNameOf(topic), DateTimeOffset.FromUnixTimeSeconds(command.UnixSeconds));
+        while (before.Topics.ContainsKey(RetiredTopics.NameOf(former, time)))
+        {
+            time = time.AddSeconds(1);
+        }
+
+        var config = topic.Config with
+        {
+            RetiredFrom = former,
+            MirrorLink = "",
+            Cleanup = topic.Config.Cleanup.Has(CleanupPolicy.Compact) ? CleanupPolicy.Compact : CleanupPolicy.None,
+            WasAcked = topic.Config.WasAcked || topic.Config.DeletesAcked,
+            Depth = DepthLimits.None,
+            HiddenRetentionMs = TopicConfig.Unlimited,
+        };
+        var partitions = ImmutableArray.CreateRange(
+            topic.Partitions, one => one with { Subscriptions = [], SubscriptionsAt = before.Version });
+        var copy = Rename(topic with { Partitions = partitions }, RetiredTopics.NameOf(former, time), config);
+        return CatalogRules.RemoveOrphans(Applied.Done(With(TopicRules.Delete(before, topic.Name).Snapshot, copy)));
+    }
+
+    /// <summary>Whether it was the mirror of a topic that its source has deleted.</summary>
+    public static bool IsOldCopy(TopicInfo topic) =>
+        topic.Config is { IsRetired: true, IsMirror: false } && RetiredTopics.TimeOf(topic.Name) is not null;
+
+    /// <summary>Its name before it was retired, or else its name.</summary>
+    public static string FormerNameOf(TopicInfo topic) =>
+        topic.Config.IsRetired ? topic.Config.RetiredFrom : topic.Name;
+
     /// <summary>Deletes a retired topic if a command has deleted its last subscription.</summary>
     public static Applied DeleteIfUnused(MetadataSnapshot after, string topic) =>
-        after.Topics.GetValueOrDefault(topic) is { Config.IsRetired: true, Subscriptions.IsEmpty: true }
+        after.Topics.GetValueOrDefault(topic) is { Config.IsRetired: true, Subscriptions.IsEmpty: true } unused
+        && !IsOldCopy(unused)
             ? TopicRules.Delete(after, topic)
             : Applied.Done(after);
 
@@ -63,8 +107,7 @@ internal static class RetirementRules
     {
         for (var number = snapshot.Version.Value; ; number++)
         {
-            var suffix = FormattableString.Invariant($"{RetiredTopics.Marker}{number}");
-            var found = name[..Math.Min(name.Length, ProtocolLimits.TopicNameLengthMax - suffix.Length)] + suffix;
+            var found = RetiredTopics.NameOf(name, FormattableString.Invariant($"{number}"));
             if (!snapshot.Topics.ContainsKey(found))
             {
                 return found;
@@ -72,9 +115,14 @@ internal static class RetirementRules
         }
     }
 
-    private static TopicInfo Rename(TopicInfo topic, string name)
+    private static MetadataSnapshot With(MetadataSnapshot before, TopicInfo retired) => before with
     {
-        var config = topic.Config with { RetiredFrom = topic.Name };
+        Topics = before.Topics.Add(retired.Name, retired),
+        ByGroup = before.ByGroup.AddRange(retired.Partitions.Select(one => KeyValuePair.Create(one.Group, one))),
+    };
+
+    private static TopicInfo Rename(TopicInfo topic, string name, TopicConfig config)
+    {
         var partitions = ImmutableArray.CreateRange(
             topic.Partitions, one => one with { Topic = name, Config = config });
         return topic with { Name = name, Config = config, Partitions = partitions };
