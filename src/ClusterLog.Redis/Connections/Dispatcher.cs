@@ -10,7 +10,8 @@ namespace ClusterLog.Redis.Connections;
 /// </summary>
 internal sealed class Dispatcher(RedisSession session)
 {
-    private const int BatchBytesMax = 1 << 20;
+    /// <summary>Small enough that no copy of a batch is on the large object heap.</summary>
+    private const int BatchBytesMax = 240 << 10;
 
     private int _batchBytes;
 

@@ -11,6 +11,9 @@ internal sealed class RedisConnection(IDuplexPipe transport, RedisSession sessio
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long a batch waits for the rest of a command that has begun to arrive.</summary>
+    private static readonly TimeSpan GatheringMax = TimeSpan.FromMilliseconds(5);
+
     private readonly RedisGateway _gateway = session.Gateway;
     private readonly Dispatcher _dispatcher = new(session);
     private StallClock _anonymous;
@@ -19,6 +22,7 @@ internal sealed class RedisConnection(IDuplexPipe transport, RedisSession sessio
     private long _receivedBytes;
     private bool _awaitsLargeCommand;
     private TimeSpan _memoryWait;
+    private (long Batch, Task End)? _gathering;
 
     private RedisOptions Options => _gateway.Options;
 
@@ -75,8 +79,7 @@ internal sealed class RedisConnection(IDuplexPipe transport, RedisSession sessio
     {
         for (var isEnd = false; !isEnd && !session.IsQuitting;)
         {
-            _awaitsLargeCommand = parser.HoldsMemory;
-            var read = await transport.Input.ReadAsync(session.Closing);
+            var read = await ReadAsync(parser);
             (var input, isEnd, _awaitsLargeCommand) = (read.Buffer, read.IsCompleted, false);
             session.ActiveAt = _gateway.Time.GetTimestamp();
 
@@ -85,8 +88,50 @@ internal sealed class RedisConnection(IDuplexPipe transport, RedisSession sessio
             input = await RunCommandsAsync(parser, input);
             _receivedBytes += read.Buffer.Length - input.Length;
             transport.Input.AdvanceTo(input.Start, input.End);
-            await _dispatcher.FlushAsync();
+            if (session.Deferred.Count == 0 || isEnd || session.IsQuitting)
+            {
+                await _dispatcher.FlushAsync();
+            }
         }
+    }
+
+    /// <summary>
+    /// Finishes the deferred commands unless more input follows at once. Otherwise a pipeline would take a commit for
+    /// each read, which is at most 64 KiB, or a single record with TLS.
+    /// </summary>
+    private async ValueTask<ReadResult> ReadAsync(CommandParser parser)
+    {
+        var reading = transport.Input.ReadAsync(session.Closing).AsTask();
+        try
+        {
+            if (!reading.IsCompleted && session.Deferred.Count > 0 && parser.IsInsideCommand)
+            {
+                await Task.WhenAny(reading, GatheringEnd());
+            }
+
+            await (reading.IsCompleted || session.Deferred.Count == 0 ? default : _dispatcher.FlushAsync());
+        }
+        catch (Exception)
+        {
+            transport.Input.CancelPendingRead();
+            await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+
+        _awaitsLargeCommand = parser.HoldsMemory;
+        return await reading;
+    }
+
+    /// <summary>One timer per batch, so that a slow sender cannot delay the replies for long.</summary>
+    private Task GatheringEnd()
+    {
+        if (_gathering is not var (batch, end) || batch != session.Deferred.Batch)
+        {
+            end = Task.Delay(GatheringMax, _gateway.Time, CancellationToken.None);
+            _gathering = (session.Deferred.Batch, end);
+        }
+
+        return end;
     }
 
     /// <summary>Returns the input that is left.</summary>

@@ -37,6 +37,8 @@ internal sealed class CommandParser(MemoryBudget budget) : IDisposable
 
     public bool HoldsMemory => _words.Reserved > 0;
 
+    public bool IsInsideCommand => _wordsLeft > 0;
+
     /// <summary>Consumes input up to the end of the next command.</summary>
     /// <param name="input">What has arrived. On return, what is not consumed.</param>
     /// <param name="commandBytesMax">A larger command is skipped.</param>

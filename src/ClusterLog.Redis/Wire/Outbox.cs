@@ -42,11 +42,11 @@ internal sealed class Outbox(MemoryBudget budget) : IDisposable
             }
 
             Count(bytes.Length);
-            _pipe.Writer.Write(bytes);
+            Write(bytes);
             _isInsideReply = isPartial;
             if (!isPartial && _held.Length > 0)
             {
-                _pipe.Writer.Write(_held.Written);
+                Write(_held.Written);
                 _held.Truncate(0);
             }
         }
@@ -144,6 +144,18 @@ internal sealed class Outbox(MemoryBudget budget) : IDisposable
             Count(-Length);
             _sent.Set();
         }
+    }
+
+    /// <summary>Asks for large segments, because the array pool keeps too few small ones for a large reply.</summary>
+    private void Write(ReadOnlySpan<byte> bytes)
+    {
+        for (; bytes.Length >= WriteBytesMax; bytes = bytes[WriteBytesMax..])
+        {
+            bytes[..WriteBytesMax].CopyTo(_pipe.Writer.GetSpan(WriteBytesMax));
+            _pipe.Writer.Advance(WriteBytesMax);
+        }
+
+        _pipe.Writer.Write(bytes);
     }
 
     private void Count(long bytes)
