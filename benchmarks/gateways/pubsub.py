@@ -12,6 +12,7 @@ import sys
 
 import cluster as harness
 from peers import run_load
+from redis_xadd import JIT_SECONDS
 from spread import spread
 
 RATE_MIN = 30_000
@@ -30,9 +31,10 @@ def main() -> int:
     options = harness.arguments(__doc__, ("rounds", 5), ("seconds", 5), ("value_bytes", 100), ("window", 10_000))
     harness.build("benchmarks/ClusterLog.Peers")
     os.environ["METADATA_SERVER_DETECTION"] = "none"
-    load = {"record_size": options.value_bytes, "duration": options.seconds, "window": options.window, "warm_up": 4}
+    load = {"record_size": options.value_bytes, "duration": options.seconds, "window": options.window, "warm_up": 8}
     rates: dict[str, list[float]] = {kind: [] for kind in CLIENTS}
     with harness.Cluster(arguments_of=listen):
+        run_load("pipeline", "pubsub", [pubsub_port(1), pubsub_port(2)], **load | {"warm_up": JIT_SECONDS})
         for _ in range(options.rounds):
             for kind in reversed(CLIENTS):
                 result = run_load("pipeline", kind, [pubsub_port(1), pubsub_port(2)], **load)

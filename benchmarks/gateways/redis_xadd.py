@@ -14,6 +14,9 @@ from peers import SyncedRedis, run_load
 from spread import compared, spread
 
 RATIO_MIN = 2
+
+# How long a portable build's JIT compiler is busy under a new load.
+JIT_SECONDS = 25
 OURS, WAITING, NOT_WAITING = "ClusterLog", "Redis with WAIT 1", "Redis without WAIT"
 
 
@@ -36,7 +39,7 @@ def main() -> int:
     with harness.Cluster(arguments_of=listen), RedisPair(harness.PORT_BASE + 100) as redis:
         targets = {OURS: (redis_port(1), 0), WAITING: (redis.port(0), 1), NOT_WAITING: (redis.port(0), 0)}
         rates: dict[str, list[float]] = {name: [] for name in targets}
-        run_load("produce", "redis", [redis_port(1)], **load)  # lets the brokers' JIT compiler finish
+        run_load("produce", "redis", [redis_port(1)], warm_up=JIT_SECONDS, **load)
         for _ in range(options.rounds):
             for name, (port, replicas) in targets.items():
                 result = run_load("produce", "redis", [port], wait_for=replicas, warm_up=2, **load)
