@@ -29,5 +29,5 @@ internal sealed record StoredSubscription(string Name, long Version, StoredTopic
     public long SnapshotExpiresAt { get; init; }
 
     /// <summary>Differs between the subscriptions of a topic, and almost surely between topics and clusters.</summary>
-    public int Fingerprint => BitConverter.ToInt32(Topic.Id.ToByteArray()) ^ (int)Version;
+    public int Fingerprint { get; } = BitConverter.ToInt32(Topic.Id.ToByteArray()) ^ (int)Version;
 }

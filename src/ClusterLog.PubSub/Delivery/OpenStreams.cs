@@ -7,7 +7,7 @@ namespace ClusterLog.PubSub.Delivery;
 /// <summary>
 /// This broker's streams, so that an ack in another call frees its stream's credit at once. Thread safe.
 /// </summary>
-internal sealed class OpenStreams
+internal sealed class OpenStreams(TimeProvider time)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<int, (string Subscription, StreamCredit Credit)> _streams = [];
@@ -18,7 +18,7 @@ internal sealed class OpenStreams
         {
             while (_streams.Count < PubSubLimits.StreamsMax)
             {
-                var credit = new StreamCredit(RandomNumberGenerator.GetInt32(1, int.MaxValue), limit);
+                var credit = new StreamCredit(RandomNumberGenerator.GetInt32(1, int.MaxValue), limit, time);
                 if (_streams.TryAdd(credit.Id, (subscription, credit)))
                 {
                     return credit;
@@ -37,21 +37,7 @@ internal sealed class OpenStreams
         }
     }
 
-    public void Free(string subscription, IEnumerable<AckId> ids)
-    {
-        var (last, credit) = (0, default(StreamCredit));
-        foreach (var id in ids)
-        {
-            if (id.Stream != last)
-            {
-                (last, credit) = (id.Stream, Find(subscription, id.Stream));
-            }
-
-            credit?.Free(id.Partition, id.Offset, id.Token);
-        }
-    }
-
-    private StreamCredit? Find(string subscription, int id)
+    public StreamCredit? Find(string subscription, int id)
     {
         lock (_gate)
         {

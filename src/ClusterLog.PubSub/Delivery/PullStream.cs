@@ -176,8 +176,9 @@ internal sealed class PullStream(
 
     private async Task SendAsync(PubSubCall call, StoredSubscription subscription, StreamCredit credit)
     {
+        var seconds = _deadlineSeconds;
         var (records, memory) = await receiving.ReceiveAsync(
-            call, subscription, credit.Room, TimeSpan.FromSeconds(_deadlineSeconds), ReceiveWait);
+            call, subscription, credit.Room, TimeSpan.FromSeconds(seconds) + StreamCredit.Grace, ReceiveWait);
         using (memory)
         {
             // The settings may have changed during the wait.
@@ -188,7 +189,7 @@ internal sealed class PullStream(
             Follow(call, subscription);
             if (records.Count > 0)
             {
-                credit.Add(records);
+                credit.Add(records, seconds);
                 var messages = records.Select(one => Receiving.ToMessage(call, subscription, one, credit.Id));
                 await WriteAsync(new() { ReceivedMessages = { messages } }, call.Aborted);
             }

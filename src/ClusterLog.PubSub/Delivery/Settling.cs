@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Queues;
@@ -36,12 +37,8 @@ internal sealed class Settling(OpenStreams streams)
         call.ReadAsync(name, async subscription =>
         {
             var result = call.IsExactlyOnce(subscription) ? new Settlement() : null;
-            var groups = Parse(subscription, items, result).GroupBy(static item => item.Seconds)
-                .Select(static group => group.DistinctBy(static item => item.Id).ToList())
-                .ToList();
+            var groups = Group(subscription, Parse(subscription, items, result), isExact: result is not null);
             var settles = groups.ConvertAll(group => ToSettle(subscription, group));
-            var ended = groups.SelectMany(static group => group).Where(static item => item.Seconds is null or 0);
-            streams.Free(subscription.Name, ended.Select(static item => item.Id));
             await call.Client.SettleAsync(subscription.Name, settles);
             foreach (var (group, settle) in groups.Zip(settles))
             {
@@ -87,6 +84,34 @@ internal sealed class Settling(OpenStreams streams)
         }
 
         return parsed;
+    }
+
+    /// <summary>Tells the streams, and groups by deadline what the leaders have to know.</summary>
+    private List<List<Item>> Group(StoredSubscription subscription, List<Item> items, bool isExact)
+    {
+        var groups = new Dictionary<int, List<Item>>();
+        var seen = new HashSet<(AckId, int?)>(items.Count);
+        var (stream, credit) = (0, default(StreamCredit));
+        foreach (var item in items)
+        {
+            var (_, id, seconds) = item;
+            (stream, credit) = (id.Stream, id.Stream == stream ? credit : streams.Find(subscription.Name, id.Stream));
+            if (seconds is null or 0)
+            {
+                credit?.Free(id.Partition, id.Offset, id.Token);
+            }
+            else if (credit?.Covers(id.Partition, id.Offset, id.Token, seconds.Value) == true && !isExact)
+            {
+                continue;
+            }
+
+            if (seen.Add((id, seconds)))
+            {
+                (CollectionsMarshal.GetValueRefOrAddDefault(groups, seconds ?? -1, out _) ??= []).Add(item);
+            }
+        }
+
+        return [.. groups.Values];
     }
 
     private static SettleCall ToSettle(StoredSubscription subscription, List<Item> items)

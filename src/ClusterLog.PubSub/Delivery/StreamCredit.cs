@@ -7,10 +7,16 @@ namespace ClusterLog.PubSub.Delivery;
 /// <summary>The flow control of one stream: the messages that it has sent and not seen end. Thread safe.</summary>
 /// <param name="id">What the stream's ack ids carry.</param>
 /// <param name="limit">As the client has given it; 0 or less is no limit.</param>
-internal sealed class StreamCredit(int id, Demand limit)
+internal sealed class StreamCredit(int id, Demand limit, TimeProvider time)
 {
+    /// <summary>How much longer than its deadline a message is leased, so that a receipt needs no commit.</summary>
+    public static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The other half of the grace is for the lease's way from the leader.</summary>
+    private static readonly TimeSpan ReceiptDelayMax = Grace / 2;
+
     private readonly Lock _gate = new();
-    private readonly Dictionary<(int Partition, long Offset), (long Token, int Bytes)> _outstanding = [];
+    private readonly Dictionary<(int Partition, long Offset), Outstanding> _outstanding = [];
     private long _bytes;
 
     public int Id => id;
@@ -32,13 +38,14 @@ internal sealed class StreamCredit(int id, Demand limit)
         }
     }
 
-    public void Add(List<LeasedRecord> records)
+    public void Add(List<LeasedRecord> records, int deadlineSeconds)
     {
         if (limit is { Messages: <= 0, Bytes: <= 0 })
         {
             return;
         }
 
+        var now = time.GetTimestamp();
         lock (_gate)
         {
             foreach (var (record, token, _, _) in records)
@@ -46,8 +53,26 @@ internal sealed class StreamCredit(int id, Demand limit)
                 // A redelivery replaces the expired lease.
                 var (position, bytes) = ((record.Partition.Partition, record.Offset.Value), record.PayloadBytes);
                 _bytes += bytes - _outstanding.GetValueOrDefault(position).Bytes;
-                _outstanding[position] = (token, bytes);
+                _outstanding[position] = new(token, bytes, deadlineSeconds, now);
             }
+        }
+    }
+
+    /// <summary>
+    /// Whether the lease already lasts until a new deadline. Most clients confirm each message at once by setting the
+    /// stream's deadline again. Only the first change of a lease can be covered.
+    /// </summary>
+    public bool Covers(int partition, long offset, long token, int seconds)
+    {
+        lock (_gate)
+        {
+            if (!_outstanding.TryGetValue((partition, offset), out var held) || held.Token != token)
+            {
+                return false;
+            }
+
+            _outstanding[(partition, offset)] = held with { DeadlineSeconds = 0 };
+            return held.DeadlineSeconds == seconds && time.GetElapsedTime(held.SentAt) < ReceiptDelayMax;
         }
     }
 
@@ -78,4 +103,7 @@ internal sealed class StreamCredit(int id, Demand limit)
                 static one => one.Key.Partition, static one => (one.Key.Offset, one.Value.Token));
         }
     }
+
+    /// <param name="DeadlineSeconds">The deadline that it was sent with; 0 once the client has changed it.</param>
+    private readonly record struct Outstanding(long Token, int Bytes, int DeadlineSeconds, long SentAt);
 }

@@ -99,6 +99,18 @@ public sealed class RedisConnectionTests(SecureCluster secure) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Xadd_BeforeAnUnfinishedCommand_IsAnswered()
+    {
+        using var redis = await RespClient.ConnectAsync(_user);
+        var xadd = RespClient.Encode("XADD", _user.Name, "*", "a", "b");
+
+        await redis.SendAsync(xadd + xadd[..^5]);
+        Assert.EndsWith("-0", await redis.ReadAsync());
+        await redis.SendAsync(xadd[^5..]);
+        Assert.EndsWith("-1", await redis.ReadAsync());
+    }
+
+    [Fact]
     public async Task Push_DuringAReplyInParts_FollowsIt()
     {
         var (budget, socket) = (new MemoryBudget(1), new System.IO.Pipelines.Pipe());
