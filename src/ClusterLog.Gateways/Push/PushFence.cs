@@ -7,11 +7,13 @@ namespace ClusterLog.Gateways.Push;
 
 /// <summary>
 /// Keeps a push job from sending a record that was produced after its target was changed or deleted. This broker's
-/// metadata may lag, so each lease is followed by a linearizable read of it. Thread safe.
+/// metadata may lag, so each lease is followed by a linearizable read of it. While the controller is unreachable,
+/// the local metadata decides. Thread safe.
 /// </summary>
 internal sealed class PushFence(CatalogEntry target, ILocalBroker broker, TimeProvider time)
 {
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
+    // An outage delays the pushes by this much once, not for each lease.
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(2);
 
     // By partition, a lease that a read has followed. Tokens are log indexes, so that read covers lower ones too.
     private readonly ConcurrentDictionary<(Guid Topic, int Partition), long> _confirmed = new();
@@ -23,13 +25,9 @@ internal sealed class PushFence(CatalogEntry target, ILocalBroker broker, TimePr
     public async Task PassAsync(LeasedRecord leased, CancellationToken cancellationToken)
     {
         var partition = (leased.Record.TopicId, leased.Record.Partition.Partition);
-        if (_confirmed.GetValueOrDefault(partition) < leased.Token)
+        if (_confirmed.GetValueOrDefault(partition) < leased.Token
+            && await broker.TrySyncAsync(ReadTimeout).WaitAsync(cancellationToken))
         {
-            while (!await broker.TrySyncAsync().WaitAsync(cancellationToken))
-            {
-                await Task.Delay(RetryPause, time, cancellationToken);
-            }
-
             _confirmed[partition] = leased.Token;
         }
 

@@ -55,6 +55,9 @@ internal interface ILocalBroker
     /// <summary>Waits until its metadata has every change committed before the call. If false, it may lack queues and bindings.</summary>
     Task<bool> TrySyncAsync();
 
+    /// <summary>The same with a timeout. Once the controller has been silent for that long, it fails at once.</summary>
+    Task<bool> TrySyncAsync(TimeSpan timeout);
+
     /// <summary>Completes when <see cref="Version"/> exceeds <paramref name="version"/>.</summary>
     Task WaitForChangeAsync(long version, CancellationToken cancellationToken);
 

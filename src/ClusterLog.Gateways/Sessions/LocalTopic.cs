@@ -12,6 +12,9 @@ internal sealed record LocalTopic(string Name, Guid Id, int Partitions, int Reco
 
     public int Replicas { get; init; }
 
+    /// <summary>Whether a restore is still filling it.</summary>
+    public bool IsRestoring { get; init; }
+
     /// <summary>The subscriptions that name it, without those to a pattern.</summary>
     public IEnumerable<string> Subscriptions { get; init; } = [];
 

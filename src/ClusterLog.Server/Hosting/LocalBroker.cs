@@ -64,6 +64,8 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     public Task<bool> TrySyncAsync() => Services.MetadataBarrier.TryPassAsync();
 
+    public Task<bool> TrySyncAsync(TimeSpan timeout) => Services.MetadataBarrier.TryPassAsync(timeout);
+
     public Task WaitForChangeAsync(long version, CancellationToken cancellationToken) =>
         Services.Metadata.WaitForVersionAsync(new((ulong)version + 1), cancellationToken);
 
@@ -121,6 +123,7 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
         {
             Replicas = topic.ReplicaCount,
             Subscriptions = topic.Subscriptions.Where(one => one.Topic == name).Select(static one => one.Name),
+            IsRestoring = config.IsRestoring,
             AppliesRetention = deletes,
             HasAppendTime = config.TimestampType == TimestampType.Append,
             RetentionMs = deletes && config.RetentionMs != TopicConfig.Unlimited ? config.RetentionMs : null,

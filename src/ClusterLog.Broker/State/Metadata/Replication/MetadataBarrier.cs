@@ -20,7 +20,11 @@ internal sealed class MetadataBarrier(IShards shards, TimeProvider time)
     private long? _readingSince;
 
     /// <summary>True once this broker has applied all that was committed before the call; false if no majority confirms that in time.</summary>
-    public async Task<bool> TryPassAsync()
+    public Task<bool> TryPassAsync() => TryPassAsync(Timeout);
+
+    /// <inheritdoc cref="TryPassAsync()"/>
+    /// <param name="timeout">It counts from the start of the oldest read that is not confirmed.</param>
+    public async Task<bool> TryPassAsync(TimeSpan timeout)
     {
         Task<bool> read;
         TimeSpan left;
@@ -29,7 +33,7 @@ internal sealed class MetadataBarrier(IShards shards, TimeProvider time)
             _last = read = _next ??= ReadAfterAsync(_last);
 
             // In a long outage callers fail at once, so that pipelined requests do not each wait for a timeout.
-            left = _readingSince is { } since ? Timeout - time.GetElapsedTime(since) : Timeout;
+            left = _readingSince is { } since ? timeout - time.GetElapsedTime(since) : timeout;
         }
 
         try
