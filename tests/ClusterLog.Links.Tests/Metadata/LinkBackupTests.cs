@@ -1,5 +1,7 @@
 using ClusterLog.Backup;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services.Links;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
@@ -40,6 +42,36 @@ public sealed class LinkBackupTests
             async () => await producer.ProduceAsync(new("t", new byte[1]), Cancelled));
         Assert.Equal(ErrorCode.ReadOnlyMirror, refusal.Code);
         Assert.Equal(9, (await producer.ProduceAsync(new("copy", new byte[1]), Cancelled)).Offset.Value);
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Restore_OfABackupWithAnOldCopy_KeepsItsRecordsReadOnly()
+    {
+        await using var lost = new LinkAdminTests.IdleSite();
+        await using var restored = new LinkAdminTests.IdleSite();
+        await Task.WhenAll(lost.InitializeAsync().AsTask(), restored.InitializeAsync().AsTask());
+        await lost.Hosts[0].WaitForFeatureLevelAsync(FeatureLevel.StreamLifecycle, Cancelled);
+        await CreateMirrorAsync(lost);
+        var (store, link) = (new LinkStore(lost.Services[1]), lost.Snapshot.Links["old"]);
+        await store.StopAsync(link, "t", MirrorStopReason.SourceRecreated, "why", default, Cancelled);
+        await store.RetireAsync(link, lost.Snapshot.Topics["t"], DateTimeOffset.UnixEpoch, Cancelled);
+        await store.CreateMirrorAsync(link, "t", Guid.Empty, 1, new(), Cancelled);
+        using var repository = new BackupRepository(new DirectoryObjectStore(Path.Combine(lost.Folder, "b")), null);
+        var run = new BackupRun(transfers: 1, warn: static _ => { });
+        await new BackupWriter(lost.Native.Access, repository, run).CreateAsync(isFull: true, Cancelled);
+        var manifest = (await repository.FindAsync(null, Cancelled)).ReadManifest(null);
+
+        await new BackupRestorer(restored.Native.Access, repository, run).RestoreAsync(manifest, null, 0, Cancelled);
+
+        var copy = Assert.Single(restored.Snapshot.Topics.Values, RetirementRules.IsOldCopy);
+        Assert.Equal(("t", false), (copy.Config.RetiredFrom, copy.Config.HasRetention));
+        Assert.Equal(5, Assert.Single(await restored.ReadNativeAsync(copy.Name)).Offset.Value);
+        Assert.Equal("t", Assert.Single(restored.Snapshot.Links["old"].Mirrors.Keys));
+        await using var producer = restored.Native.CreateProducer();
+        var refusal = await Assert.ThrowsAnyAsync<ClusterLogException>(
+            async () => await producer.ProduceAsync(new(copy.Name, new byte[1]), Cancelled));
+        Assert.Equal(ErrorCode.UnknownTopic, refusal.Code);
     }
 
     // It has one record, at offset 5, and ends at 9.

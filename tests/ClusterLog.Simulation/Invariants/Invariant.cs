@@ -220,6 +220,9 @@ internal enum Invariant
     /// <summary>A retired topic frees its name, takes no records, and lasts as long as its subscriptions.</summary>
     RetiredTopicsServeTheirSubscriptions,
 
+    /// <summary>Only the stopped mirror that a command names becomes an old copy, and its records stay.</summary>
+    OldCopiesKeepTheirRecords,
+
     /// <summary>Once faults have stopped, the logs of a group become equal.</summary>
     Convergence,
 

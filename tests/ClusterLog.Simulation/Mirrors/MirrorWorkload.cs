@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
@@ -16,7 +15,8 @@ namespace ClusterLog.Simulation.Mirrors;
 /// <summary>
 /// A short world in which a link copies a topic and promotes it under faults, while copiers and producers write all the
 /// time. Checks <see cref="Invariant.MirrorsMatchTheirSource"/> and <see cref="Invariant.FencesHold"/>. The link
-/// also copies a <see cref="MirroredQueue"/> and a <see cref="MirroredGroup"/>.
+/// also copies a <see cref="MirroredQueue"/> and a <see cref="MirroredGroup"/>. Another follows a
+/// <see cref="RecreatedMirror"/>.
 /// </summary>
 internal sealed class MirrorWorkload : IWorkload
 {
@@ -33,6 +33,8 @@ internal sealed class MirrorWorkload : IWorkload
     private readonly TransactionCalls _calls;
     private readonly MirroredPartition[] _partitions;
     private readonly MirroredGroup _group;
+    private readonly LinkCalls _metadata;
+    private readonly RecreatedMirror _recreated;
     private string? _missing = "the mirror is not created";
 
     private MirrorWorkload(World world)
@@ -41,6 +43,8 @@ internal sealed class MirrorWorkload : IWorkload
         _calls = new(world, _random);
         _partitions = [new(world, _random, index: 0), new(world, _random, index: 1)];
         _group = new(_calls, _random);
+        _metadata = new(world, _random, _calls);
+        _recreated = new(world, _random, _calls, _metadata);
     }
 
     private bool IsWriting =>
@@ -52,11 +56,12 @@ internal sealed class MirrorWorkload : IWorkload
     public async void Start(World world)
     {
         var topic = new CreateTopicCommand(Topic, _partitions.Length, 3, 1, []);
-        await CommitAsync(new SetFeatureLevelCommand(FeatureLevel.Links));
-        await CommitAsync(new CreateLinkCommand(new(LinkId, new("link", LinkProtocol.Kafka, ["source:1"], [Topic]))));
-        await CommitAsync(new CreateMirrorCommand(LinkId, new(Topic, Guid.Empty), topic));
-        await CommitAsync(new CreateSubscriptionCommand(Topic, Topic, 1, [], new() { FailuresMax = 0 }));
-        await CommitAsync(new CreateTopicCommand(InternalTopics.Groups, 1, 0, InternalTopics.CreationId, []));
+        await _metadata.CommitAsync(new SetFeatureLevelCommand(FeatureLevel.Links));
+        await _metadata.CreateLinkAsync(LinkId, Topic);
+        await _metadata.CommitAsync(new CreateMirrorCommand(LinkId, new(Topic, Guid.Empty), topic));
+        await _metadata.CommitAsync(new CreateSubscriptionCommand(Topic, Topic, 1, [], new() { FailuresMax = 0 }));
+        await _metadata.CommitAsync(new CreateTopicCommand(InternalTopics.Groups, 1, 0, InternalTopics.CreationId, []));
+        var recreation = _recreated.RunAsync();
         var writers = Task.WhenAll(
             _partitions.SelectMany(one => new[] { CopyAsync(one), ProduceAsync(one) }).Append(CopyOffsetsAsync()));
 
@@ -67,14 +72,21 @@ internal sealed class MirrorWorkload : IWorkload
         await writers;
         _missing = "the mirror cannot be read";
         await Task.WhenAll(_partitions.Select(static one => one.JudgeAsync()));
+        _missing = "the re-created topic is not followed";
+        await recreation;
         _missing = null;
     }
 
     public void OnStep(SimulatedBroker broker)
     {
+        if (broker.Life is { } life)
+        {
+            _recreated.Observe(life.Metadata.Snapshot);
+        }
+
         foreach (var replica in broker.Replicas)
         {
-            if (replica is { IsStopped: false, Machine: Partition partition })
+            if (replica is { IsStopped: false, Machine: Partition { Address.Topic: Topic } partition })
             {
                 _partitions[partition.Address.Partition].Check(partition);
             }
@@ -91,10 +103,10 @@ internal sealed class MirrorWorkload : IWorkload
     {
         var isFailover = _random.Chance(500);
         var action = isFailover ? LinkAction.Failover : LinkAction.Promote;
-        await CommitAsync(new ControlLinkCommand(LinkId, action, [], GapAcceptedAtMs: 0));
+        await _metadata.CommitAsync(new ControlLinkCommand(LinkId, action, [], GapAcceptedAtMs: 0));
         if (!isFailover)
         {
-            await CommitAsync(new BeginFencingCommand(LinkId, [Topic]));
+            await _metadata.CommitAsync(new BeginFencingCommand(LinkId, [Topic]));
         }
 
         foreach (var partition in _partitions)
@@ -107,7 +119,7 @@ internal sealed class MirrorWorkload : IWorkload
         }
 
         var fenced = _partitions.Select(static (one, i) => new MirrorPartition(i, one.Fenced!.Value.End, -1, 0, -1));
-        await CommitAsync(new FinishPromotionCommand(LinkId, Topic, [.. fenced]));
+        await _metadata.CommitAsync(new FinishPromotionCommand(LinkId, Topic, [.. fenced]));
     }
 
     private async Task CopyAsync(MirroredPartition partition)
@@ -143,28 +155,6 @@ internal sealed class MirrorWorkload : IWorkload
                 Invariant.FencesHold,
                 "a producer was admitted before all partitions were fenced");
             await _calls.PauseAsync(1_000);
-        }
-    }
-
-    private async Task CommitAsync(MetadataCommand command)
-    {
-        for (var isDone = false; !isDone; await _calls.PauseAsync(400))
-        {
-            _world.Clients.Call(_random.Next(1, _world.Brokers.Count + 1), Serve, static () => { });
-
-            async void Serve(SimulatedBroker broker, ClientCall call)
-            {
-                try
-                {
-                    await broker.Life!.MetadataService.ChangeAsync(command, CancellationToken.None);
-                    call.Answer(() => isDone = true);
-                }
-                catch (BrokerException error)
-                {
-                    _world.Trace.Note($"link: {command.GetType().Name} failed: {error.Message}");
-                    call.Lose();
-                }
-            }
         }
     }
 }

@@ -36,9 +36,7 @@ internal sealed class MirroredPartition(World world, SimulatedRandom random, int
     public async Task CopyAsync()
     {
         _source.Grow(NowMs);
-        var (error, position) = await _calls.SendAsync(
-            Topic, static at => at.AskAsync(static (Partition one) => one.Mirror.Position));
-        if (error == ErrorCode.None)
+        if (await ReadPositionAsync(_calls, Topic) is { } position)
         {
             _source.Grow(NowMs);
             var first = _source.Fetch(position.End, NowMs);
@@ -52,11 +50,8 @@ internal sealed class MirroredPartition(World world, SimulatedRandom random, int
     /// <summary>Returns whether a record was acknowledged.</summary>
     public async Task<bool> ProduceAsync()
     {
-        using var builder = new RecordBatchBuilder();
         var number = --_lastNumber;
-        builder.Append(NowMs, key: null, BitConverter.GetBytes(number));
-        var batch = builder.Build().ToArray();
-        var (error, offset) = await _calls.SendAsync(Topic, at => at.ProduceAsync(batch, isTransactional: false));
+        var (error, offset) = await _calls.SendAsync(Topic, at => ProduceAsync(at, NowMs, number));
         if (error == ErrorCode.None)
         {
             _producedByOffset.Add(offset!.Value, number);
@@ -116,17 +111,7 @@ internal sealed class MirroredPartition(World world, SimulatedRandom random, int
     public async Task JudgeAsync()
     {
         var (start, fence, _, _) = Fenced!.Value;
-        var records = new SortedDictionary<long, long>();
-        for (var offset = start; offset <= _producedByOffset.Keys.Max(); await _calls.PauseAsync(10))
-        {
-            var from = offset;
-            if (await _calls.SendAsync(Topic, at => at.FetchAsync(from)) is (ErrorCode.None, var (_, end, read)))
-            {
-                read.Where(one => one.Key >= from).ToList().ForEach(one => records.Add(one.Key, one.Value.Number));
-                offset = end;
-            }
-        }
-
+        var records = await ReadAsync(_calls, Topic, start, _producedByOffset.Keys.Max());
         var mixed = records.Where(one => one.Key < fence != one.Value >= 0).ToList();
         Require(mixed.Count == 0, Invariant.FencesHold, $"the fence is at {fence}; found {string.Join(' ', mixed)}");
         var lost = _producedByOffset.Except(records).ToList();
@@ -137,7 +122,39 @@ internal sealed class MirroredPartition(World world, SimulatedRandom random, int
         Require(different.Count == 0, Invariant.MirrorsMatchTheirSource, $"differs: {string.Join(' ', different)}");
     }
 
-    private static Task<MirrorPosition> AppendAsync(TransactionRequests at, CopiedRange range) =>
+    /// <summary>One attempt; null if it fails.</summary>
+    public static async Task<MirrorPosition?> ReadPositionAsync(TransactionCalls calls, string topic) =>
+        await calls.SendAsync(topic, static at => at.AskAsync(static (Partition one) => one.Mirror.Position))
+            is (ErrorCode.None, var position)
+            ? position
+            : null;
+
+    /// <summary>The records' numbers by offset, at least up to the last one.</summary>
+    public static async Task<SortedDictionary<long, long>> ReadAsync(
+        TransactionCalls calls, string topic, long first, long last)
+    {
+        var records = new SortedDictionary<long, long>();
+        for (var offset = first; offset <= last; await calls.PauseAsync(10))
+        {
+            var from = offset;
+            if (await calls.SendAsync(topic, at => at.FetchAsync(from)) is (ErrorCode.None, var (_, end, read)))
+            {
+                read.Where(one => one.Key >= from).ToList().ForEach(one => records.Add(one.Key, one.Value.Number));
+                offset = end;
+            }
+        }
+
+        return records;
+    }
+
+    public static Task<long?> ProduceAsync(TransactionRequests at, long nowMs, long number)
+    {
+        using var builder = new RecordBatchBuilder();
+        builder.Append(nowMs, key: null, BitConverter.GetBytes(number));
+        return at.ProduceAsync(builder.Build().ToArray(), isTransactional: false);
+    }
+
+    public static Task<MirrorPosition> AppendAsync(TransactionRequests at, CopiedRange range) =>
         at.AskAsync<Partition, MirrorPosition>(
             static one => one.Mirror.Position, (one, proposal) => one.Mirror.Append(proposal, Clone(range)));
 
