@@ -74,8 +74,11 @@ internal sealed record ConsumerGroup(RedisSession Session, RedisStream Stream, s
     }
 
     /// <summary>The position at which the group has received all entries up to an id.</summary>
-    public async Task<Offset> FindStartAsync(RecordId after) =>
-        new(after == RecordId.Min ? 0 : await Stream.Log.FindOffsetAsync(after.Next(), Session.Closing));
+    public async Task<Offset> FindStartAsync(RecordId after)
+    {
+        after = await Stream.ResumeAfterAsync(after);
+        return new(after == RecordId.Min ? 0 : await Stream.Log.FindOffsetAsync(after.Next(), Session.Closing));
+    }
 
     public Task SetPositionAsync(Offset start, long? entriesRead) =>
         Pending.SetPositionAsync(Subscription, Partition, start, entriesRead, Session.Closing);

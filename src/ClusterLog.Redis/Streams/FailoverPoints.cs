@@ -26,9 +26,14 @@ internal sealed class FailoverPoints
 
         // Clients add or subtract 1 to exclude or include an entry.
         var near = await stream.IdsOfAsync([new(id.Offset - 1), new(id.Offset), new(id.Offset + 1)]);
-        return Array.Exists(near, own => own.Time == id.Time) ? id
-            : promotedAt == 0 ? RecordId.Min
-            : await stream.IdOfAsync(new(promotedAt - 1));
+        if (Array.Exists(near, own => own.Time == id.Time))
+        {
+            return id;
+        }
+
+        // A lower id is from an earlier stream with this key, so its reader has not seen the copied entries either.
+        var lastCopied = promotedAt == 0 ? RecordId.Min : await stream.IdOfAsync(new(promotedAt - 1));
+        return id < lastCopied ? id : lastCopied;
     }
 
     private async ValueTask<long?> FindAsync(RedisSession session, RedisStream stream)

@@ -30,6 +30,10 @@ internal sealed class RedisStream(RedisSession session, StreamKey key, Guid topi
 
     public async ValueTask<RecordId> IdOfAsync(Offset offset) => (await IdsOfAsync([offset]))[0];
 
+    /// <inheritdoc cref="FailoverPoints.ResumeAfterAsync"/>
+    public ValueTask<RecordId> ResumeAfterAsync(RecordId id) =>
+        session.Gateway.Services.GetRequiredService<FailoverPoints>().ResumeAfterAsync(session, this, id);
+
     /// <summary>
     /// The offsets of ids. It leaves out an id whose offset has another time, such as one from an earlier stream with
     /// this key, which would otherwise acknowledge the wrong entry.

@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.Redis.Sessions;
@@ -62,9 +63,10 @@ internal static class StreamCommands
     private static async ValueTask RangeAsync(RedisSession session, Arguments arguments)
     {
         var isReverse = arguments.Is(0, "XREVRANGE");
+        var start = StreamIds.ParseBound(arguments[isReverse ? 3 : 2], isEnd: false);
         var range = new RecordRange
         {
-            From = StreamIds.ParseBound(arguments[isReverse ? 3 : 2], isEnd: false).AsStart,
+            From = start.AsStart,
             To = StreamIds.ParseBound(arguments[isReverse ? 2 : 3], isEnd: true).AsEnd,
             IsReverse = isReverse,
         };
@@ -80,6 +82,12 @@ internal static class StreamCommands
         {
             _ = stream is null ? session.Reply.Array(0) : session.Reply.NullArray();
             return;
+        }
+
+        // Only an open range is a reader's position. A lookup of one id must not return other entries.
+        if (range.To == RecordId.Max && await stream.ResumeAfterAsync(start.Id) is var after && after != start.Id)
+        {
+            range = range with { From = after.Next() };
         }
 
         session.Uses?.Record(ResourceUse.Consumer(stream.Key.Topic));

@@ -4,7 +4,6 @@ using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.Redis.Sessions;
 using ClusterLog.Redis.Wire;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Redis.Streams;
 
@@ -72,8 +71,7 @@ internal sealed class StreamRead(RedisSession session, ReadOptions options, Stre
         var stream = _streams[index] = await session.FindAsync(keys[index]);
         if (stream is not null && _after[index] is { } given)
         {
-            var failovers = session.Gateway.Services.GetRequiredService<FailoverPoints>();
-            _after[index] = await failovers.ResumeAfterAsync(session, stream, given);
+            _after[index] = await stream.ResumeAfterAsync(given);
         }
 
         _after[index] ??= stream is null ? RecordId.Min : (await stream.Log.DescribeAsync(session.Closing)).LastId;

@@ -86,6 +86,14 @@ public sealed partial class StreamLinkTests
         Assert.Contains("\"s:1\"", readOnly, StringComparison.Ordinal);
         Assert.Equal($"[[s:1 [[{own} [n standby]]]]]", await here.RunAsync($"XREAD STREAMS s:1 {lateId}"));
         Assert.Equal("nil", await here.RunAsync($"XREAD STREAMS s:1 {own}"));
+        Assert.Equal(
+            [$"[[{own} [n standby]]]", "[]", "+OK", $"[[s:1 [[{own} [n standby]]]]]"],
+            await here.PipeAsync(
+                $"XRANGE s:1 ({lateId} +", $"XRANGE s:1 {lateId} {lateId}", $"XGROUP CREATE s:1 g {lateId}",
+                "XREADGROUP GROUP g c STREAMS s:1 >"));
+
+        // An id of an earlier stream with this key.
+        Assert.Contains("[n copied]", await here.RunAsync("XREAD STREAMS s:1 1000-50"), StringComparison.Ordinal);
         var refusal = await Assert.ThrowsAsync<InvalidArgumentException>(() => AfterAsync(lateNumber));
         Assert.Contains("after a failover", refusal.Message, StringComparison.Ordinal);
         Assert.Single((await target.GetRecordsAsync(new() { ShardIterator = missed }, Cancellation)).Records);
