@@ -4,6 +4,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Local;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 
 namespace ClusterLog.Links.Control;
 
@@ -49,7 +50,19 @@ internal sealed class TopicAdoption(ClientServices services, SourceTopic source,
             link.Id, new(source.Name, source.Id), local.Id, local.Partitions.Length, config);
         services.MetadataService.Preview(command);
         await _leaders.ClaimAsync(local, cancellationToken);
+        await RemoveExpiryAsync(cancellationToken);
         await services.MetadataService.CommitAsync(command, services.AdminTimeout(0), cancellationToken);
         services.Audit.RecordCopy(link.Name, "AdoptTopic", $"topic:{local.Name}", "make the unused topic a mirror");
+    }
+
+    /// <summary>The empty stream's expiry time would delete the source's records after the promotion.</summary>
+    private async Task RemoveExpiryAsync(CancellationToken cancellationToken)
+    {
+        if (services.Metadata.Snapshot.Catalog.Find(ExpiryEntry.KeyOf(local.Name)) is { } expiry)
+        {
+            var changeId = DefinitionHash.OfName(expiry.Key) ^ (expiry.Version << 1);
+            var command = new AlterCatalogCommand(changeId, [CatalogChange.Delete(expiry.Key, expiry.Version)]);
+            await services.MetadataService.CommitAsync(command, services.AdminTimeout(0), cancellationToken);
+        }
     }
 }

@@ -38,7 +38,7 @@ internal static class DefinitionCheck
         var authors =
             from entry in source.Entries
             where entry.Key.Kind is DeadLetterRoute.Kind or PolicyEntries.Kind or PolicyEntries.OperatorKind
-                or StreamEntries.ExpiryKind
+                || (ExpiryEntry.Is(entry) && !ExpiryEntry.IsAuthorized(entry))
             where isEnforced && entry.Writer != SecurityNames.Anonymous
             where !local.Security.Users.ContainsKey(entry.Writer)
             select Warn(

@@ -41,6 +41,7 @@ internal sealed class DefinitionCopier(SourceContext context, NativeSource sourc
         var basis = (definitions, local.Version, round.Topics.Count);
         if (_settled != basis)
         {
+            definitions = DefinitionDowngrade.ToLevel(definitions, local.FeatureLevel);
             var plan = new DefinitionPlan(local, link, round, definitions);
             foreach (var command in plan.Commands)
             {
@@ -63,6 +64,7 @@ internal sealed class DefinitionCopier(SourceContext context, NativeSource sourc
         var topics = cluster.Topics.Select(static topic => topic.Name)
             .Where(name => existing?.Mirrors.GetValueOrDefault(name)?.State != MirrorState.Promoted);
         var definitions = await _reader.ReadAsync([.. topics], CopiesAllRoutes, cancellationToken);
+        definitions = DefinitionDowngrade.ToLevel(definitions, context.Services.Metadata.Snapshot.FeatureLevel);
         var subscriptions = HumanFormat.Count(definitions.Subscriptions.Count, "subscription");
         var entries = HumanFormat.Count(definitions.Entries.Count, "definition");
         findings.Add(FindingList.Summary("queue", $"{subscriptions}, and {entries} of queues and routes"));

@@ -166,7 +166,9 @@ internal sealed class DefinitionPlan
 
     private void Try(CopyDefinitionsCommand change, string kind, string name)
     {
-        var (after, result) = CopiedDefinitionRules.Apply(_snapshot with { Version = _snapshot.Version.Next }, change);
+        var (after, result) = FeatureGate.Refuse(change, _snapshot) is { } refusal
+            ? new Applied(_snapshot, refusal)
+            : CopiedDefinitionRules.Apply(_snapshot with { Version = _snapshot.Version.Next }, change);
         if (!result.IsOk)
         {
             var what = change.Entries is [var entry] ? $"The catalog entry {entry.Key}" : "The subscription";

@@ -18,6 +18,6 @@ internal static class ExpiryEntry
     /// <summary>Records that the broker has checked the writer's right to delete the topic.</summary>
     public static CatalogEntry MarkAuthorized(CatalogEntry entry) => entry with { CheckedTargets = WriterMayDelete };
 
-    /// <summary>False for a link's copy, and for an entry from a broker that made no such check.</summary>
+    /// <summary>Whether this cluster, or the source of the link that copied the entry, made that check.</summary>
     public static bool IsAuthorized(CatalogEntry entry) => Is(entry) && entry.CheckedTargets == WriterMayDelete;
 }

@@ -8,8 +8,8 @@ using ClusterLog.Redis.Streams;
 namespace ClusterLog.Redis.Keys;
 
 /// <summary>
-/// Deletes a stream when it expires, but never a mirror. If this cluster has not authorized the entry, as after a
-/// failover, the deletion needs its writer's account and rights.
+/// Deletes a stream when it expires, but not while a link or a restore fills it. If the entry is not marked as
+/// authorized, the deletion needs its writer's account and rights.
 /// </summary>
 internal sealed class ExpiryJob(ILocalBroker broker, TimeProvider time) : IBackgroundJob
 {
@@ -47,7 +47,7 @@ internal sealed class ExpiryJob(ILocalBroker broker, TimeProvider time) : IBackg
             await Task.Delay(TimeSpan.FromMilliseconds(Math.Min(leftMs, SleepMsMax)), time, cancellationToken);
         }
 
-        for (var version = broker.Version; broker.IsMirror(entry.OwnerTopic); version = broker.Version)
+        for (var version = broker.Version; IsImporting(entry.OwnerTopic); version = broker.Version)
         {
             await broker.WaitForChangeAsync(version, cancellationToken);
         }
@@ -58,9 +58,12 @@ internal sealed class ExpiryJob(ILocalBroker broker, TimeProvider time) : IBackg
             throw new ClusterLogException(ErrorCode.MetadataNotAvailable, reason);
         }
 
-        if (broker.IsMirror(entry.OwnerTopic))
+        if (IsImporting(entry.OwnerTopic))
         {
             throw new ClusterLogException(ErrorCode.ReadOnlyMirror, "The stream has become a mirror.");
         }
     }
+
+    private bool IsImporting(string topic) =>
+        broker.IsMirror(topic) || broker.DescribeTopic(topic) is { IsRestoring: true };
 }

@@ -61,15 +61,27 @@ public sealed partial class StreamLinkTests : IAsyncLifetime
         using RespClient here = new(await RespClient.OpenAsync(_target));
         await there.PipeAsync(
             "XGROUP CREATE a:1 g:1 $ MKSTREAM", "XADD b * n 1", "EXPIREAT a:1 4000000000", "EXPIREAT b 4000000000");
+        await there.RunAsync("XADD both * n 1");
+        await here.PipeAsync("XGROUP CREATE both g $ MKSTREAM", "EXPIREAT both 4000000000");
         await LinkAsync();
-        await UntilAsync(async () => await here.PipeAsync("EXPIRETIME a:1", "EXPIRETIME b", "DBSIZE")
-            is [":4000000000", ":4000000000", ":2"]);
+        await UntilAsync(async () => await here.PipeAsync("EXPIRETIME a:1", "EXPIRETIME b", "DBSIZE", "XLEN both")
+            is [":4000000000", ":4000000000", ":3", ":1"]);
+        Assert.Equal(":-1", await here.RunAsync("TTL both"));
+
+        // The copy needs no account here, so it must never reach a local topic.
+        var copied = Copy.Find(ExpiryEntry.KeyOf("b"))!;
+        Assert.True(ExpiryEntry.IsAuthorized(copied));
+        await _target.CreateRestoringQueueAsync("restoring");
+        var misdirected = copied with { Key = ExpiryEntry.KeyOf("restoring"), OwnerTopic = "restoring" };
+        var late = new CopyDefinitionsCommand("dr", Standby.Links["dr"].Id, 0) { Entries = [misdirected] };
+        Assert.False(MetadataState.Apply(Standby, late).Result.IsOk);
         await there.RunAsync("PERSIST b");
         await UntilAsync(async () => await here.RunAsync("TTL b") == ":-1");
 
         // As if the link had copied a time that has now passed. A local stream shows that the jobs have run.
         await here.RunAsync("XADD local * n 1");
-        await _target.Client.Admin.Catalog.ChangeAsync([Expired("b"), Expired("local")], Cancellation);
+        await _target.Client.Admin.Catalog.ChangeAsync(
+            [Expired("b"), Expired("restoring"), Expired("local")], Cancellation);
         await UntilAsync(async () => await here.RunAsync("EXISTS local") == ":0");
         Assert.All(
             await here.PipeAsync("DEL b", "PERSIST b", "FLUSHALL"),
@@ -79,7 +91,8 @@ public sealed partial class StreamLinkTests : IAsyncLifetime
         await FailOverAsync();
 
         await UntilAsync(async () => await here.RunAsync("EXISTS b") == ":0");
-        Assert.Equal(["[a:1]", ":4000000000"], await here.PipeAsync("KEYS *", "EXPIRETIME a:1"));
+        Assert.Equal(["[a:1]", ":4000000000"], await here.PipeAsync("KEYS a*", "EXPIRETIME a:1"));
+        Assert.Contains("restoring", Standby.Topics.Keys);
         Assert.Contains("name g:1 ", await here.RunAsync("XINFO GROUPS a:1"), StringComparison.Ordinal);
 
         static CatalogChange Expired(string topic) =>

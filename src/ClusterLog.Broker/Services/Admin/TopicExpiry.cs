@@ -71,7 +71,10 @@ internal static class TopicExpiry
         void Audit(AuditOutcome outcome, string failure)
         {
             var host = IPAddress.TryParse(entry.WriterHost, out var address) ? address : IPAddress.None;
-            var writer = new AccessCheck(services, entry.Writer, host, Action).Caller;
+
+            // A link's source may not have told it the writer.
+            var user = entry.Writer.Length > 0 ? entry.Writer : NameFilter.Hidden;
+            var writer = new AccessCheck(services, user, host, Action).Caller;
             services.Audit.Record(writer, Action, $"topic:{name}", outcome, $"{failure}delete the expired topic");
         }
     }

@@ -60,13 +60,14 @@ internal sealed class DefinitionExport(ServiceRequest request, MetadataSnapshot 
         var hasWriter = listed.Writer == entry.Writer
             && (isTrusted || targets.Names.Length == 0)
             && !snapshot.HasNewerUserThan(entry);
-        return entry with
+        var shown = entry with
         {
             Version = 0,
             Writer = hasWriter ? entry.Writer : "",
             WriterHost = hasWriter ? entry.WriterHost : "",
             CheckedTargets = isTrusted ? targets.Fingerprint : 0,
         };
+        return ExpiryEntry.IsAuthorized(entry) ? ExpiryEntry.MarkAuthorized(shown) : shown;
     }
 
     private IEnumerable<LinkFinding> FindOmitted(

@@ -168,6 +168,13 @@ internal sealed class CopiedDefinitionRules
             return Applied.Refuse(_snapshot, ErrorCode.FeatureLevelTooLow, "It needs feature level 30 here.");
         }
 
+        // It deletes its topic without a further check, and a local topic may have just replaced the mirror.
+        if (ExpiryEntry.IsAuthorized(wanted) && _snapshot.FeatureLevel >= FeatureLevel.StreamLifecycle
+            && _snapshot.Topics.GetValueOrDefault(wanted.OwnerTopic)?.Config.MirrorLink != _link)
+        {
+            return Applied.Refuse(_snapshot, ErrorCode.InvalidArgument, "Its topic is not a mirror of this link.");
+        }
+
         var (key, value) = (DefinitionHash.OfName(wanted.Key), DefinitionHash.OfValue(wanted));
         if (_snapshot.Catalog.Find(wanted.Key) is { } local && !Owns(local) && !TakesOver(local, wanted))
         {

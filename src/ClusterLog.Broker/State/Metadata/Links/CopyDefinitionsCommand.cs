@@ -27,4 +27,9 @@ internal sealed partial record CopyDefinitionsCommand(string Link, long LinkId, 
     /// <summary>The keys of <see cref="LinkInfo.Definitions"/> whose definitions no longer exist.</summary>
     [WireField]
     public IReadOnlyList<long> Forgotten { get; init; } = [];
+
+    public override (int Level, string What) NeededByValues() => Subscriptions
+        .Select(static one => SettingsGate.Needed(one.Settings))
+        .Append(FeatureGate.None)
+        .MaxBy(static needed => needed.Level);
 }

@@ -9,12 +9,10 @@ namespace ClusterLog.Broker.State.Metadata;
 /// </summary>
 internal static class StreamEntries
 {
-    public const string ExpiryKind = ExpiryEntry.Kind;
-
     private static readonly string[] TopicKinds =
     [
         QueueNameEntry.StreamKind,
-        ExpiryKind,
+        ExpiryEntry.Kind,
         PubSubDefinition.TopicKind,
         KinesisDefinition.StreamKind,
         KinesisDefinition.ConsumerKind,

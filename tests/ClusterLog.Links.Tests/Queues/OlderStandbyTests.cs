@@ -1,0 +1,51 @@
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Links.Queues;
+using ClusterLog.Links.Rounds;
+using ClusterLog.Links.Tests.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+
+namespace ClusterLog.Links.Tests.Queues;
+
+/// <summary>Definitions from a source with a higher feature level.</summary>
+public sealed class OlderStandbyTests
+{
+    private static readonly QueueDefinitions Source = new(
+        [Guid.AllBitsSet],
+        [
+            new("backoff", "a", 1, SubscriptionInfo.NoStarts, new() { FailuresMax = 0, BacksOffAfterExpiry = true }),
+            new(
+                "snapshot",
+                "a",
+                2,
+                SubscriptionInfo.NoStarts,
+                new() { FailuresMax = 0, IsPaused = true, SnapshotExpiresAt = 1 }),
+        ],
+        [ExpiryEntry.MarkAuthorized(new(ExpiryEntry.KeyOf("a"), "1 0"u8.ToArray()) { OwnerTopic = "a" })],
+        [],
+        IsPartial: false);
+
+    [Theory]
+    [InlineData(FeatureLevel.Links, "backoff")]
+    [InlineData(FeatureLevel.Streams, "backoff snapshot")]
+    [InlineData(FeatureLevel.StreamLifecycle, "backoff snapshot")]
+    public void Plan_CopiesOnlyWhatEveryBrokerCanApply(int level, string copied)
+    {
+        var (cluster, isCurrent) = (new LinkedMetadata(level: level), level == FeatureLevel.StreamLifecycle);
+        cluster.Require(cluster.Mirror("a"));
+        HashSet<string> topics = ["a"];
+        var round = new CopyRound(cluster.Link, null!, topics, new Dictionary<TopicPartition, long>(), 0, topics);
+        var source = DefinitionDowngrade.ToLevel(Source, level);
+
+        var plan = new DefinitionPlan(cluster.Snapshot, cluster.Link, round, source);
+
+        Assert.All(plan.Commands, command => Assert.True(cluster.Apply(command).IsOk));
+        var (subscriptions, catalog) = (cluster.Snapshot.Subscriptions, cluster.Snapshot.Catalog);
+        Assert.Equal(copied, string.Join(' ', subscriptions.Keys.Order(StringComparer.Ordinal)));
+        Assert.Equal(isCurrent, subscriptions["backoff"].Settings.BacksOffAfterExpiry);
+        Assert.Equal(isCurrent, catalog.Entries.Any(ExpiryEntry.IsAuthorized));
+        Assert.Equal(isCurrent, source.Findings.Count == 0);
+        Assert.Equal(level == FeatureLevel.Links, plan.Findings.Exists(static one => one.Name == "snapshot"));
+    }
+}
