@@ -8,8 +8,8 @@ using ClusterLog.Protocol.Naming;
 namespace ClusterLog.Links.Control;
 
 /// <summary>
-/// Frees the name of a mirror whose source topic is gone, and keeps its records as an old copy. It deletes old copies
-/// only if Links.OldCopyRetention is set. One call at a time.
+/// Frees the name of a mirror whose source topic is gone, and keeps its records as an old copy. Old copies are deleted
+/// when a name has too many, or after Links.OldCopyRetention. One call at a time.
 /// </summary>
 internal sealed class OldCopies(ControlledLink link)
 {
@@ -29,18 +29,16 @@ internal sealed class OldCopies(ControlledLink link)
         }
 
         var filter = LinkFilter.TopicsOf(view.Link.Definition);
-        var (copies, sourceIds) = (Find(view.Snapshot, filter), topics.Values.Select(one => one.Id).ToHashSet());
+        var sourceIds = topics.Values.Select(one => one.Id).ToHashSet();
         var gone = view.TopicsIn(MirrorState.Stopped)
-            .Where(topic => filter.Matches(topic.Name) && IsGone(topic, view, topics, sourceIds))
-            .ToLookup(topic => Retention > TimeSpan.Zero
-                || copies[RetirementRules.FormerNameOf(topic)].Count() < LinkLimits.OldCopiesMax);
+            .Where(topic => filter.Matches(topic.Name) && IsGone(topic, view, topics, sourceIds));
         await ControlledLink.ForEachAsync(
-            gone[true], topic => RetireAsync(view.Link, topic, cancellationToken), cancellationToken);
+            gone, topic => RetireAsync(view.Link, topic, cancellationToken), cancellationToken);
 
-        copies = Find(link.Read().Snapshot, filter);
+        var copies = Find(link.Read().Snapshot, filter);
         await ControlledLink.ForEachAsync(
             copies.SelectMany(FindExpired), topic => DeleteAsync(topic, cancellationToken), cancellationToken);
-        return gone[false].Select(DescribeLimit).Concat(copies.Select(Describe));
+        return copies.Select(Describe);
     }
 
     /// <summary>The old copies by their former name, newest first.</summary>
@@ -75,10 +73,17 @@ internal sealed class OldCopies(ControlledLink link)
                 || topic.Config.IsRetired);
     }
 
-    private IEnumerable<TopicInfo> FindExpired(IEnumerable<TopicInfo> newestFirst) => Retention <= TimeSpan.Zero
-        ? []
-        : newestFirst.Where((topic, newer) =>
-            newer >= LinkLimits.OldCopiesMax || Now - RetiredTopics.TimeOf(topic.Name) > Retention);
+    /// <summary>
+    /// Beyond the limit, those in the middle go. If an application re-creates a topic in a loop after an accident, the
+    /// oldest copy has the records that matter.
+    /// </summary>
+    private IEnumerable<TopicInfo> FindExpired(IEnumerable<TopicInfo> newestFirst)
+    {
+        const int Half = LinkLimits.OldCopiesMax / 2;
+        var kept = newestFirst.ToLookup(
+            topic => Retention <= TimeSpan.Zero || Now - RetiredTopics.TimeOf(topic.Name) <= Retention);
+        return kept[false].Concat(kept[true].Skip(Half).SkipLast(Half));
+    }
 
     private async Task RetireAsync(LinkInfo info, TopicInfo topic, CancellationToken cancellationToken)
     {
@@ -111,15 +116,8 @@ internal sealed class OldCopies(ControlledLink link)
             return;
         }
 
-        services.Audit.RecordCopy(link.Name, "DeleteTopic", $"topic:{topic.Name}", "apply Links.OldCopyRetention");
+        services.Audit.RecordCopy(link.Name, "DeleteTopic", $"topic:{topic.Name}", "delete an old copy");
     }
-
-    private static LinkFinding DescribeLimit(TopicInfo topic) => new(
-        FindingSeverity.Error,
-        "topic",
-        topic.Name,
-        $"It does not follow the source, because it already has {LinkLimits.OldCopiesMax} old copies here. Delete "
-        + "some of them, or set Links.OldCopyRetention to let the link do so.");
 
     private static LinkFinding Describe(IGrouping<string, TopicInfo> copies) => new(
         FindingSeverity.Info,

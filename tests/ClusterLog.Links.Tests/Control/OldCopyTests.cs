@@ -41,7 +41,7 @@ public sealed class OldCopyTests(TwoSites sites)
 
     [Fact]
     [Trait("Category", "Sweep")]
-    public async Task Link_AtTheLimitOfOldCopies_DeletesOneOnlyIfTheOperatorAllowsIt()
+    public async Task Link_AtTheLimitOfOldCopies_KeepsTheOldestAndTheNewest()
     {
         await using var target = new Site();
         await target.InitializeAsync();
@@ -53,21 +53,15 @@ public sealed class OldCopyTests(TwoSites sites)
             await RecreateAsync(link, target, topic);
         }
 
-        var oldest = CopiesOf(target, topic).MinBy(static one => one.CreatedAt.Value)!.Name;
-        await There.DeleteTopicAsync(topic, Cancelled);
-        await link.AddTopicAsync("t");
-        var stopped = await link.UntilAsync(static one =>
-            one.Findings.Any(static found => found.Message.Contains("OldCopyRetention", StringComparison.Ordinal)));
-        Assert.Equal(MirrorStopReason.SourceRecreated, stopped.Mirrors[0].StopReason);
-        Assert.Equal((null, null), (stopped.LagRecords, stopped.Mirrors[0].Partitions[0].LagRecords));
-        Assert.Equal(3, (await target.DumpAsync(oldest)).Length);
+        var before = CopiesOf(target, topic).OrderBy(static one => one.CreatedAt.Value).Select(static one => one.Name)
+            .ToList();
+        await RecreateAsync(link, target, topic);
+        await UntilAsync(() => CopiesOf(target, topic).Count == LinkLimits.OldCopiesMax);
+
+        Assert.Equal([before[5]], before.Except(CopiesOf(target, topic).Select(static one => one.Name)));
+        Assert.Equal(3, (await target.DumpAsync(before[0])).Length);
 
         var settings = target.Hosts[0].Options.Links;
-        settings.OldCopyRetention = TimeSpan.FromDays(1);
-        await UntilAsync(() => !target.Snapshot.Topics.ContainsKey(oldest));
-        await link.CatchUpAsync(topic);
-        Assert.Equal(LinkLimits.OldCopiesMax, CopiesOf(target, topic).Count);
-
         settings.OldCopyRetention = TimeSpan.FromMilliseconds(1);
         await UntilAsync(() => CopiesOf(target, topic).Count == 0);
         await link.AssertSameAsync(topic);
