@@ -20,7 +20,7 @@ internal static class PendingCommands
     {
         var (key, name) = (StreamKey.Read(session, arguments, 1, AclOperation.Read), StreamNames.Read(arguments, 2));
         var words = arguments.Copy();
-        return WriteBatch.Of(session).AddAsync(RunAsync, hides: false);
+        return WriteBatch.Of(session).AddAsync(RunAsync, words, firstId: 3, hides: false);
 
         async Task<long> RunAsync()
         {

@@ -158,17 +158,19 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
     }
 
     /// <summary>Sends a part of a long reply and waits for the client. A later error closes the connection.</summary>
-    public ValueTask SendPartAsync()
+    public async ValueTask SendPartAsync()
     {
         if (Reply.Length < MemoryBudget.AllowanceBytes)
         {
-            return default;
+            return;
         }
 
         Outbox.Add(Reply.Written, isPartial: true);
         Reply.Truncate(0);
         (_keptLength, IsInsideReply) = (0, true);
-        return Outbox.DrainAsync(Gateway.Budget.IsShort ? MemoryBudget.AllowanceBytes : PartBytesMax, Closing);
+        await Outbox.KeepPaceAsync(PartBytesMax, Gateway.Time, Closing);
+        await Outbox.DrainAsync(
+            Gateway.Budget.IsShort ? MemoryBudget.AllowanceBytes : Gateway.Options.UnsentBytesMax, Closing);
     }
 
     /// <summary>Begins to close the connection. The first reason counts.</summary>

@@ -31,7 +31,7 @@ internal static class StreamCommands
     {
         var key = StreamKey.Read(session, arguments, 1, AclOperation.Delete);
         var words = arguments.Copy();
-        return WriteBatch.Of(session).AddAsync(HideAsync, hides: true);
+        return WriteBatch.Of(session).AddAsync(HideAsync, words, firstId: 2, hides: true);
 
         async Task<long> HideAsync() => await session.FindAsync(key) is { } stream
             ? await stream.Log.HideAsync(StreamIds.ParseAll(words, 2), session.Closing)

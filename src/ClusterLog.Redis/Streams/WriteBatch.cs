@@ -17,6 +17,7 @@ internal sealed class WriteBatch(RedisSession session) : IConnectionState
     private const long GrowthMax = 6;
 
     private readonly Dictionary<string, StreamAppend> _appends = [];
+    private readonly HashSet<int> _named = [];
     private (byte[] Key, StreamAppend Append)? _last;
     private long _number;
     private int _requests;
@@ -63,19 +64,45 @@ internal sealed class WriteBatch(RedisSession session) : IConnectionState
     /// Adds a command whose reply is a count. It runs after the XADDs before it, so that a crash cannot keep an
     /// acknowledgement and lose the entry that the client has sent first.
     /// </summary>
-    public async ValueTask AddAsync(Func<Task<long>> run, bool hides)
+    /// <param name="run">Runs the command.</param>
+    /// <param name="words">The command, which ends with ids.</param>
+    /// <param name="firstId">The index of the first id.</param>
+    /// <param name="hides">Whether it deletes entries.</param>
+    public async ValueTask AddAsync(Func<Task<long>> run, Arguments words, int firstId, bool hides)
     {
-        if (_requests >= RequestsMax || (hides && _trims))
+        // Of two commands that name an entry, the first has to count it.
+        var named = HashIds(words, firstId);
+        if (_requests >= RequestsMax || (hides && _trims) || _named.Overlaps(named))
         {
             await FinishAsync();
         }
 
+        _named.UnionWith(named);
         _requests++;
         _hides |= hides;
         session.Defer(new CountReply(run, [.. _appends.Values]));
     }
 
     public ValueTask DisposeAsync() => default;
+
+    /// <summary>Hashes each id together with the key and group before the ids.</summary>
+    private static int[] HashIds(Arguments words, int firstId)
+    {
+        var (scope, hashes) = (default(HashCode), new int[words.Count - firstId]);
+        for (var at = 1; at < firstId; at++)
+        {
+            scope.AddBytes(words[at]);
+        }
+
+        for (var i = 0; i < hashes.Length; i++)
+        {
+            var hash = scope;
+            hash.AddBytes(words[firstId + i]);
+            hashes[i] = hash.ToHashCode();
+        }
+
+        return hashes;
+    }
 
     private StreamAppend? Find(Arguments arguments) => _last is var (key, append) && arguments[1].SequenceEqual(key)
         ? append
@@ -90,6 +117,8 @@ internal sealed class WriteBatch(RedisSession session) : IConnectionState
     private void Clear()
     {
         _appends.Clear();
+        _named.Clear();
+        _named.TrimExcess(RequestsMax);
         (_number, _last, _requests, _trims, _hides) = (session.Deferred.Batch, null, 0, false, false);
     }
 

@@ -9,6 +9,8 @@ internal sealed class Outbox(MemoryBudget budget) : IDisposable
 {
     private const int WriteBytesMax = 64 << 10;
 
+    private static readonly TimeSpan StallTime = TimeSpan.FromMilliseconds(100);
+
     private static readonly PipeOptions Unbounded =
         new(pauseWriterThreshold: 0, resumeWriterThreshold: 0, useSynchronizationContext: false);
 
@@ -23,6 +25,9 @@ internal sealed class Outbox(MemoryBudget budget) : IDisposable
     private bool _isComplete;
     private long _length;
     private long _sentBytes;
+
+    /// <summary>What had been sent when the client was last found not to read.</summary>
+    private long _stalledAt = -1;
 
     /// <summary>The bytes that the socket has not taken yet.</summary>
     public long Length => Volatile.Read(ref _length);
@@ -88,6 +93,28 @@ internal sealed class Outbox(MemoryBudget budget) : IDisposable
         while (Length - _held.Length > bytes)
         {
             await _sent.WaitAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>
+    /// As <see cref="DrainAsync"/>, but only while the client reads. One that does not may still be sending a pipeline,
+    /// and would wait for the broker in turn.
+    /// </summary>
+    public async ValueTask KeepPaceAsync(long bytes, TimeProvider time, CancellationToken cancellationToken)
+    {
+        Flush();
+        var (sent, since) = (SentBytes, time.GetTimestamp());
+        while (Length - _held.Length > bytes && SentBytes != _stalledAt)
+        {
+            await _sent.WaitAsync(StallTime, time, cancellationToken);
+            if (SentBytes != sent)
+            {
+                (sent, since) = (SentBytes, time.GetTimestamp());
+            }
+            else if (time.GetElapsedTime(since) >= StallTime / 2)
+            {
+                _stalledAt = sent;
+            }
         }
     }
 

@@ -111,6 +111,34 @@ public sealed class RedisConnectionTests(SecureCluster secure) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Pipeline_ThatIsSentInFullBeforeALargeReplyIsRead_IsAnswered()
+    {
+        using var redis = await RespClient.ConnectAsync(_user);
+        var (key, value) = (_user.Name, new string('x', 1_000_000));
+        await redis.PipeAsync(Enumerable.Repeat($"XADD {key} * value {value}", 8));
+
+        // Both directions have more than the sockets buffer.
+        var replies = await redis.PipeAsync([$"XRANGE {key} - +", .. Enumerable.Repeat($"PING {value}", 12)]);
+
+        Assert.Equal(8, replies[0].Split($"[value {value}]").Length - 1);
+        Assert.True(replies[^1] == value);
+    }
+
+    [Fact]
+    public async Task Pipeline_OfDeletesThatNameOneEntry_CountsItInTheFirst()
+    {
+        using var redis = await RespClient.ConnectAsync(_user);
+        var key = _user.Name;
+        var ids = await redis.PipeAsync(Enumerable.Repeat($"XADD {key} * a b", 16));
+
+        var counts = await redis.PipeAsync(
+            ids.Chunk(2).SelectMany(two => new[] { $"XDEL {key} {two[0]}", $"XDEL {key} {two[1]} {two[0]}" }));
+
+        Assert.Equal(Enumerable.Repeat(":1", 16), counts);
+    }
+
+    [Fact]
     public async Task Push_DuringAReplyInParts_FollowsIt()
     {
         var (budget, socket) = (new MemoryBudget(1), new System.IO.Pipelines.Pipe());

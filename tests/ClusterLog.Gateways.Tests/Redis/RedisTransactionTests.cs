@@ -124,6 +124,23 @@ public sealed partial class RedisTransactionTests(SecureCluster secure) : IAsync
     [GeneratedRegex(@"\d{13}-\d+")]
     private static partial Regex Id();
 
+    [Fact]
+    public async Task ReadGroup_AfterTransactions_ReturnsAllThatAreReady()
+    {
+        await AllowTransactionsAsync();
+        await _redis.RunAsync($"XGROUP CREATE {A} g 0 MKSTREAM");
+        var add = Parse("XADD A * n v,XADD B * n v");
+        await ExecAsync(add);
+        await ExecAsync(add);
+        await _redis.PipeAsync($"XLEN {A}", $"XREADGROUP GROUP g c COUNT 1 STREAMS {A} >");
+        await ExecAsync(add);
+        await ExecAsync(add);
+
+        var replies = await _redis.PipeAsync($"XLEN {A}", $"XREADGROUP GROUP g c COUNT 10 STREAMS {A} >");
+
+        Assert.Equal(3, replies[1].Split("[n v]").Length - 1);
+    }
+
     private string[] Parse(string script) => Array.ConvertAll(script.Split(','), line =>
         string.Join(' ', line.Split(' ').Select(word => word == "A" ? A : word == "B" ? B : word)));
 

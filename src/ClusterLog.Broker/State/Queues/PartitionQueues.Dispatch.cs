@@ -40,6 +40,19 @@ internal sealed partial class PartitionQueues
             ? backlog.RoomFrom(missing, room, UnixNow, queue)
             : room;
 
+    /// <summary>
+    /// Whether fewer records are ready than wanted, only because later ones have not been read from the log yet. False
+    /// with filters or delayed records, where reading could go on for long and find none.
+    /// </summary>
+    /// <param name="awaitedEnd">See <see cref="ReceiveWork.AwaitedEnd"/>.</param>
+    public bool IsAboutToHaveMore(SubscriptionInfo subscription, int wanted, long awaitedEnd) =>
+        !subscription.Settings.IsSorted
+        && BacklogOf(subscription) is { } backlog
+        && FindGap(backlog, QueueOf(subscription))?.First < awaitedEnd
+        && DelayedOf(subscription.Id) == 0
+        && CountReady(subscription) is > 0 and var ready
+        && ready < wanted;
+
     /// <summary>The highest rank of a record that is ready, or may turn out to be; 0 for none.</summary>
     /// <param name="awaitedEnd">See <see cref="ReceiveWork.AwaitedEnd"/>.</param>
     public int UrgencyOf(SubscriptionInfo subscription, long awaitedEnd)

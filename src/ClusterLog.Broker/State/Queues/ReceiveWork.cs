@@ -60,6 +60,7 @@ internal sealed class ReceiveWork(
     private long _leasedAt;
     private bool _sawUndelivered;
     private bool _isOverLimit;
+    private bool _awaitsMore;
 
     /// <summary>Set if the records are to become pending instead of leased.</summary>
     public NamedReceive? Named { get; init; }
@@ -88,7 +89,7 @@ internal sealed class ReceiveWork(
     /// </summary>
     public long AwaitedEnd { get; init; } = long.MaxValue;
 
-    /// <summary>Whether it has to wait for more urgent records.</summary>
+    /// <summary>Whether it has to wait for more urgent records, or for those that fill its answer.</summary>
     public bool IsHeldBack { get; private set; }
 
     /// <summary>Never fails. A lease whose answer is lost ends by itself.</summary>
@@ -156,7 +157,10 @@ internal sealed class ReceiveWork(
 
         // Key batches are shared out by keys, so that the records of a key stay together.
         var room = KeyBatches && subscription.Settings.IsByKey ? wanted : share;
-        room = queues.RoomByPriority(subscription, room, AwaitedEnd);
+
+        // A named consumer takes a short answer to mean that there are no more records.
+        _awaitsMore = Named is not null && queues.IsAboutToHaveMore(subscription, room, AwaitedEnd);
+        room = _awaitsMore ? 0 : queues.RoomByPriority(subscription, room, AwaitedEnd);
         if (room == 0)
         {
             return;
@@ -222,7 +226,7 @@ internal sealed class ReceiveWork(
         }
 
         IsHeldBack = _leases.Count == 0
-            && _queues.RoomByPriority(subscription, RoomFor(_queues.RecordBytes), AwaitedEnd) == 0;
+            && (_awaitsMore || _queues.RoomByPriority(subscription, RoomFor(_queues.RecordBytes), AwaitedEnd) == 0);
         if (_leases.Count > 0 && Holder.Length > 0)
         {
             _queues.Note(Named is null
