@@ -1,5 +1,7 @@
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Services.Logs;
 
@@ -56,6 +58,15 @@ internal sealed class RecordSelection
         return (taken, null);
     }
 
+    /// <summary>A whole batch that needs no decompression or conversion is not taken apart.</summary>
+    private static byte[]? Copy(LogEntry entry, List<(long First, long End)> ranges) =>
+        ranges is [var only] && only == (entry.BaseOffset, entry.NextOffset)
+        && !KafkaBatch.Is(entry.Payload.Span)
+        && RecordBatchHeader.TryRead(entry.Payload.Span, out var header)
+        && header.Attributes.Compression == CompressionType.None
+            ? entry.Payload.ToArray()
+            : CompactedBatch.TryExtract(entry.Payload, ranges);
+
     /// <summary>Returns the first offset that did not fit, if any.</summary>
     private long? Add(BatchScan scan, ScannedBatch batch, int countMax, long bytesMax, bool needsOne)
     {
@@ -64,7 +75,7 @@ internal sealed class RecordSelection
         for (; count > 0; count /= 2)
         {
             var (taken, next) = Split(records, count);
-            var extract = CompactedBatch.TryExtract(batch.Entry.Payload, taken) ?? throw scan.Unreadable(batch);
+            var extract = Copy(batch.Entry, taken) ?? throw scan.Unreadable(batch);
             var isFirst = needsOne && Count == 0;
             if (Bytes + extract.Length <= bytesMax || (isFirst && count == 1))
             {
