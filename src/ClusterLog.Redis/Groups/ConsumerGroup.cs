@@ -55,6 +55,7 @@ internal sealed record ConsumerGroup(RedisSession Session, RedisStream Stream, s
         var broker = session.Gateway.Broker;
         var groups =
             from subscription in broker.DescribeTopic(stream.Key.Topic)?.Subscriptions ?? []
+            where SnapshotNames.Parse(subscription) is null
             where session.MayDescribe(AclResourceType.Subscription, subscription)
             let given = QueueNames.Parse(subscription) ?? QueueNameEntry.Find(broker.Catalog, subscription)
             select new ConsumerGroup(session, stream, given?.Name ?? subscription, subscription);

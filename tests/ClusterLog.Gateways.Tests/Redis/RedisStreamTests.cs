@@ -70,6 +70,8 @@ public sealed class RedisStreamTests(SecureCluster secure) : IAsyncLifetime
         Assert.Equal(new(Key), names[Topic]);
         var listed = await secure.Admin.Queues.DescribeAsync(QueueName.Resolve("a:b", Key), _user.Token);
         Assert.Equal(("a:b", Key, QueueProtocol.Redis), (listed.Name, listed.VirtualHost, listed.Protocol));
+        await secure.Admin.Snapshots.CreateAsync(_user.Name, QueueName.Resolve("a:b", Key), null, _user.Token);
+        Assert.DoesNotContain("_snapshot", await other.RunAsync($"XINFO GROUPS {Key}"));
     }
 
     [Fact]
