@@ -26,6 +26,22 @@ public sealed class OlderStandbyTests
         [],
         IsPartial: false);
 
+    [Fact]
+    public void Mirror_WithASettingOfAHigherLevel_NeedsThatLevel()
+    {
+        var cluster = new LinkedMetadata(level: FeatureLevel.Links);
+        cluster.Require(cluster.Mirror("a"));
+        var (config, other) = (TopicConfig.Default with { HiddenRetentionMs = 1_000 }, cluster.Mirror("b"));
+
+        MetadataCommand[] commands =
+        [
+            new ConfigureMirrorCommand(cluster.Link.Id, "a", config),
+            other with { Topic = other.Topic with { Config = config } },
+        ];
+
+        Assert.All(commands, command => Assert.Equal(FeatureLevel.Streams, FeatureGate.Needed(command).Level));
+    }
+
     [Theory]
     [InlineData(FeatureLevel.Links, "backoff")]
     [InlineData(FeatureLevel.Streams, "backoff snapshot")]

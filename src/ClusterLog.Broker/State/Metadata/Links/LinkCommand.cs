@@ -75,6 +75,8 @@ internal sealed partial record CreateMirrorCommand(
     [WireCodec(typeof(EmbeddedCommand), Read = nameof(EmbeddedCommand.ReadRequiredTopic))] CreateTopicCommand Topic)
     : LinkCommand
 {
+    public override (int Level, string What) NeededByValues() => Topic.NeededByValues();
+
     protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) =>
         MirrorRules.Create(before, link, this);
 }
@@ -90,6 +92,8 @@ internal sealed partial record AdoptTopicCommand(
     int PartitionCount,
     [WireCodec(typeof(TopicConfigCodec))] TopicConfig Config) : LinkCommand
 {
+    public override (int Level, string What) NeededByValues() => SettingsGate.Needed(Config);
+
     protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) => MirrorRules.Adopt(before, link, this);
 }
 
@@ -109,6 +113,8 @@ internal sealed partial record GrowMirrorCommand(
 internal sealed partial record ConfigureMirrorCommand(
     long LinkId, string Topic, [WireCodec(typeof(TopicConfigCodec))] TopicConfig Config) : LinkCommand
 {
+    public override (int Level, string What) NeededByValues() => SettingsGate.Needed(Config);
+
     protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) =>
         MirrorRules.RefuseUnlessOpen(before, link, Topic) ?? MirrorRules.Configure(before, Topic, Config);
 }
