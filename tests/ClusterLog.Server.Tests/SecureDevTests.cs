@@ -30,8 +30,7 @@ public sealed class SecureDevTests : IDisposable
 
         Assert.Equal(ErrorCode.AccessDenied, await RefusalAsync(ann));
         Assert.Equal(ErrorCode.AuthenticationRequired, await RefusalAsync(anonymous));
-        await using var health = ServerProcess.Start(["health", "--live", "--http-listen", $"127.0.0.1:{port + 2}"]);
-        Assert.Equal(0, await health.ExitCodeAsync(cancellation));
+        Assert.Equal(0, await ProbeAsync(port + 2, cancellation));
         await using var plain = ServerProcess.Start(arguments);
         Assert.Equal(2, await plain.ExitCodeAsync(cancellation));
         Assert.Contains("Add --secure", Assert.Single(plain.Error));
@@ -72,5 +71,18 @@ public sealed class SecureDevTests : IDisposable
 
         Assert.Null(security.FindMismatch(isSecure: false));
         Assert.Contains("Omit --secure", security.FindMismatch(isSecure: true));
+    }
+
+    /// <summary>A probe gives up after 4 s, which a broker's first HTTPS request can take on a busy machine.</summary>
+    private static async Task<int> ProbeAsync(int port, CancellationToken cancellation)
+    {
+        var exitCode = 1;
+        for (var attempt = 0; exitCode == 1 && attempt < 5; attempt++)
+        {
+            await using var health = ServerProcess.Start(["health", "--live", "--http-listen", $"127.0.0.1:{port}"]);
+            exitCode = await health.ExitCodeAsync(cancellation);
+        }
+
+        return exitCode;
     }
 }

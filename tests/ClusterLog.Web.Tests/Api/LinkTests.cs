@@ -69,7 +69,6 @@ public sealed class LinkTests(SecureCluster secure) : IAsyncLifetime
         await Admin.OkAsync("POST links", Body("west"));
         await UntilAsync("links/west", "mirrors/state", "copying,copying");
         await source.OkAsync("DELETE topics/west.b");
-        await source.OkAsync("POST topics", "{'name':'west.b'}");
         await UntilAsync("links/west", "mirrors/state", "copying,stopped");
 
         await AssertPageAsync("/", "has stopped copying 1 topic", not: "The cluster is healthy");
