@@ -78,7 +78,7 @@ internal static class GatewaySettingTable
             "Comma-separated addresses, CIDR networks and host names that links may copy from. Set it on every broker.",
             o => o.Links.AllowedSources, (o, v) => o.Links.AllowedSources = v) with { DefaultText = "none" },
         Setting.Time("Links.OldCopyRetention", null,
-            "How long links keep the records of topics that their source deleted; 0 for ever. Set it on every broker.",
+            "Maximum age of a link's old copies of deleted topics; 0 for no limit. Set it on every broker.",
             o => o.Links.OldCopyRetention, (o, v) => o.Links.OldCopyRetention = v),
     ];
 }

@@ -7,7 +7,7 @@ internal sealed class LinkSettings
     public string AllowedSources { get; set; } = "";
 
     /// <summary>
-    /// How long the mirror of a deleted topic is kept; at most 3,650 d. Zero, the default, lets links delete none.
+    /// How long the mirror of a deleted topic is kept; at most 3,650 d. Zero, the default, sets no age limit.
     /// </summary>
     public TimeSpan OldCopyRetention { get; set; }
 }
