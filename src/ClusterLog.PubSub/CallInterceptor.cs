@@ -56,7 +56,7 @@ internal sealed class CallInterceptor(TimeProvider time, ILogger logger) : Inter
         {
             var failure = Statuses.Translate(error, call.Method, logger, context.CancellationToken);
             call.Host.CountCall(call.Method, failure.StatusCode.ToString());
-            var status = new Status(failure.StatusCode, call.Given.Restore(failure.Status.Detail));
+            var status = new Status(failure.StatusCode, call.Given.Show(failure.Status.Detail));
             throw StatusDetails.Attach(status, failure.Trailers, context.GetHttpContext().Request.IsHttps);
         }
     }

@@ -1,5 +1,6 @@
 using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
+using ClusterLog.Gateways;
 using ClusterLog.Gateways.Messages;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using ClusterLog.Gateways;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.Redis.Wire;

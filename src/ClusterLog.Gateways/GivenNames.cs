@@ -2,11 +2,11 @@ using System.Text.RegularExpressions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
 
-namespace ClusterLog.Redis.Sessions;
+namespace ClusterLog.Gateways;
 
 /// <summary>
-/// The keys and groups of a connection's unanswered commands, by their stored names, which the cluster's errors have.
-/// It holds only what the client has sent, so it reveals no other name. Thread safe.
+/// The names that a client has sent, by the stored names that the cluster's errors use. It holds no other name, so it
+/// reveals none. Thread safe.
 /// </summary>
 internal sealed partial class GivenNames
 {
@@ -16,23 +16,23 @@ internal sealed partial class GivenNames
     private Dictionary<string, QueueName>? _names;
 
     /// <param name="stored">The topic or subscription.</param>
-    /// <param name="name">The key, or the group.</param>
-    /// <param name="key">The key of a group.</param>
-    public void Add(string stored, string name, string key = QueueNames.DefaultVirtualHost)
+    /// <param name="name">What the client calls it.</param>
+    /// <param name="scope">The virtual host to show with it, such as the key of a Redis group.</param>
+    public void Add(string stored, string name, string scope = QueueNames.DefaultVirtualHost)
     {
         if (stored != name)
         {
             lock (_gate)
             {
-                (_names ??= [])[stored] = new(name, key);
+                (_names ??= [])[stored] = new(name, scope);
             }
         }
     }
 
-    /// <summary>Call it when no command is running.</summary>
+    /// <summary>Call it when no request is running.</summary>
     public void Clear() => _names = null;
 
-    /// <summary>Replaces the stored names with the form that the CLI takes.</summary>
+    /// <summary>Replaces the stored names in a message with the given ones.</summary>
     public string Show(string message)
     {
         lock (_gate)
@@ -42,6 +42,7 @@ internal sealed partial class GivenNames
         }
     }
 
-    [GeneratedRegex(@"[\w.-]*[\w-]", RegexOptions.ECMAScript)]
+    // A name can end in a dot only where a quote follows. Any other dot ends the sentence.
+    [GeneratedRegex("""[\w.-]+(?=['"])|[\w.-]*[\w-]""", RegexOptions.ECMAScript)]
     private static partial Regex Word();
 }
