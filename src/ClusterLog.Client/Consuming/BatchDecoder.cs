@@ -16,6 +16,9 @@ internal sealed class BatchDecoder(string? group = null, bool countsRecords = tr
 
     private ConsumedRecord[] _records = new ConsumedRecord[64];
 
+    /// <summary>Whether uncompressed records refer to their batch, which the caller must then keep.</summary>
+    public bool Borrows { get; init; }
+
     /// <summary>The records of the last batch; the first as many as <see cref="Decode"/> returned.</summary>
     public ConsumedRecord[] Records => _records;
 
@@ -46,7 +49,7 @@ internal sealed class BatchDecoder(string? group = null, bool countsRecords = tr
             return 0;
         }
 
-        var copies = new RecordCopies(reader.Records.Span);
+        var copies = new RecordCopies(reader.Records.Span, Borrows && !reader.Header.IsCompressed);
         var count = 0;
         while (reader.TryRead(out var record))
         {

@@ -7,7 +7,8 @@ namespace ClusterLog.Client.Consuming;
 /// has those back that are not. A piece is copied at once, with whatever stands between its values: that is faster than value by value.
 /// </summary>
 /// <param name="records">The records of the batch, as they are encoded.</param>
-internal ref struct RecordCopies(ReadOnlySpan<byte> records)
+/// <param name="borrows">Whether the records outlive the caller's use, so that nothing is copied.</param>
+internal ref struct RecordCopies(ReadOnlySpan<byte> records, bool borrows = false)
 {
     private const int PieceBytes = 64 << 10;
 
@@ -19,7 +20,7 @@ internal ref struct RecordCopies(ReadOnlySpan<byte> records)
     public void Take(ReadOnlySpan<byte> encoded)
     {
         var at = PositionOf(encoded);
-        if (at + encoded.Length > _pieceAt + _piece.Length)
+        if (!borrows && at + encoded.Length > _pieceAt + _piece.Length)
         {
             var length = encoded.Length > PieceBytes / 4 ? encoded.Length : Math.Min(PieceBytes, _records.Length - at);
             (_piece, _pieceAt) = (GC.AllocateUninitializedArray<byte>(length), at);
@@ -31,9 +32,9 @@ internal ref struct RecordCopies(ReadOnlySpan<byte> records)
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly ReadOnlyMemory<byte>? Of(ReadOnlyMemory<byte>? part)
     {
-        if (part is not { } bytes)
+        if (borrows || part is not { } bytes)
         {
-            return null;
+            return part;
         }
 
         return bytes.IsEmpty ? ReadOnlyMemory<byte>.Empty : new(_piece, PositionOf(bytes.Span) - _pieceAt, bytes.Length);

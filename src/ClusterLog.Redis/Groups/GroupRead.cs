@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Connections;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Redis.Sessions;
@@ -27,6 +28,7 @@ internal sealed class GroupRead(ConsumerGroup group, string consumer, RecordId? 
         var options = ReadOptions.Parse(session, arguments, isGroup: true);
         var (time, reads) = (session.Gateway.Time, new List<GroupRead>());
         var startedAt = time.GetTimestamp();
+        using var loan = new FrameLoan();
         for (var index = 0; index < options.Streams; index++)
         {
             reads.Add(await CreateAsync(session, arguments, options, options.FirstKey + index));
@@ -35,12 +37,12 @@ internal sealed class GroupRead(ConsumerGroup group, string consumer, RecordId? 
         // Waiting on all streams at once would return only the first that answers, though others have entries.
         if (reads.Count > 1 || options.Wait == TimeSpan.Zero)
         {
-            await ReadAllAsync(reads, TimeSpan.Zero, session.Closing);
+            await ReadAllAsync(reads, loan, TimeSpan.Zero, session.Closing);
         }
 
         for (var left = options.Wait; left > TimeSpan.Zero && !reads.Exists(static read => read._hasResult);)
         {
-            await ReadAllAsync(reads, left < RoundMax ? left : RoundMax, session.Abandoned);
+            await ReadAllAsync(reads, loan, left < RoundMax ? left : RoundMax, session.Abandoned);
             left = options.Wait - time.GetElapsedTime(startedAt);
         }
 
@@ -72,10 +74,11 @@ internal sealed class GroupRead(ConsumerGroup group, string consumer, RecordId? 
     }
 
     /// <summary>Delivered entries are pending, so they are returned even if another stream has failed.</summary>
-    private static async Task ReadAllAsync(List<GroupRead> reads, TimeSpan wait, CancellationToken cancellationToken)
+    private static async Task ReadAllAsync(
+        List<GroupRead> reads, FrameLoan loan, TimeSpan wait, CancellationToken cancellationToken)
     {
         using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var running = reads.ConvertAll(read => read.ReadAsync(wait, interrupt.Token));
+        var running = reads.ConvertAll(read => read.ReadAsync(loan, wait, interrupt.Token));
         if (wait > TimeSpan.Zero && running.Count > 1)
         {
             await Task.WhenAny(running);
@@ -88,7 +91,7 @@ internal sealed class GroupRead(ConsumerGroup group, string consumer, RecordId? 
         await (all.IsFaulted && !reads.Exists(static read => read._ids.Length > 0) ? all : Task.CompletedTask);
     }
 
-    private async Task ReadAsync(TimeSpan wait, CancellationToken interrupt)
+    private async Task ReadAsync(FrameLoan loan, TimeSpan wait, CancellationToken interrupt)
     {
         var (named, count) = (group.Consumer(consumer), (int)Math.Min(options.CountMax, int.MaxValue));
         if (after is { } id)
@@ -105,6 +108,7 @@ internal sealed class GroupRead(ConsumerGroup group, string consumer, RecordId? 
                 BytesMax = options.BytesPerStream,
                 Wait = wait,
                 AutoAck = options.AutoAck,
+                Loan = loan,
             };
             _records = await named.ReceiveAsync(receive, interrupt);
         }

@@ -74,6 +74,31 @@ public sealed class RedisStreamTests(SecureCluster secure) : IAsyncLifetime
         Assert.DoesNotContain("_snapshot", await other.RunAsync($"XINFO GROUPS {Key}"));
     }
 
+    [Theory]
+    [InlineData(CompressionType.None)]
+    [InlineData(CompressionType.Zstd)]
+    public async Task GroupReads_InPooledFramesAtOnce_ReturnTheirOwnEntries(CompressionType compression)
+    {
+        const int Readers = 4, Pages = 3, PageEntries = 150;
+        Assert.Equal("+OK", await _redis.RunAsync($"XGROUP CREATE {Key} g $ MKSTREAM"));
+        var random = new Random(1);
+        var values = Enumerable.Range(0, Readers * Pages * PageEntries).Select(_ => random.GetHexString(1500)).ToList();
+        await using var producer = secure.Cluster.Client.CreateProducer(new() { Compression = compression });
+        await Task.WhenAll(values.Select(async value =>
+            await producer.ProduceAsync(new(Topic, Encoding.ASCII.GetBytes(value)), _user.Token)));
+
+        var replies = await Task.WhenAll(Enumerable.Range(0, Readers).Select(async reader =>
+        {
+            using var client = await RespClient.ConnectAsync(_user);
+            var read = $"XREADGROUP GROUP g c{reader} COUNT {PageEntries} STREAMS {Key} >";
+            return await client.PipeAsync(Enumerable.Repeat(read, Pages));
+        }));
+
+        var entries = replies.SelectMany(static pages => pages)
+            .SelectMany(static page => page.Split("[value ").Skip(1).Select(static rest => rest[..1500]));
+        Assert.Equal(values.Order(StringComparer.Ordinal), entries.Order(StringComparer.Ordinal));
+    }
+
     [Fact]
     public async Task BlockingRead_WhileTheStreamIsDeletedAndCreatedAgain_GetsTheNewEntry()
     {

@@ -141,7 +141,7 @@ internal sealed class NamedPoll(
             return;
         }
 
-        var (leased, now) = (new LeaseDecoder().Decode(answer, out var damage), access.Time.GetUtcNow());
+        var (leased, now) = (new LeaseDecoder(options.Loan).Decode(answer, out var damage), access.Time.GetUtcNow());
         ClientMeter.CountConsumed(answer.Topic, leased.Count, subscription: subscription);
         lock (Records)
         {

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Connections;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Client;
@@ -26,6 +27,9 @@ public sealed record NamedReceiveOptions
 
     /// <summary>The only partition to receive from; default null, for all partitions of the subscription.</summary>
     public TopicPartition? Partition { get; init; }
+
+    /// <summary>If set, the records are not copied, and are valid only until it is disposed.</summary>
+    internal FrameLoan? Loan { get; init; }
 
     internal void Validate()
     {

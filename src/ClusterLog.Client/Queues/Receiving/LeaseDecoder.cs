@@ -7,9 +7,10 @@ using ClusterLog.Protocol.Messages;
 namespace ClusterLog.Client.Queues;
 
 /// <summary>Finds the records that leases name in the batches that came with them. One thread at a time.</summary>
-internal sealed class LeaseDecoder
+/// <param name="loan">Takes the frames that the records refer to; null to copy the records.</param>
+internal sealed class LeaseDecoder(FrameLoan? loan = null)
 {
-    private readonly BatchDecoder _decoder = new(countsRecords: false);
+    private readonly BatchDecoder _decoder = new(countsRecords: false) { Borrows = loan is not null };
 
     /// <summary>The records by offset, but the most urgent first; the answer's batches are used up. Omits what cannot be decoded.</summary>
     public IReadOnlyList<LeasedRecord> Decode(ReceiveResponse answer, out ClusterLogException? error)
@@ -39,7 +40,11 @@ internal sealed class LeaseDecoder
             }
         }
 
-        if (answer.Batches.Count > 0)
+        if (answer.Batches.Count > 0 && loan is not null)
+        {
+            loan.Add(answer.Batches[0].First);
+        }
+        else if (answer.Batches.Count > 0)
         {
             FrameMemory.Return(answer.Batches[0].First);
         }
