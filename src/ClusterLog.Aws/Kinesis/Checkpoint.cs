@@ -44,7 +44,7 @@ internal sealed record Checkpoint(SequenceNumber Number, bool IsAfter)
         // Going back to the failover would not do: the KCL drops records whose numbers are below its checkpoint.
         if (hasName && offset > described.PromotionOffset)
         {
-            throw Refuse(stream, "and has earlier records that were written after a failover");
+            throw Refuse(stream, "and has earlier records that were written after a failover or restore");
         }
 
         // With append times, whatever is written after a restore, failover or deletion has a later id.

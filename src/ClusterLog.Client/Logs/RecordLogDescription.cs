@@ -21,8 +21,8 @@ public sealed record RecordLogDescription(
     public long RecordsAdded { get; init; }
 
     /// <summary>
-    /// For a promoted mirror, the first offset that was not copied; otherwise null. From there on, the source's ids
-    /// name other records than this partition's.
+    /// For a promoted mirror or a restored backup, the first offset that was not copied; otherwise null. From there on,
+    /// the source's ids name other records than this partition's.
     /// </summary>
     public long? PromotionOffset { get; init; }
 }

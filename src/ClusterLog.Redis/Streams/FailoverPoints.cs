@@ -5,8 +5,8 @@ using ClusterLog.Redis.Sessions;
 namespace ClusterLog.Redis.Streams;
 
 /// <summary>
-/// Keeps readers from skipping entries after a failover. An id that the source assigned beyond the copied entries can
-/// be higher than those of the entries that were added here since. Thread safe.
+/// Keeps readers from skipping entries after a failover or restore. An id that the source assigned beyond the copied
+/// entries can be higher than those of the entries that were added here since. Thread safe.
 /// </summary>
 internal sealed class FailoverPoints
 {

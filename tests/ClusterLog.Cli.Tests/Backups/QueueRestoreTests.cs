@@ -52,6 +52,30 @@ public sealed class QueueRestoreTests : BackupTestBase
     }
 
     [Fact]
+    public async Task Restore_OfStreams_PostponesPassedExpiryTimes_AndRecordsWhereTheirCopiesEnd()
+    {
+        await CliAsync("topic create passed --partitions 1");
+        await CliAsync("topic create unused --partitions 1");
+        await CliAsync("produce passed", "a\nb\n");
+        Expiry passed = new(AtMs: 1, SlackMs: 0), later = new(AtMs: 4_000_000_000_000, SlackMs: 0);
+        CatalogEntry[] entries = [passed.ToEntry("passed"), later.ToEntry("unused")];
+        await Client.Admin.Catalog.ChangeAsync([.. entries.Select(static one => CatalogChange.Put(one))], Token);
+        await BackupAsync("create");
+        await ReplaceClusterAsync();
+        var startedMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+
+        await BackupAsync("restore");
+        await CliAsync("produce passed", "c\n");
+        await CliAsync("produce unused", "d\n");
+
+        var restored = await Client.Admin.Catalog.ListAsync(ExpiryEntry.Kind, Token);
+        Assert.InRange(Expiry.Of(restored[0])!.Value.AtMs - startedMs, 3_500_000, 4_200_000);
+        Assert.Equal(later, Expiry.Of(restored[1]));
+        Assert.Equal(2, (await Client.GetLog("passed").DescribeAsync(Token)).PromotionOffset);
+        Assert.Equal(0, (await Client.GetLog("unused").DescribeAsync(Token)).PromotionOffset);
+    }
+
+    [Fact]
     public async Task Restore_OfOneQueue_BringsItsDefinitionOnlyUnderItsOwnName()
     {
         await CliAsync("queue create jobs");

@@ -1,3 +1,4 @@
+using System.Globalization;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
@@ -90,13 +91,16 @@ public sealed partial class StreamLinkTests : IAsyncLifetime
 
         await FailOverAsync();
 
+        // The link may have missed a PERSIST, so the application gets an hour to repeat it.
+        Assert.Equal(":1", await here.RunAsync("XLEN b"));
+        Assert.InRange(int.Parse((await here.RunAsync("TTL b"))[1..], CultureInfo.InvariantCulture), 3000, 3600);
+        await _target.Client.Admin.Catalog.ChangeAsync([Expired("b")], Cancellation);
         await UntilAsync(async () => await here.RunAsync("EXISTS b") == ":0");
         Assert.Equal(["[a:1]", ":4000000000"], await here.PipeAsync("KEYS a*", "EXPIRETIME a:1"));
         Assert.Contains("restoring", Standby.Topics.Keys);
         Assert.Contains("name g:1 ", await here.RunAsync("XINFO GROUPS a:1"), StringComparison.Ordinal);
 
-        static CatalogChange Expired(string topic) =>
-            CatalogChange.Put(new ClusterLog.Redis.Keys.Expiry(1, 0).ToEntry(topic));
+        static CatalogChange Expired(string topic) => CatalogChange.Put(new Expiry(1, 0).ToEntry(topic));
     }
 
     [Fact]

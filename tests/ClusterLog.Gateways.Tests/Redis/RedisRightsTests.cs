@@ -5,7 +5,6 @@ using ClusterLog.Gateways.Tests.Tenants;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
-using ClusterLog.Redis.Keys;
 
 namespace ClusterLog.Gateways.Tests.Redis;
 

@@ -61,6 +61,7 @@ public sealed class CopiedIdTests(TwoSites sites)
         {
             Assert.Equal(expected, await ReadAsync(copy));
             var copied = await copy.DescribeAsync(Cancelled);
+            Assert.Equal(description.EndOffset, copied.PromotionOffset);
 
             // Only the original can count deleted records exactly.
             Assert.Equal(description, copied with { RecordsAdded = description.RecordsAdded, PromotionOffset = null });

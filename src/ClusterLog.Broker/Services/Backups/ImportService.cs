@@ -53,7 +53,8 @@ internal sealed class ImportService(ClientServices services)
             throw new BrokerException(ErrorCode.UnknownTopic, "A topic was deleted during the restore. Run the restore again.");
         }
 
-        var commands = finishes ? [plan.Finish] : plan.Pending(target).ToList();
+        var nowMs = ExpiryRules.TimeFor(target, request.Services.Clock.LatestMs);
+        var commands = finishes ? [plan.Finish with { NowMs = nowMs }] : plan.Pending(target).ToList();
         foreach (var command in commands.Take(CommandsPerCallMax))
         {
             var hasTenants = !target.Security.Tenants.IsEmpty;

@@ -94,7 +94,11 @@ internal sealed class LinkStore(ClientServices services)
         LinkInfo link, string topic, IEnumerable<MirrorPartition> fenced, CancellationToken cancellationToken = default)
     {
         var positions = fenced.Select(static one => one with { Error = PrintableText.Shorten(one.Error) });
-        return CommitAsync(new FinishPromotionCommand(link.Id, topic, [.. positions]), cancellationToken);
+        var command = new FinishPromotionCommand(link.Id, topic, [.. positions])
+        {
+            NowMs = ExpiryRules.TimeFor(services.Metadata.Snapshot, services.Clock.LatestMs),
+        };
+        return CommitAsync(command, cancellationToken);
     }
 
     private Task<MetadataResult> CommitAsync(LinkCommand command, CancellationToken cancellationToken) =>

@@ -77,7 +77,7 @@ internal sealed class LogReadService(ClientServices services)
         return times[..offsets.Count(offset => offset < scan.Position)];
     }
 
-    /// <summary>Fence is the first offset that a link did not copy, or -1.</summary>
+    /// <summary>Fence is the first offset that a link or restore did not copy, or -1.</summary>
     public async Task<(long Length, long First, long End, RecordId LastId, RecordId HiddenId, long Added, long Fence)>
         DescribeAsync(ServiceRequest request, PartitionKey key)
     {

@@ -25,7 +25,7 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
     /// <summary>When the records were appended. Null below <see cref="FeatureLevel.Resilience"/>.</summary>
     public AppendTimes? Times { get; init; }
 
-    /// <summary>Null unless the partition is or was a mirror.</summary>
+    /// <summary>Null unless the partition is or was a mirror, or was restored.</summary>
     public MirrorProgress? Mirror { get; init; }
 
     /// <summary>Null unless the partition's record ids are in use.</summary>
@@ -100,6 +100,24 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
         }
 
         return this with { Queues = table };
+    }
+
+    /// <summary>
+    /// Records where the restored log ends, as a promotion does for a mirror. Readers can then tell that a later record
+    /// id of the original is not from this log.
+    /// </summary>
+    public ImportCommand EndingAt(Partition restored)
+    {
+        if (restored.Address.Config.IsMirror
+            || Mirror is { IsFenced: true }
+            || restored.Replica.Services.FeatureLevel() < FeatureLevel.Streams)
+        {
+            return this;
+        }
+
+        // An unused partition can still become a mirror, so only its first write fences it.
+        var end = restored.Replica.Log.NextOffset;
+        return this with { Mirror = (Mirror ?? MirrorProgress.Initial) with { IsFenced = end > 0, Offset = end } };
     }
 
     // A partition without marks ages by its timestamps, and so does its restored copy.

@@ -4,7 +4,7 @@ using ClusterLog.Protocol.Serialization;
 namespace ClusterLog.Broker.State.Partitions;
 
 /// <summary>
-/// The replicated state of a partition that is or was a mirror.
+/// The replicated state of a partition that is or was a mirror, or was restored.
 /// <code>[isFenced, origin, offset, mark, sourceEnd, caughtUpAtMs, safeAtMs, tombstoneHorizon]</code>
 /// </summary>
 /// <param name="Origin">The source's start offset when the copy began.</param>

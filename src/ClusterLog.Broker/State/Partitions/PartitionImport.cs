@@ -59,7 +59,7 @@ internal static class PartitionImport
             }
 
             // A trim to 0 changes nothing, and commits after the batches.
-            var command = state?.Encode() ?? new TrimCommand(0).Encode();
+            var command = state?.EndingAt(partition).Encode() ?? new TrimCommand(0).Encode();
             replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command);
         }
     }

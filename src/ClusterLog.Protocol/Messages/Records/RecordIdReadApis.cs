@@ -60,7 +60,7 @@ internal sealed partial record DescribeLogRequest(LogAddress Log);
 /// <param name="LastId">The id of the offset before that; 0-0 if there is none.</param>
 /// <param name="LastHiddenId">The highest id that was ever hidden; 0-0 for none.</param>
 /// <param name="EmptyOffsets">How many offsets below the stable one are known to be markers or aborted.</param>
-/// <param name="PromotionOffset">For a promoted mirror, the first offset that was not copied; otherwise -1.</param>
+/// <param name="PromotionOffset">The first offset that a promoted mirror or a restore did not copy, or -1.</param>
 [WireRecord]
 internal sealed partial record DescribeLogResponse(
     long Length,

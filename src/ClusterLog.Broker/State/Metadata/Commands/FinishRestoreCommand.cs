@@ -10,6 +10,10 @@ namespace ClusterLog.Broker.State.Metadata;
 internal sealed partial record FinishRestoreCommand(
     long RestoreId, [WireCodec(typeof(SecurityCodec))] SecuritySnapshot Accounts) : MetadataCommand
 {
+    /// <summary>The Unix time for <see cref="ExpiryRules"/>, from feature level 31 on.</summary>
+    [WireOptional]
+    public long NowMs { get; init; }
+
     public override (int Level, string What) NeededByValues() =>
         !Accounts.CopiedAcls.IsEmpty ? (FeatureLevel.Links, "restoring the ACLs of links")
         : !Accounts.QuotaHints.IsEmpty ? (FeatureLevel.KafkaTools, "restoring Kafka quotas")
@@ -44,6 +48,14 @@ internal sealed partial record FinishRestoreCommand(
 
         return Applied.Done(before.Topics.Values.Where(topic => topic.CreationId == RestoreId && topic.Config.IsRestoring).Aggregate(
             before with { Security = merged },
-            static (snapshot, topic) => TopicConfigRules.WithConfig(snapshot, topic, topic.Config with { IsRestoring = false })));
+            Open));
+    }
+
+    private MetadataSnapshot Open(MetadataSnapshot before, TopicInfo topic)
+    {
+        var opened = TopicConfigRules.WithConfig(before, topic, topic.Config with { IsRestoring = false });
+
+        // A mirror cannot expire before its promotion, and its link must still own the entry.
+        return topic.Config.IsMirror ? opened : ExpiryRules.Postpone(opened, topic.Name, NowMs);
     }
 }

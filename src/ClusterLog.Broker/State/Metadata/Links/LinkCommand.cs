@@ -148,6 +148,10 @@ internal sealed partial record BeginFencingCommand(long LinkId, ImmutableArray<s
 internal sealed partial record FinishPromotionCommand(
     long LinkId, string Topic, ImmutableArray<MirrorPartition> Fenced) : LinkCommand
 {
+    /// <inheritdoc cref="FinishRestoreCommand.NowMs"/>
+    [WireOptional]
+    public long NowMs { get; init; }
+
     protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) =>
         MirrorRules.FinishPromotion(before, link, this);
 }

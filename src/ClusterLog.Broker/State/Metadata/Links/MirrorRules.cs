@@ -108,6 +108,7 @@ internal static class MirrorRules
         }
 
         var writable = TopicConfigRules.WithConfig(before, topic, topic.Config with { MirrorLink = "" });
+        writable = ExpiryRules.Postpone(writable, topic.Name, command.NowMs);
         mirror = mirror with { State = MirrorState.Promoted, Fenced = fenced };
         return Done(LinkRules.With(writable, link.With([mirror])));
     }

@@ -1,10 +1,9 @@
+using System.Globalization;
 using System.Text;
-using ClusterLog.Protocol.Catalog;
-using ClusterLog.Redis.Wire;
 
-namespace ClusterLog.Redis.Keys;
+namespace ClusterLog.Protocol.Catalog;
 
-/// <summary>A stream's time to live, kept in the catalog as two decimal numbers.</summary>
+/// <summary>The value of an <see cref="ExpiryEntry"/>: two decimal numbers.</summary>
 /// <param name="AtMs">The Unix time at which it expires.</param>
 /// <param name="SlackMs">
 /// How much later it is deleted. An EXPIRE that moves the time by less needs no commit, which matters to applications
@@ -23,8 +22,9 @@ internal readonly record struct Expiry(long AtMs, long SlackMs)
         var text = entry is not null && ExpiryEntry.Is(entry) ? entry.Value.Span : default;
         var space = text.IndexOf((byte)' ');
         return space > 0
-            && Arguments.TryParse(text[..space], out var at) && at >= 0
-            && Arguments.TryParse(text[(space + 1)..], out var slack) && slack is >= 0 and <= SlackMsMax
+            && long.TryParse(text[..space], NumberStyles.None, CultureInfo.InvariantCulture, out var at)
+            && long.TryParse(text[(space + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var slack)
+            && slack <= SlackMsMax
             ? new(at, slack)
             : null;
     }
