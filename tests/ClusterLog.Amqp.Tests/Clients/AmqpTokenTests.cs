@@ -9,6 +9,7 @@ namespace ClusterLog.Amqp.Tests.Clients;
 public sealed class AmqpTokenTests
 {
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Token_IsNotRefusedWhileTheIssuerIsDown_AndLosesItsConnectionWithItsKey()
     {
         await using var issuer = new LoopbackIssuer { IsDown = true };

@@ -57,6 +57,7 @@ public sealed class QueueArgumentTests(SharedCluster shared) : AmqpTest(shared)
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task ExpiresAndAutoDelete_RemoveTheTopics()
     {
         await One.DeclareAsync("idle", ("x-expires", 3000));

@@ -42,6 +42,7 @@ public sealed class PolicyJobTests(SharedCluster shared) : AmqpTest(shared)
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task MessageTtl_ExpiresNewMessages_AndKeepsTheBacklog()
     {
         await Task.WhenAll(One.DeclareAsync("q"), Two.DeclareAsync("dead"));

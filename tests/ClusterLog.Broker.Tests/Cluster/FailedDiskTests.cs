@@ -11,6 +11,7 @@ public sealed class FailedDiskTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task SegmentWrite_FailsWhileNothingGoesToTheWal_StopsTheBroker()
     {
         await using var cluster = await TestCluster.StartAsync(3, Cancelled, FlushesSoon);

@@ -95,6 +95,7 @@ public sealed class GrowthTests
     }
 
     [Fact(Timeout = 120_000)]
+    [Trait("Category", "Sweep")]
     public async Task Join_OfAnotherBroker_ReplicatesAutomaticTopics_UnlessAnOperatorLowersThem()
     {
         await using var cluster = await StartAsync(1);

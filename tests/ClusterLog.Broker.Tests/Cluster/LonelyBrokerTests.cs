@@ -9,6 +9,7 @@ public sealed class LonelyBrokerTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Metadata_OfABrokerThatHasNotCaughtUp_IsUnavailableAndNotEmpty()
     {
         await using var cluster = await TestCluster.StartAsync(3, Cancelled);

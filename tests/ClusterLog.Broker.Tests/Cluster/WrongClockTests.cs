@@ -66,6 +66,7 @@ public sealed class WrongClockTests
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task GatewaysProducer_AfterAColdStartWithAWrongClock_RefusesDelaysUntilTheTimeIsAgreed()
     {
         await using var cluster = await TestCluster.StartAsync(3, Cancelled);

@@ -63,6 +63,7 @@ public sealed class BadFrameTests(TightBroker broker) : IClassFixture<TightBroke
     [Theory(Timeout = HangsAfterMs)]
     [InlineData(2)]
     [InlineData(7)]
+    [Trait("Category", "Sweep")]
     public async Task HalfAFrame_AndSilence_IsClosed(int length)
     {
         await using var neighbour = await StartNeighbourAsync();
@@ -73,6 +74,7 @@ public sealed class BadFrameTests(TightBroker broker) : IClassFixture<TightBroke
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task HalfAFrame_AfterWholeOnes_AnswersThoseAndIsClosed()
     {
         await using var client = await OpenAsync();
@@ -82,6 +84,7 @@ public sealed class BadFrameTests(TightBroker broker) : IClassFixture<TightBroke
     }
 
     [Fact(Timeout = HangsAfterMs)]
+    [Trait("Category", "Sweep")]
     public async Task Silence_AfterConnecting_IsClosed()
     {
         await using var neighbour = await StartNeighbourAsync();
@@ -91,6 +94,7 @@ public sealed class BadFrameTests(TightBroker broker) : IClassFixture<TightBroke
     }
 
     [Fact(Timeout = HangsAfterMs)]
+    [Trait("Category", "Sweep")]
     public async Task Handshakes_ThatFailOneAfterTheOther_DoNotPutOffTheTimeout()
     {
         await using var client = await RawClient.ConnectAsync(broker.Cluster[1].ClientEndPoint, Cancelled);

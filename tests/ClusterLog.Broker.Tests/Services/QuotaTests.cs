@@ -96,6 +96,7 @@ public sealed class QuotaTests
     }
 
     [Fact(Timeout = 120_000)]
+    [Trait("Category", "Sweep")]
     public async Task ProducerAndGroup_OverQuota_DeliverEveryRecordOnceAndInOrder()
     {
         await using var cluster = await StartAsync();

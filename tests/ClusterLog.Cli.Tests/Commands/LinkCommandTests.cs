@@ -95,6 +95,7 @@ public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<Linke
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Apply_OnTheStandbyFirst_LeavesTheQueueToTheLink()
     {
         var file = Path.Combine(sites.Target.Folder, "both.yaml");

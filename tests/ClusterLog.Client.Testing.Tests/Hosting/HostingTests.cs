@@ -75,6 +75,7 @@ public sealed class HostingTests : IAsyncLifetime
     [Theory(Timeout = TimeoutMs)]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Sweep")]
     public async Task Start_DuringAnOutage_IsUnhealthyUntilTheClusterReturns(bool worker)
     {
         await ProduceAsync("orders", "a");

@@ -46,6 +46,7 @@ public sealed class OutboxLeaseTests(OutboxCluster fixture) : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Lease_AnInstanceWithAClockFarAhead_TakesOverOnlyAfterTheRelease()
     {
         await _shop.CreateTopicAsync();

@@ -72,6 +72,7 @@ public sealed class ApplyTests : IAsyncLifetime
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Category", "Sweep")]
     public async Task Export_RandomQueues_AreReproduced(int seed)
     {
         string[] settings =

@@ -59,6 +59,7 @@ public sealed class DefinitionFileTests
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public void Validate_MutatedFiles_FailOnlyWithLocatedErrors()
     {
         const string Alphabet = "{}[]:,-#&*!|>'\"\\\t\n ?%@`<0a\u00E9\0";

@@ -111,6 +111,7 @@ public sealed class TransactionTests : TransactionTestBase
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task End_WithoutACoordinator_IsResolvedLater()
     {
         await using var client = Cluster.CreateClient(options => options.RequestTimeout = TimeSpan.FromSeconds(3));

@@ -9,9 +9,11 @@ public class LayerTests
     private const string Root = "";
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public void Broker_IsLayered() => AssertLayered("ClusterLog.Broker");
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public void Client_IsLayered() => AssertLayered("ClusterLog.Client");
 
     [Fact]

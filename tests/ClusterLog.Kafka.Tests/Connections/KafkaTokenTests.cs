@@ -7,6 +7,7 @@ namespace ClusterLog.Kafka.Tests.Connections;
 public sealed class KafkaTokenTests(SecureBroker cluster) : IClassFixture<SecureBroker>
 {
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Token_IsRetriedWhileTheIssuerIsDown_AndRejectedOnceItsKeyIsWithdrawn()
     {
         var (user, issuer, errors) = (await cluster.CreateUserAsync(), cluster.Issuer, new ConcurrentQueue<string>());

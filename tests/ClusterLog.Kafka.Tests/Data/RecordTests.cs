@@ -68,6 +68,7 @@ public sealed class RecordTests(KafkaCluster cluster)
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task ProduceAndConsume_WhileTheLeaderDies_DeliverEachRecordOnceInOrder()
     {
         await using var own = new KafkaCluster();

@@ -14,6 +14,7 @@ public sealed class BatchImporterTests
     [Theory]
     [InlineData("none")]
     [MemberData(nameof(Codecs))]
+    [Trait("Category", "Sweep")]
     public void Import_OfMutatedBatches_FailsCleanlyOrStoresReadableRecords(string codec)
     {
         var valid = Compress(RawClient.Batch(5, bytes: 40), codec);

@@ -20,6 +20,7 @@ public sealed class RoundTripTests
         Prop.ForAll(ValueGenerators.Arbitrary, AssertComesBack).Check(Config);
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public void Read_EdgeValueSplitAtEveryByte_IsWhatWasWritten() =>
         ForEachEdge(AssertComesBackInPieces);
 

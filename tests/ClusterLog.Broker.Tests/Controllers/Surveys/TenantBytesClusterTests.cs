@@ -16,6 +16,7 @@ public sealed class TenantBytesClusterTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Batch_SentAgainAtTheLimit_IsADuplicate_AndItsSequenceGoesOnAfterwards()
     {
         await using var cluster = await StartAsync(brokers: 1, limit: RecordBytes);

@@ -11,6 +11,7 @@ public sealed class StopTests
     [Theory(Timeout = 60_000)]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Sweep")]
     public async Task Stop_WithRequestsThatWait_LetsGoOfTheirConnections(bool abruptly)
     {
         await using var cluster = await TestCluster.StartAsync(

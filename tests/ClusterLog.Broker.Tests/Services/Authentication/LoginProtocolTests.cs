@@ -98,6 +98,7 @@ public sealed class LoginProtocolTests : IAsyncDisposable
     }
 
     [Fact(Timeout = HangsAfterMs)]
+    [Trait("Category", "Sweep")]
     public async Task DeletionNewPasswordAndExpiry_CloseLongPolls_AndSpareOthers()
     {
         await _login.StartAsync();

@@ -83,6 +83,7 @@ public sealed class QueueLifetimeTests(DefaultBroker broker) : IClassFixture<Def
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task TemporaryQueue_WhoseOwnerAndControllerDie_IsDeletedWhileALiveOwnersStays()
     {
         await using var cluster = await TestCluster.StartAsync(3, Cancelled);

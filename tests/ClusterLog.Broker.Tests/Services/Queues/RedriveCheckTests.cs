@@ -98,6 +98,7 @@ public sealed class RedriveCheckTests(DefaultBroker broker) : IClassFixture<Defa
     }
 
     [Fact(Timeout = TimeoutMs)]
+    [Trait("Category", "Sweep")]
     public async Task Redeliver_WithoutFingerprints_IsCheckedAgainstTheLettersOnAnotherBroker()
     {
         await using var cluster = await Disaster.StartClusterAsync(2);
@@ -126,6 +127,7 @@ public sealed class RedriveCheckTests(DefaultBroker broker) : IClassFixture<Defa
     }
 
     [Fact(Timeout = TimeoutMs)]
+    [Trait("Category", "Sweep")]
     public async Task Recover_OffsetsAreReused_RefusesOldLettersAndTokensAndExportedOffsets()
     {
         await using var cluster = await Disaster.StartClusterAsync(2);

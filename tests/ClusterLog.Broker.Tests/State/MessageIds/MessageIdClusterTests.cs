@@ -14,6 +14,7 @@ public sealed class MessageIdClusterTests
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Record_WhoseIdIsThere_IsNotStored_AlsoAfterARestartOfAllBrokers()
     {
         await using var cluster = await TestCluster.StartAsync(3, Cancelled);

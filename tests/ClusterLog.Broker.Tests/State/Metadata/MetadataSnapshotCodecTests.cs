@@ -79,6 +79,7 @@ public sealed class MetadataSnapshotCodecTests
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public void Decode_OfRandomBodiesUnderAGoodChecksum_GivesAStateThatReadsBackOrARefusal()
     {
         var random = new Random(5);

@@ -94,6 +94,7 @@ public sealed partial class NamedConsumerTests
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
     public async Task CleanupAcked_DeletesUpToTheFirstPendingRecord()
     {
         await _scene.CreateAsync(records: 3, topicSetting: "cleanup=acked");
