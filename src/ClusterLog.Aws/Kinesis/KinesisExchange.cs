@@ -79,7 +79,7 @@ internal sealed class KinesisExchange(HttpContext context, TimeProvider time)
             // The only retryable error that an event stream can carry.
             var name = error.Status >= 500 ? "InternalFailureException" : error.Type;
             reply = new() { ["__type"] = name, ["message"] = error.Text };
-            return WriteAsync(EventStream.Frame("exception", name, ContentType, Encode(reply).Span));
+            return WriteAsync(EventStream.Frame("exception", name, ContentType, Encode(reply).Span, error.Text));
         }
 
         context.Response.StatusCode = error.Status;

@@ -27,12 +27,19 @@ internal static class EventStream
 
     /// <param name="kind"><c>event</c> or <c>exception</c>.</param>
     /// <param name="name">The type of the event or exception.</param>
-    public static byte[] Frame(string kind, string name, string contentType, ReadOnlySpan<byte> payload)
+    /// <param name="message">Of an exception. boto3 reads an unmodeled one only from the error headers.</param>
+    public static byte[] Frame(
+        string kind, string name, string contentType, ReadOnlySpan<byte> payload, string? message = null)
     {
         var headers = new ArrayBufferWriter<byte>();
         WriteHeader(headers, ":message-type", kind);
         WriteHeader(headers, $":{kind}-type", name);
         WriteHeader(headers, ":content-type", contentType);
+        if (message is not null)
+        {
+            WriteHeader(headers, ":error-code", name);
+            WriteHeader(headers, ":error-message", message);
+        }
 
         var frame = new byte[PreludeBytes + headers.WrittenCount + payload.Length + sizeof(uint)];
         BinaryPrimitives.WriteInt32BigEndian(frame, frame.Length);
@@ -56,12 +63,12 @@ internal static class EventStream
         return ~crc;
     }
 
-    // Names and values are short ASCII constants.
+    // Names are short ASCII constants. A value is cut to 255 bytes of ASCII.
     private static void WriteHeader(ArrayBufferWriter<byte> headers, string name, string value)
     {
         headers.Write([(byte)name.Length]);
         Encoding.ASCII.GetBytes(name, headers);
-        headers.Write<byte>([StringType, 0, (byte)value.Length]);
-        Encoding.ASCII.GetBytes(value, headers);
+        var bytes = Encoding.ASCII.GetBytes(value, 0, Math.Min(value.Length, byte.MaxValue));
+        headers.Write<byte>([StringType, 0, (byte)bytes.Length, .. bytes]);
     }
 }

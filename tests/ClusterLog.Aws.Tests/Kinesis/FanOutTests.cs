@@ -57,6 +57,18 @@ public sealed class FanOutTests(AwsCluster cluster)
     }
 
     [Fact]
+    public void Frame_OfAnException_AlsoHasItsCodeAndMessageInHeaders()
+    {
+        var message = $"é{new string('x', 300)}";
+        var frame = EventStream.Frame("exception", "AccessDeniedException", "text", "{}"u8, message);
+
+        var headers = Amazon.Runtime.EventStreams.EventStreamMessage.FromBuffer(frame, 0, frame.Length).Headers;
+
+        Assert.Equal("AccessDeniedException", headers[":error-code"].AsString());
+        Assert.Equal($"?{new string('x', 254)}", headers[":error-message"].AsString());
+    }
+
+    [Fact]
     public void Open_TakesOverOnlyAnOlderSubscriptionOfTheSameShard()
     {
         var (time, topic) = (new ManualTimeProvider(), Guid.NewGuid());
