@@ -38,7 +38,8 @@ internal static class RedisSetup
         .AddSingleton(Commands)
         .AddSingleton<IdCache>()
         .AddSingleton<FailoverPoints>()
-        .AddSingleton<IBackgroundJob, ExpiryJob>()
+        .AddSingleton<ExpiryJob>()
+        .AddSingleton<IBackgroundJob>(static provider => provider.GetRequiredService<ExpiryJob>())
         .AddSingleton<RedisGateway>();
 
     /// <summary>Serves connections. TLS and the connection limit are already applied.</summary>

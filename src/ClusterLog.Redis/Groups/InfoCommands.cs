@@ -10,6 +10,8 @@ namespace ClusterLog.Redis.Groups;
 /// <summary>XINFO.</summary>
 internal static class InfoCommands
 {
+    private static readonly RecordRange LastEntry = new() { CountMax = 1, IsReverse = true };
+
     public static async ValueTask StreamAsync(RedisSession session, Arguments arguments)
     {
         var stream = await RequireAsync(session, StreamKey.Read(session, arguments, 2, AclOperation.Read));
@@ -23,11 +25,9 @@ internal static class InfoCommands
         };
         var log = await stream.Log.DescribeAsync(session.Closing);
         var first = await stream.Log.ReadPageAsync(new() { CountMax = fullCount ?? 1 }, session.Closing);
-        var last = await stream.Log.ReadPageAsync(new() { CountMax = 1, IsReverse = true }, session.Closing);
+        var last = await stream.Log.ReadPageAsync(LastEntry, session.Closing);
         var groups = await ConsumerGroup.ListAsync(session, stream);
-
-        // The log's last id can be that of a transaction marker.
-        var lastId = last.Records is [var tail, ..] ? new[] { tail.Id, log.LastHiddenId }.Max() : log.LastId;
+        var lastId = LastIdOf(log, last);
 
         // There is no radix tree. Clients require the fields.
         var reply = session.Reply.Map(fullCount is null ? 10 : 9)
@@ -50,7 +50,7 @@ internal static class InfoCommands
         reply.Bulk("groups").Array(groups.Count);
         foreach (var group in groups)
         {
-            await WriteInFullAsync(group, countMax);
+            await WriteInFullAsync(group, lastId, countMax);
         }
     }
 
@@ -58,15 +58,16 @@ internal static class InfoCommands
     {
         var stream = await RequireAsync(session, StreamKey.Read(session, arguments, 2, AclOperation.Describe));
         var groups = await ConsumerGroup.ListAsync(session, stream);
+        var summaries = await Task.WhenAll(groups.Select(static group => group.DescribeAsync()));
+        var lastId = await FindLastIdAsync(session, stream);
         var reply = session.Reply.Array(groups.Count);
-        foreach (var group in groups)
+        foreach (var (group, summary) in groups.Zip(summaries))
         {
-            var summary = await group.DescribeAsync();
             reply.Map(6)
                 .Bulk("name").Name(group.Name)
                 .Bulk("consumers").Integer(summary.Consumers.Count)
                 .Bulk("pending").Integer(summary.Count);
-            await WriteProgressAsync(group, summary);
+            await WriteProgressAsync(group, summary, lastId);
         }
     }
 
@@ -90,6 +91,18 @@ internal static class InfoCommands
     private static async Task<RedisStream> RequireAsync(RedisSession session, StreamKey key) =>
         await session.FindAsync(key) ?? throw new RedisException("ERR no such key");
 
+    /// <summary>The log's own last id can be that of a transaction marker.</summary>
+    private static RecordId LastIdOf(RecordLogDescription log, RecordPage last) =>
+        last.Records is [var tail, ..] ? new[] { tail.Id, log.LastHiddenId }.Max() : log.LastId;
+
+    /// <summary>The highest possible id if the caller may not read the stream.</summary>
+    private static async Task<RecordId> FindLastIdAsync(RedisSession session, RedisStream stream) =>
+        session.May(AclResourceType.Topic, stream.Key.Topic, AclOperation.Read)
+            ? LastIdOf(
+                await stream.Log.DescribeAsync(session.Closing),
+                await stream.Log.ReadPageAsync(LastEntry, session.Closing))
+            : RecordId.Max;
+
     private static void WriteFirst(RespWriter reply, RecordPage page)
     {
         if (page.Records is [var (id, record), ..])
@@ -102,22 +115,23 @@ internal static class InfoCommands
         }
     }
 
-    private static async Task WriteProgressAsync(ConsumerGroup group, PendingSummary summary)
+    /// <summary>A group that has read everything reports the stream's last id. Clients compare the two.</summary>
+    private static async Task WriteProgressAsync(ConsumerGroup group, PendingSummary summary, RecordId lastId)
     {
         var position = summary.Position.Value;
         var delivered = position == 0 ? RecordId.Min : await group.Stream.IdOfAsync(new(position - 1));
         group.Session.Reply
-            .Bulk("last-delivered-id").Id(delivered)
+            .Bulk("last-delivered-id").Id(summary.Lag == 0 && lastId < delivered ? lastId : delivered)
             .Bulk("entries-read").Integer(summary.RecordsRead)
             .Bulk("lag").Integer(summary.Lag);
     }
 
-    private static async Task WriteInFullAsync(ConsumerGroup group, long countMax)
+    private static async Task WriteInFullAsync(ConsumerGroup group, RecordId lastId, long countMax)
     {
         var (summary, reply) = (await group.DescribeAsync(), group.Session.Reply);
         var now = group.Session.Gateway.Broker.Clock.GetUtcNow();
         reply.Map(7).Bulk("name").Name(group.Name);
-        await WriteProgressAsync(group, summary);
+        await WriteProgressAsync(group, summary, lastId);
         await WritePendingAsync(group, consumer: null, summary.Count, countMax);
         reply.Bulk("consumers").Array(summary.Consumers.Count);
         foreach (var consumer in summary.Consumers)

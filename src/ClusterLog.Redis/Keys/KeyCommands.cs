@@ -48,6 +48,11 @@ internal static class KeyCommands
             .Select(at => StreamKey.Read(session, arguments, at, operation))
             .ToList();
         await session.SyncAsync();
+        foreach (var key in keys)
+        {
+            await session.ExpireIfDueAsync(key);
+        }
+
         if (operation == AclOperation.Delete)
         {
             RefuseMirrors(session, keys);

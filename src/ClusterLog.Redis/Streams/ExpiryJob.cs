@@ -3,9 +3,8 @@ using ClusterLog.Gateways.Jobs;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
-using ClusterLog.Redis.Streams;
 
-namespace ClusterLog.Redis.Keys;
+namespace ClusterLog.Redis.Streams;
 
 /// <summary>
 /// Deletes a stream when it expires, but not while a link or a restore fills it. If the entry is not marked as
@@ -30,6 +29,21 @@ internal sealed class ExpiryJob(ILocalBroker broker, TimeProvider time) : IBackg
         {
             await StreamLookup.TryDeleteAsync(lease.Client, entry.OwnerTopic, cancellationToken);
         }
+    }
+
+    /// <summary>
+    /// Deletes a stream whose time has passed, without waiting for its job. Otherwise a write could be acknowledged,
+    /// and then be deleted with the stream. True if the time had passed.
+    /// </summary>
+    public async ValueTask<bool> ExpireIfDueAsync(string topic, CancellationToken cancellationToken)
+    {
+        var entry = broker.Catalog.Find(ExpiryEntry.KeyOf(topic));
+        var isDue = Expiry.Of(entry) is { } expiry
+            && expiry.AtMs <= broker.Clock.GetUtcNow().ToUnixTimeMilliseconds()
+            && ExpiryEntry.IsAuthorized(entry!)
+            && !IsImporting(topic);
+        await (isDue ? ExpireAsync(entry!, cancellationToken) : Task.CompletedTask);
+        return isDue;
     }
 
     private async Task ExpireAsync(CatalogEntry entry, CancellationToken cancellationToken)

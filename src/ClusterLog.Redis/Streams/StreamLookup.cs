@@ -6,6 +6,7 @@ using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Redis.Sessions;
 using ClusterLog.Redis.Wire;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Redis.Streams;
 
@@ -101,10 +102,17 @@ internal static class StreamLookup
         await session.SyncAsync();
     }
 
+    public static async ValueTask ExpireIfDueAsync(this RedisSession session, StreamKey key)
+    {
+        var expiry = session.Gateway.Services.GetRequiredService<ExpiryJob>();
+        await (await expiry.ExpireIfDueAsync(key.Topic, session.Closing) ? session.SyncAsync() : Task.CompletedTask);
+    }
+
     public static async ValueTask<RedisStream?> FindAsync(this RedisSession session, StreamKey key)
     {
         var broker = session.Gateway.Broker;
         await (broker.FindTopic(key.Topic) is null ? session.SyncAsync() : Task.CompletedTask);
+        await session.ExpireIfDueAsync(key);
         if (broker.FindTopic(key.Topic) is not var (id, partitions))
         {
             return null;

@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Redis.Sessions;
 using ClusterLog.Redis.Streams;
@@ -8,6 +9,12 @@ namespace ClusterLog.Redis.Transactions;
 /// <summary>A connection's transactional producer.</summary>
 internal sealed class TransactionWriter(RedisSession session) : IAsyncDisposable
 {
+    private const int BytesPerTimeout = 16 << 20;
+    private const int StreamsPerTimeout = 100;
+
+    /// <summary>If this broker dies, the streams' readers wait for the timeout. So it is short, and retried.</summary>
+    private static readonly TimeSpan FirstTimeout = TimeSpan.FromSeconds(3);
+
     private TransactionalProducer? _producer;
     private string? _transactionalId;
 
@@ -23,30 +30,7 @@ internal sealed class TransactionWriter(RedisSession session) : IAsyncDisposable
     /// <summary>Returns the reports of each append, or null for one whose NOMKSTREAM found no stream.</summary>
     public async Task<DeliveryReport[]?[]> CommitAsync(List<StreamAppend> appends)
     {
-        List<RedisStream?> streams = [];
-        foreach (var append in appends)
-        {
-            streams.Add(await append.OpenAsync());
-        }
-
-        DeliveryReport[]?[] reports;
-        var closing = session.Closing;
-        try
-        {
-            _producer ??= session.Lease.Client.CreateTransactionalProducer(_transactionalId!, CreateOptions());
-            await using var transaction = await _producer.BeginTransactionAsync(closing);
-            reports = await Task.WhenAll(appends.Select(async (append, index) => streams[index] is null
-                ? null
-                : await Task.WhenAll(append.ToRecords().Select(one => transaction.ProduceAsync(one, closing)))));
-            await transaction.CommitAsync(closing);
-        }
-        catch (ClusterLogException)
-        {
-            // After an unknown outcome or a fencing, the producer cannot begin another transaction.
-            await DisposeAsync();
-            throw;
-        }
-
+        var (streams, reports) = await StoreAsync(appends);
         await Task.WhenAll(appends.Select((append, index) =>
             streams[index] is { } stream ? append.FinishAsync(stream, reports[index]!) : Task.CompletedTask));
         return reports;
@@ -58,9 +42,62 @@ internal sealed class TransactionWriter(RedisSession session) : IAsyncDisposable
         _producer = null;
     }
 
-    private TransactionalProducerOptions CreateOptions() => new()
+    /// <summary>Whether the transaction is surely aborted, by its timeout or because a stream was deleted.</summary>
+    private static bool MayRepeat(ClusterLogException error) =>
+        error is not TransactionException { Outcome: TransactionOutcome.Unknown }
+        && (IsDeleted(error)
+            || error.Code is ErrorCode.TransactionNotOpen or ErrorCode.ProducerFenced or ErrorCode.UnknownTransaction);
+
+    private static bool IsDeleted(ClusterLogException error) =>
+        StreamLookup.IsGone(error) || error.Code == ErrorCode.UnknownPartition;
+
+    private async Task<(RedisStream?[], DeliveryReport[]?[])> StoreAsync(List<StreamAppend> appends)
     {
-        Timeout = session.Gateway.Shared.RequestTimeout,
+        var (time, timeoutMax) = (session.Gateway.Time, session.Gateway.Shared.RequestTimeout);
+        var startedAt = time.GetTimestamp();
+        var size = (appends.Sum(static append => append.Bytes) / BytesPerTimeout) + (appends.Count / StreamsPerTimeout);
+        var timeout = FirstTimeout * (1 + size);
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                var streams = await Task.WhenAll(appends.Select(static append => append.OpenAsync().AsTask()));
+                return (streams, await RunAsync(appends, streams, timeout < timeoutMax ? timeout : timeoutMax));
+            }
+            catch (ClusterLogException error)
+            {
+                // After an unknown outcome or a fencing, the producer cannot begin another transaction.
+                await DisposeAsync();
+                if (!MayRepeat(error)
+                    || attempt == StreamLookup.AttemptsMax
+                    || time.GetElapsedTime(startedAt) > timeoutMax)
+                {
+                    throw;
+                }
+
+                timeout *= IsDeleted(error) ? 1 : 2;
+                await session.CatchUpAsync(attempt);
+            }
+        }
+    }
+
+    private async Task<DeliveryReport[]?[]> RunAsync(
+        List<StreamAppend> appends, RedisStream?[] streams, TimeSpan timeout)
+    {
+        await (_producer?.Options.Timeout == timeout ? default : DisposeAsync());
+        _producer ??= session.Lease.Client.CreateTransactionalProducer(_transactionalId!, CreateOptions(timeout));
+        var closing = session.Closing;
+        await using var transaction = await _producer.BeginTransactionAsync(closing);
+        var reports = await Task.WhenAll(appends.Select(async (append, index) => streams[index] is null
+            ? null
+            : await Task.WhenAll(append.ToRecords().Select(one => transaction.ProduceAsync(one, closing)))));
+        await transaction.CommitAsync(closing);
+        return reports;
+    }
+
+    private TransactionalProducerOptions CreateOptions(TimeSpan timeout) => new()
+    {
+        Timeout = timeout,
         CommitInterval = TimeSpan.Zero,
         Producer = new()
         {

@@ -100,6 +100,19 @@ public sealed class RedisStreamTests(SecureCluster secure) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Add_RightAfterTheExpiryTime_StartsANewStream()
+    {
+        await _redis.PipeAsync($"XADD {Key} * old 1", $"PEXPIRE {Key} 20");
+        var clock = secure.Cluster.Services[0].GetRequiredService<RedisGateway>().Broker.Clock;
+        var passedAt = clock.GetUtcNow().AddMilliseconds(21);
+        await GatewayCluster.UntilAsync(() => Task.FromResult(clock.GetUtcNow() > passedAt));
+
+        var replies = await _redis.PipeAsync($"XADD {Key} * new 1", $"PTTL {Key}", $"XRANGE {Key} - +");
+
+        Assert.Equal([":-1", $"[[{replies[0]} [new 1]]]"], replies[1..]);
+    }
+
+    [Fact]
     public async Task BlockingRead_WhileTheStreamIsDeletedAndCreatedAgain_GetsTheNewEntry()
     {
         using var other = await RespClient.ConnectAsync(_user, broker: 3);

@@ -105,6 +105,26 @@ public sealed partial class RedisTransactionTests(SecureCluster secure) : IAsync
         Assert.Contains(
             $"last-generated-id {id} max-deleted-entry-id 0-0 entries-added :2 ",
             await _redis.RunAsync($"XINFO STREAM {A}"));
+        Assert.Equal("+OK", await _redis.RunAsync($"XGROUP CREATE {A} g $"));
+        Assert.Contains($"last-delivered-id {id} ", await _redis.RunAsync($"XINFO GROUPS {A}"));
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Exec_WhileOneOfItsStreamsIsDeleted_IsRepeatedAndStoredOnce()
+    {
+        await AllowTransactionsAsync();
+        using var other = await RespClient.ConnectAsync(_user, broker: 2);
+        const int Rounds = 5;
+        for (var round = 0; round < Rounds; round++)
+        {
+            await _redis.RunAsync($"XADD {B} * n 0");
+            var deleting = other.RunAsync($"DEL {B}");
+            Assert.Equal("[ID ID]", Id().Replace(await ExecAsync(Parse("XADD A * n 1,XADD B * n 1")), "ID"));
+            Assert.Equal(":1", await deleting);
+        }
+
+        Assert.Equal($":{Rounds}", await _redis.RunAsync($"XLEN {A}"));
     }
 
     [Theory]
