@@ -52,6 +52,26 @@ public sealed class QueueRestoreTests : BackupTestBase
     }
 
     [Fact]
+    public async Task Restore_OfOneStream_KeepsItsDefinitionsAndTheNamesOfItsGroups()
+    {
+        var (topic, group) = (QueueName.Resolve("o:eu"), new QueueName("billing", "o:eu"));
+        await Client.Admin.CreateTopicAsync(topic, 1, cancellationToken: Token);
+        await Client.Admin.CreateSubscriptionAsync(group.ToStoredName(), topic, cancellationToken: Token);
+        CatalogEntry labels = new(new("pubsub.topic", AclResourceType.Topic, topic), default) { OwnerTopic = topic };
+        CatalogEntry[] entries = [QueueNameEntry.ForStream("o:eu"), .. QueueNameEntry.For(group), labels];
+        entries = [.. entries, new Expiry(AtMs: 4_000_000_000_000, SlackMs: 0).ToEntry(topic)];
+        await Client.Admin.Catalog.ChangeAsync([.. entries.Select(static one => CatalogChange.Put(one))], Token);
+        await BackupAsync("create");
+        await Client.Admin.DeleteTopicAsync(topic, Token);
+
+        await BackupAsync("restore", "--topic", "o:eu");
+
+        Assert.Equal(
+            [BackupHistory.Kind, "pubsub.topic", QueueNameEntry.Kind, QueueNameEntry.StreamKind],
+            (await Client.Admin.Catalog.ListAsync(cancellationToken: Token)).Select(static one => one.Key.Kind));
+    }
+
+    [Fact]
     public async Task Restore_OfStreams_PostponesPassedExpiryTimes_AndRecordsWhereTheirCopiesEnd()
     {
         await CliAsync("topic create passed --partitions 1");
@@ -73,6 +93,11 @@ public sealed class QueueRestoreTests : BackupTestBase
         Assert.Equal(later, Expiry.Of(restored[1]));
         Assert.Equal(2, (await Client.GetLog("passed").DescribeAsync(Token)).PromotionOffset);
         Assert.Equal(0, (await Client.GetLog("unused").DescribeAsync(Token)).PromotionOffset);
+
+        // Only the latest copy counts.
+        await BackupAsync("create");
+        await BackupAsync("restore", "--topic", "passed", "--as", "again");
+        Assert.Equal(3, (await Client.GetLog("again").DescribeAsync(Token)).PromotionOffset);
     }
 
     [Fact]

@@ -108,16 +108,14 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
     /// </summary>
     public ImportCommand EndingAt(Partition restored)
     {
-        if (restored.Address.Config.IsMirror
-            || Mirror is { IsFenced: true }
-            || restored.Replica.Services.FeatureLevel() < FeatureLevel.Streams)
+        if (restored.Address.Config.IsMirror || restored.Replica.Services.FeatureLevel() < FeatureLevel.Streams)
         {
             return this;
         }
 
         // An unused partition can still become a mirror, so only its first write fences it.
-        var end = restored.Replica.Log.NextOffset;
-        return this with { Mirror = (Mirror ?? MirrorProgress.Initial) with { IsFenced = end > 0, Offset = end } };
+        var (before, end) = (Mirror ?? MirrorProgress.Initial, restored.Replica.Log.NextOffset);
+        return this with { Mirror = before with { IsFenced = before.IsFenced || end > 0, Offset = end } };
     }
 
     // A partition without marks ages by its timestamps, and so does its restored copy.

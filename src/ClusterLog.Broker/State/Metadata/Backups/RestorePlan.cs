@@ -128,11 +128,11 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
     {
         var (queues, bytes) = (Subscriptions.Where(TakesEntries).Select(static one => one.Name).ToHashSet(), 0);
         return Definitions
-            .Where(entry => IsWhole || (DefinesQueue(entry) && queues.Contains(entry.OwnerSubscription)))
+            .Where(entry => IsWhole || IsPartOfTopic(entry))
             .Where(entry => target.Catalog.Find(entry.Key) is null
                 && (entry.OwnerTopic.Length == 0 || Names.Contains(entry.OwnerTopic))
                 && (entry.OwnerSubscription.Length == 0 || queues.Contains(entry.OwnerSubscription)))
-            .Concat(StreamMark().Where(entry => target.Catalog.Find(entry.Key) is null))
+            .UnionBy(StreamMark().Where(entry => target.Catalog.Find(entry.Key) is null), static entry => entry.Key)
 
             // Versions restart, so they can no longer tell a deleted writer from a later user of the same name.
             .Select(entry => Source.HasNewerUserThan(entry) ? entry with { Writer = "" } : entry)
@@ -143,6 +143,13 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
         bool TakesEntries(SubscriptionInfo one) => IsWhole || (one.Topic == NewName
             && (!target.Subscriptions.TryGetValue(one.Name, out var same) || same.CreationId == CreationIdOf(one)));
     }
+
+    /// <summary>Whether a single topic brings the entry along. Under another name, none would describe it.</summary>
+    private bool IsPartOfTopic(CatalogEntry entry) => Names.Contains(NewName)
+        && (entry.OwnerTopic.Length > 0 || entry.OwnerSubscription.Length > 0)
+        && (DefinesQueue(entry)
+            || entry.Key.Kind == QueueNameEntry.Kind
+            || (StreamEntries.Includes(entry) && !ExpiryEntry.Is(entry)));
 
     /// <summary>A single Redis stream stays one. If its new name has a hash, the client records the key.</summary>
     private IEnumerable<CatalogEntry> StreamMark()
