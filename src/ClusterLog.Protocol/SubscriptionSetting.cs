@@ -131,6 +131,13 @@ public static class SubscriptionSetting
     /// </summary>
     public const string LeaseBackoff = "lease.backoff";
 
+    /// <summary>
+    /// What a dead record does while its dead-letter topic does not exist: <c>wait</c> for the topic, or <c>retry</c>
+    /// after the backoff. If the subscription also dead-letters expired or overflowing records, all wait. Listed only
+    /// when it is <c>retry</c>.
+    /// </summary>
+    public const string DeadLetterMissing = "dead.letter.missing";
+
     // The CLI cannot ask a broker for its help, so each name is listed here with a hint at its values.
     internal static IReadOnlyList<(string Name, string Hint)> Hints { get; } =
     [
@@ -161,6 +168,7 @@ public static class SubscriptionSetting
         (KeyRedelivery, "one or rest"),
         (SnapshotExpiry, "Unix milliseconds"),
         (LeaseBackoff, "true or false"),
+        (DeadLetterMissing, "wait or retry"),
     ];
 
     /// <summary>All setting names, in the order in which brokers list them.</summary>

@@ -13,6 +13,8 @@ internal static class BatchCalls
     /// <summary>Attempts that may find a leader which has not heard of a new topic yet.</summary>
     private const int UnknownTopicFailuresMax = 6;
 
+    private static readonly long TimeMsMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+
     /// <summary>The partition that every producer chooses for a key.</summary>
     public static int PartitionOf(ReadOnlySpan<byte> key, int partitionCount) =>
         KeyHash.PartitionOf(key, partitionCount);
@@ -22,10 +24,12 @@ internal static class BatchCalls
     /// stored nothing are repeated.
     /// </summary>
     /// <param name="reportsAtOnce">Further transient errors that are not retried, such as backpressure.</param>
-    public static async Task<long> ProduceBatchAsync(
+    /// <param name="wantsIdTime">Also returns the time of the record ids, such as the batch's append time.</param>
+    public static async Task<(long Offset, DateTimeOffset? IdTime)> ProduceBatchAsync(
         this ClusterLogClient client,
         (TopicPartition Partition, Guid TopicId) target,
         IReadOnlyList<ProducerRecord> records,
+        bool wantsIdTime,
         Func<ErrorCode, bool> reportsAtOnce,
         CancellationToken cancellationToken)
     {
@@ -33,10 +37,13 @@ internal static class BatchCalls
         var request = new ProduceRequest(topic, number, Acks.All, access.BrokerTimeoutMs, Build(access, records))
         {
             TopicId = target.TopicId,
+            WantsRecordIds = wantsIdTime,
         };
-        return await access.RetryAsync(AttemptAsync, cancellationToken).ConfigureAwait(false);
+        var stored = await access.RetryAsync(AttemptAsync, cancellationToken).ConfigureAwait(false);
+        var idTimeMs = stored.IdTimes is [var time, ..] && time <= TimeMsMax ? time : 0;
+        return (stored.BaseOffset, idTimeMs > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(idTimeMs) : null);
 
-        async Task<long> AttemptAsync(CancellationToken token)
+        async Task<ProduceResponse> AttemptAsync(CancellationToken token)
         {
             try
             {
@@ -46,7 +53,7 @@ internal static class BatchCalls
                 return await LeaderCall.OutlastsLeaderAsync(access, target.Partition, asked, sending)
                     .ConfigureAwait(false)
                     ? throw Abandon(access, sending)
-                    : (await sending.ConfigureAwait(false)).BaseOffset;
+                    : await sending.ConfigureAwait(false);
             }
             catch (ClusterLogException error) when (error.IsOutcomeUnknown || reportsAtOnce(error.Code))
             {

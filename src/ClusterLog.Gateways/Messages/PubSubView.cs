@@ -1,9 +1,11 @@
-using System.Buffers.Binary;
 using System.Globalization;
+using System.Numerics;
 using System.Text;
 using System.Text.Unicode;
 using ClusterLog.Client;
 using ClusterLog.Client.Records;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Naming;
 
 namespace ClusterLog.Gateways.Messages;
 
@@ -15,21 +17,29 @@ internal static class PubSubView
 
     public const string FailuresHeader = LetterHeaders.Prefix + "failures";
 
+    private const int HashedLengthMax = 200;
+
     /// <summary>
-    /// Digits, as at Google: when the topic was created, and the position. That is unique in the cluster, except after
-    /// a recovery, when the timestamp is added.
+    /// Digits, as at Google: the timestamp, a hash of the topic's name and the partition, and the offset's last digits.
+    /// A backup or mirror keeps all three. The timestamp tells apart records that reuse an offset after a failover.
     /// </summary>
-    public static string IdOf(Guid topicId, int partition, long offset, DateTimeOffset timestamp, bool wasRecovered)
+    public static string IdOf(TopicPartition partition, long offset, DateTimeOffset timestamp)
     {
-        Span<byte> id = stackalloc byte[16];
-        topicId.TryWriteBytes(id, bigEndian: true, out _);
-        var topic = BinaryPrimitives.ReadUInt64BigEndian(id[sizeof(long)..]);
-        var position = string.Create(CultureInfo.InvariantCulture, $"{topic}{partition:D4}{offset:D12}");
-        return wasRecovered ? FormattableString.Invariant($"{position}{timestamp.ToUnixTimeMilliseconds()}") : position;
+        // A deleted topic is renamed, and its name may be shortened.
+        var name = RetiredTopics.FormerNameOf(partition.Topic) ?? partition.Topic;
+        var hash = 0u;
+        foreach (var character in name.AsSpan(0, Math.Min(name.Length, HashedLengthMax)))
+        {
+            hash = BitOperations.Crc32C(hash, character);
+        }
+
+        var (time, place) = (Math.Max(0, timestamp.ToUnixTimeMilliseconds()), (long)hash + partition.Partition);
+        return string.Create(
+            CultureInfo.InvariantCulture, $"{time}{place % 100_000_000:D8}{offset % 10_000_000_000:D10}");
     }
 
-    public static string IdOf(in ConsumedRecord record, bool wasRecovered) =>
-        IdOf(record.TopicId, record.Partition.Partition, record.Offset.Value, record.Timestamp, wasRecovered);
+    public static string IdOf(in ConsumedRecord record) =>
+        IdOf(record.Partition, record.Offset.Value, record.Timestamp);
 
     /// <summary>Pub/Sub has only text, so bytes that are not UTF-8 become base64.</summary>
     public static string ToText(ReadOnlyMemory<byte>? bytes)

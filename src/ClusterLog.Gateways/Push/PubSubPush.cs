@@ -42,7 +42,7 @@ internal sealed class PubSubPush(string subscription, PubSubNames names, ILocalB
     public void AddHeaders(HttpRequestMessage request, ConsumedRecord record)
     {
         Add("x-goog-pubsub-subscription-name", FullName);
-        Add("x-goog-pubsub-message-id", PubSubView.IdOf(record, broker.WasRecovered));
+        Add("x-goog-pubsub-message-id", PubSubView.IdOf(record));
         Add("x-goog-pubsub-publish-time", TimeOf(record));
         if (record.Key is { IsEmpty: false } key)
         {
@@ -98,7 +98,7 @@ internal sealed class PubSubPush(string subscription, PubSubNames names, ILocalB
         }
 
         // Google sends both spellings.
-        var id = PubSubView.IdOf(record, broker.WasRecovered);
+        var id = PubSubView.IdOf(record);
         json.WriteString("messageId", id);
         json.WriteString("message_id", id);
         json.WriteString("publishTime", TimeOf(record));

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Links;
 
@@ -15,11 +16,15 @@ internal static class DefinitionDowngrade
             return source;
         }
 
-        var findings = source.Subscriptions.Where(static one => one.Settings.BacksOffAfterExpiry).Select(static one =>
-            new LinkFinding(
-                FindingSeverity.Warning, "queue", one.Name, "Its lease.backoff needs feature level 31 here."));
-        var subscriptions = source.Subscriptions.Select(static one =>
-            one with { Settings = one.Settings with { BacksOffAfterExpiry = false } });
+        var findings =
+            from one in source.Subscriptions
+            from setting in NewerSettingsOf(one.Settings)
+            let message = $"Its {setting} needs feature level 31 here."
+            select new LinkFinding(FindingSeverity.Warning, "queue", one.Name, message);
+        var subscriptions = source.Subscriptions.Select(static one => one with
+        {
+            Settings = one.Settings with { BacksOffAfterExpiry = false, RetriesWithoutLetterTopic = false },
+        });
         var entries = source.Entries.Select(static one => ExpiryEntry.Is(one) ? one with { CheckedTargets = 0 } : one);
         return source with
         {
@@ -27,5 +32,18 @@ internal static class DefinitionDowngrade
             Entries = [.. entries],
             Findings = [.. source.Findings, .. findings],
         };
+    }
+
+    private static IEnumerable<string> NewerSettingsOf(SubscriptionSettings settings)
+    {
+        if (settings.BacksOffAfterExpiry)
+        {
+            yield return SubscriptionSetting.LeaseBackoff;
+        }
+
+        if (settings.RetriesWithoutLetterTopic)
+        {
+            yield return SubscriptionSetting.DeadLetterMissing;
+        }
     }
 }

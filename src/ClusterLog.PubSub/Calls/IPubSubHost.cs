@@ -13,8 +13,8 @@ internal interface IPubSubHost
     /// <summary>Whether new topics may raise the broker's record size limit.</summary>
     bool AllowsLargeRecords { get; }
 
-    /// <summary>Whether the cluster's feature level allows the setting <c>lease.backoff</c>.</summary>
-    bool HasLeaseBackoff { get; }
+    /// <summary>Whether the feature level allows <c>lease.backoff</c> and <c>dead.letter.missing</c>.</summary>
+    bool HasRetrySettings { get; }
 
     /// <summary>The largest request that brokers accept from a native client.</summary>
     int FrameBytesMax { get; }

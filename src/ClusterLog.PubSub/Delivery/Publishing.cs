@@ -3,6 +3,7 @@ using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Records;
 using ClusterLog.Gateways;
 using ClusterLog.Gateways.Messages;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.PubSub.Calls;
@@ -39,16 +40,17 @@ internal sealed class Publishing
         var byPartition = Enumerable.Range(0, records.Length)
             .GroupBy(i => records[i].Key is { } key ? BatchCalls.PartitionOf(key.Span, topic.Partitions) : unkeyed);
         var ids = new string[records.Length];
+        var hasAppendTime = call.Broker.DescribeTopic(stored) is { HasAppendTime: true };
         await Task.WhenAll(byPartition.Select(async indexes =>
         {
             // One after the other, so that a failure leaves no gap in the order.
             foreach (var batch in Split(indexes, request, Math.Min(BatchBytesMax, call.Host.FrameBytesMax / 2)))
             {
-                var offset = await call.Client.ProduceBatchAsync(
-                    (new(stored, indexes.Key), topic.Id), batch.ConvertAll(i => records[i]), Backpressure.Is,
-                    call.Aborted);
-                batch.ForEach(
-                    i => ids[i] = PubSubView.IdOf(topic.Id, indexes.Key, offset++, now, call.Broker.WasRecovered));
+                var partition = new TopicPartition(stored, indexes.Key);
+                var (offset, idTime) = await call.Client.ProduceBatchAsync(
+                    (partition, topic.Id), batch.ConvertAll(i => records[i]), wantsIdTime: hasAppendTime,
+                    Backpressure.Is, call.Aborted);
+                batch.ForEach(i => ids[i] = PubSubView.IdOf(partition, offset++, idTime ?? now));
             }
         }));
         call.Connection?.Record(ResourceUse.Producer(stored));

@@ -103,7 +103,7 @@ internal sealed class Receiving(TimeProvider time) : IDisposable
         var message = new PubsubMessage
         {
             Data = UnsafeByteOperations.UnsafeWrap(record.Value.GetValueOrDefault()),
-            MessageId = PubSubView.IdOf(record, call.Broker.WasRecovered),
+            MessageId = PubSubView.IdOf(record),
             PublishTime = Timestamp.FromDateTimeOffset(record.Timestamp),
             OrderingKey = PubSubView.ToText(record.Key),
         };

@@ -88,7 +88,9 @@ internal static class SubscriptionMapping
             result.MessageRetentionDuration = ToDuration(stored.TtlMs);
         }
 
-        if (BackoffOf(result) != stored.BackoffMs)
+        // A failover or restore can drop a push config, and keep the backoff that came with it.
+        var hasPushBackoff = result.RetryPolicy is null && stored.BackoffMs == PushBackoffMs;
+        if (BackoffOf(result) != stored.BackoffMs && !hasPushBackoff)
         {
             var (min, max) = stored.BackoffMs;
             result.RetryPolicy = max == 0
@@ -158,7 +160,7 @@ internal static class SubscriptionMapping
         };
         var name = ResourceName.Parse(policy.DeadLetterTopic, ResourceName.Topics);
         var topic = call.Host.FindTopic(call.Authorize(name, Protocol.Security.AclOperation.Write));
-        return
+        (string, string)[] settings =
         [
             (SubscriptionSetting.FailuresMax, FormattableString.Invariant($"{attempts}")),
             (SubscriptionSetting.DeadLetterTopic, topic?.Name switch
@@ -170,6 +172,7 @@ internal static class SubscriptionMapping
                 var stored => stored,
             }),
         ];
+        return call.Host.HasRetrySettings ? [.. settings, (SubscriptionSetting.DeadLetterMissing, "retry")] : settings;
     }
 
     private static (string, string)[] MapRetries(PubSubCall call, Subscription subscription, bool isChanged)
@@ -198,7 +201,7 @@ internal static class SubscriptionMapping
 
         // A retry policy also applies to a message whose ack deadline has expired.
         var afterExpiry = (SubscriptionSetting.LeaseBackoff, subscription.RetryPolicy is null ? "false" : "true");
-        return call.Host.HasLeaseBackoff ? [.. settings, afterExpiry] : settings;
+        return call.Host.HasRetrySettings ? [.. settings, afterExpiry] : settings;
     }
 
     private static (long Min, long Max) BackoffOf(Subscription subscription) => subscription switch

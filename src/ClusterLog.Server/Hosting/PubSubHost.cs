@@ -18,7 +18,7 @@ internal sealed class PubSubHost(GatewayAccess broker) : IPubSubHost
     // An operator who has lowered the broker's limit meant it for gateways too.
     public bool AllowsLargeRecords => broker.Services.Options.Limits.RecordBytesMax >= ProtocolLimits.RecordBytesMax;
 
-    public bool HasLeaseBackoff => Snapshot.FeatureLevel >= FeatureLevel.StreamLifecycle;
+    public bool HasRetrySettings => Snapshot.FeatureLevel >= FeatureLevel.StreamLifecycle;
 
     public int FrameBytesMax => broker.Services.Options.Limits.FrameBytesMax;
 

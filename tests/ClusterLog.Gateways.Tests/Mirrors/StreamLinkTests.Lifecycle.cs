@@ -21,6 +21,7 @@ public sealed partial class StreamLinkTests
         using RespClient here = new(await RespClient.OpenAsync(_target));
         using GrpcChannel source = Connect(_source), target = Connect(_target);
         Publisher.PublisherClient topics = new(source);
+        Dictionary<string, string> ids = [];
         await there.PipeAsync("XADD r:1 * old 1", "XGROUP CREATE r:1 g $", "XADD short * n 1");
         await PublishAsync(Old);
         await LinkAsync();
@@ -45,7 +46,8 @@ public sealed partial class StreamLinkTests
         {
             var pulled = await new Subscriber.SubscriberClient(target)
                 .PullAsync(new() { Subscription = subscription, MaxMessages = 10 }, Call);
-            Assert.Equal(subscription, Assert.Single(pulled.ReceivedMessages).Message.Data.ToStringUtf8());
+            var message = Assert.Single(pulled.ReceivedMessages).Message;
+            Assert.Equal((subscription, ids[subscription]), (message.Data.ToStringUtf8(), message.MessageId));
         }
 
         async Task PublishAsync(string subscription)
@@ -54,7 +56,8 @@ public sealed partial class StreamLinkTests
             await new Subscriber.SubscriberClient(source)
                 .CreateSubscriptionAsync(new() { Name = subscription, Topic = Name }, Call);
             var message = new PubsubMessage { Data = ByteString.CopyFromUtf8(subscription) };
-            await topics.PublishAsync(new() { Topic = Name, Messages = { message } }, Call);
+            var reply = await topics.PublishAsync(new() { Topic = Name, Messages = { message } }, Call);
+            ids[subscription] = reply.MessageIds[0];
         }
     }
 

@@ -140,6 +140,55 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
             DateTimeOffset.Parse(source["TopicPublishTime"], CultureInfo.InvariantCulture));
     }
 
+    [Theory]
+    [InlineData("retry")]
+    [InlineData("wait")]
+    public async Task DeadLetterPolicy_WithoutItsTopic_RedeliversAndKeepsTheKeysOrder(string missing)
+    {
+        var topic = $"{Project}/topics/letters";
+        await Publisher.CreateTopicAsync(new() { Name = topic }, Call);
+        var policy = new DeadLetterPolicy { DeadLetterTopic = topic };
+        await SubscribeAsync(new() { DeadLetterPolicy = policy, EnableMessageOrdering = true });
+        var waits = new Dictionary<string, string> { ["dead.letter.missing"] = "wait" };
+        await (missing == "wait" ? Admin.AlterSubscriptionAsync(Stored("work"), waits, Token) : Task.CompletedTask);
+        await Publisher.DeleteTopicAsync(new() { Topic = topic }, Call);
+        await Cluster.SyncAsync();
+        await Clients.PublishAsync(Topic, Message("x", "key"));
+        for (var attempt = 1; attempt <= 5; attempt++)
+        {
+            await Clients.SetDeadlineAsync(Work, 0, await PullAsync(1));
+        }
+
+        await Clients.PublishAsync(Topic, Message("y", "key"));
+        if (missing == "wait")
+        {
+            // Removing the policy returns the waiting record.
+            var mask = new FieldMask { Paths = { "dead_letter_policy" } };
+            await Subscriber.UpdateSubscriptionAsync(
+                new() { Subscription = new() { Name = Work }, UpdateMask = mask }, Call);
+        }
+
+        foreach (var text in new[] { "x", "y" })
+        {
+            var message = await PullAsync(1);
+            Assert.Equal([text], TextsOf(message));
+            await Clients.AckAsync(Work, message);
+        }
+    }
+
+    [Fact]
+    public async Task MessageId_OnATopicWithAppendTimes_IsThatOfThePublishReply()
+    {
+        await SubscribeAsync();
+        var append = new Dictionary<string, string> { ["timestamp.type"] = "append" };
+        await Admin.AlterTopicAsync(Stored("orders"), append, Token);
+        await Cluster.SyncAsync();
+
+        var ids = await PublishAsync("a", "b");
+
+        Assert.Equal(ids, (await PullAsync(2)).Select(static one => one.Message.MessageId));
+    }
+
     [Fact]
     public async Task ExactlyOnce_LateOrEarlyAck_FailsWithDetailsAndARepeatedOneSucceeds()
     {

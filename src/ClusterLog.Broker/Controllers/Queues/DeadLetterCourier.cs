@@ -86,9 +86,29 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         GroupId source, LogIndex subscription, bool isRetry, CancellationToken cancellationToken)
     {
         var dead = await _shards.AskAsync(source, shard => Find(shard, source, subscription));
-        return dead is null ? QueueStep.None
-            : await TryDeliverAsync(dead, isRetry, cancellationToken) ? QueueStep.Done
-            : QueueStep.Failed;
+        if (dead is null)
+        {
+            return QueueStep.None;
+        }
+
+        var isDone = RetryDelayOf(dead) is { } delayMs
+            ? await ConfirmAsync(dead, delayMs).WaitAsync(cancellationToken)
+            : await TryDeliverAsync(dead, isRetry, cancellationToken);
+        return isDone ? QueueStep.Done : QueueStep.Failed;
+    }
+
+    /// <summary>The backoff of a record that returns to its queue because its letter has no topic; else null.</summary>
+    private long? RetryDelayOf(DeadRecord dead)
+    {
+        var (settings, metadata, failures) = (dead.Subscription.Settings, _metadata(), Math.Max(1, dead.Run.Failures));
+
+        // A discarded record would die again without any worker, in a loop.
+        var isRetried = settings.DeadLetterTopic.Length == 0
+            || (settings is { RetriesWithoutLetterTopic: true, Policy.DeadLettersDiscards: not true }
+                && !metadata.Topics.ContainsKey(settings.DeadLetterTopic));
+        return isRetried && metadata.FeatureLevel >= FeatureLevel.StreamLifecycle
+            ? SubscriptionSettings.BackoffAfter(failures, settings.BackoffMs, settings.BackoffMaxMs)
+            : null;
     }
 
     /// <summary>The dead record with the lowest number; null where there is none, and where another broker leads.</summary>
@@ -138,7 +158,7 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
     {
         if (dead.Subscription.Settings.DeadLetterTopic.Length == 0)
         {
-            // The dead-letter topic was set to none after the record died.
+            // It was set to none after the record died, and the feature level is too low for a retry.
             return (ErrorCode.None, string.Empty);
         }
 
@@ -204,12 +224,13 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         return letter;
     }
 
-    private async Task<bool> ConfirmAsync(DeadRecord dead)
+    private async Task<bool> ConfirmAsync(DeadRecord dead, long? retryAfterMs = null)
     {
         var offset = _metadata().FeatureLevel >= FeatureLevel.QueueControl ? dead.Run.First : -1;
         var work = new CopiedWork(dead.Partition, dead.Subscription, dead.Letter, offset)
         {
             DeadlineMilliseconds = _time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+            RetryAfterMs = retryAfterMs,
         };
         if (!_shards.Post(dead.Partition.Group, work))
         {

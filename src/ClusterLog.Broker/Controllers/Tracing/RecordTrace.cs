@@ -78,7 +78,7 @@ internal sealed class RecordTrace(LogIndex subscription, long offset)
                 Add(entry, WorkEventKind.Released, now);
                 break;
             case CopiedChange copied when copied.Offset == offset:
-                Add(entry, WorkEventKind.DeadLettered, now);
+                Add(entry, copied.RetryAt > 0 ? WorkEventKind.Released : WorkEventKind.DeadLettered, now);
                 break;
             case SortChange sort when IsIn(sort.First, sort.End) && !sort.Kept.Any(kept => IsIn(kept.First, kept.End)):
                 Add(entry, WorkEventKind.Filtered, now);

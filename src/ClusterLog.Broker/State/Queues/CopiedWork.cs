@@ -14,12 +14,18 @@ internal sealed class CopiedWork(PartitionInfo address, SubscriptionInfo subscri
 {
     private readonly TaskCompletionSource<bool> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>If set, no letter was stored, and the record is delivered again after so many milliseconds.</summary>
+    public long? RetryAfterMs { get; init; }
+
     /// <summary>Whether it is committed; where not, it may still be. Never fails.</summary>
     public Task<bool> Answer => _answer.Task;
 
     /// <inheritdoc/>
     public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes) =>
-        changes.Add(new CopiedChange(subscription.Id, letter, subscription.Settings.IsParking, offset));
+        changes.Add(new CopiedChange(subscription.Id, letter, subscription.Settings.IsParking, offset)
+        {
+            RetryAt = RetryAfterMs is { } delay ? Math.Max(1, unixNow + delay) : 0,
+        });
 
     /// <inheritdoc/>
     public override void Take(ReadOnlySpan<QueueOutcome> outcomes)

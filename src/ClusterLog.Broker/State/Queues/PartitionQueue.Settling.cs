@@ -60,12 +60,19 @@ internal sealed partial class PartitionQueue
     }
 
     /// <summary>The record that has this letter, if any has, is done, or parked where it is to be and has a key.</summary>
-    public void Copied(long letter, bool isParked)
+    /// <param name="retryAt">See <see cref="CopiedChange.RetryAt"/>.</param>
+    public void Copied(long letter, bool isParked, long retryAt = 0)
     {
         if (Runs.FindDead(letter) is { } run)
         {
             var offset = run.First + (letter - run.At);
             Runs.Remove(offset, offset + 1);
+            if (retryAt > 0)
+            {
+                Runs.Add(run.Cut(offset, offset + 1) with { State = RunState.Waiting, At = retryAt, Reason = "" });
+                return;
+            }
+
             _counts += new QueueCounts(Copied: 1);
             if (isParked && run.Key != 0)
             {

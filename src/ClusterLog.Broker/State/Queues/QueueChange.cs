@@ -125,9 +125,15 @@ internal sealed partial record CopiedChange(
     LogIndex Subscription,
     [WireField(Min = 0)] long Letter,
     [WireOptional] bool IsParked = false,
-    [WireOptional(Min = 0, When = nameof(CopiedChange.HasOffset))]
+    [WireOptional(Min = -1, When = nameof(CopiedChange.HasOffset))]
     long Offset = -1) : QueueChange(Subscription)
 {
+    /// <summary>
+    /// If not 0, the letter has no topic, and the record is delivered again from this Unix time on. From level 31.
+    /// </summary>
+    [WireOptional(Min = 0)]
+    public long RetryAt { get; init; }
+
     public bool HasOffset => Offset >= 0;
 }
 

@@ -111,7 +111,7 @@ internal sealed partial class QueueTable
                 outcome = outcome with { Error = queue.Settle(settle, now, bounds.StartOffset) };
                 break;
             case CopiedChange copied:
-                queue.Copied(copied.Letter, copied.IsParked);
+                queue.Copied(copied.Letter, copied.IsParked, copied.RetryAt);
                 break;
             case SeekChange seek when Find(seek.Source) is { } source:
                 queue.CopyUnfinished(source);

@@ -26,6 +26,7 @@ public sealed class SubscriptionSettingsTextTests
                 RedeliversRestOfKey = true,
                 SnapshotExpiresAt = 1,
                 BacksOffAfterExpiry = true,
+                RetriesWithoutLetterTopic = true,
             })
             .Select(static setting => setting.Key));
 

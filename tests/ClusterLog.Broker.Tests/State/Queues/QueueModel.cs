@@ -89,7 +89,13 @@ internal sealed class QueueModel(LogIndex subscription)
             {
                 if (due.State == RunState.Leased && Dies(due, lease.FailuresMax))
                 {
-                    Bury(due, now, "the lease ran out");
+                    // Adjacent records of one lease die together, even if the first frees a place for another record.
+                    for (var lapsed = due; lapsed is not null;)
+                    {
+                        Bury(lapsed, now, "the lease ran out");
+                        var next = _outstanding.GetValueOrDefault(lapsed.End);
+                        lapsed = next?.Continues(lapsed) == true ? next : null;
+                    }
                 }
                 else
                 {
@@ -208,7 +214,11 @@ internal sealed class QueueModel(LogIndex subscription)
         if (_outstanding.Values.FirstOrDefault(record => record.State == RunState.Dead && record.At == copied.Letter) is { } dead)
         {
             _outstanding.Remove(dead.First);
-            if (copied.IsParked && dead.Key != 0)
+            if (copied.RetryAt > 0)
+            {
+                _outstanding.Add(dead.First, dead with { State = RunState.Waiting, At = copied.RetryAt, Reason = "" });
+            }
+            else if (copied.IsParked && dead.Key != 0)
             {
                 _outstanding.Add(dead.First, dead with { State = RunState.Parked, At = 0 });
             }

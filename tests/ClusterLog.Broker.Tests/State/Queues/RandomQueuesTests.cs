@@ -58,7 +58,11 @@ public sealed class RandomQueuesTests
                 < 11 => RandomSort(random),
                 _ when random.Next(20) == 0 => new ShedChange(
                     Subscription, random.Next(2) * (Queue.LowWatermark + random.Next(20)), random.Next(100)),
-                _ => new CopiedChange(Subscription, (Queue.Runs.FirstDead?.At ?? 0) + random.Next(2), random.Next(2) == 0),
+                _ => new CopiedChange(
+                    Subscription, (Queue.Runs.FirstDead?.At ?? 0) + random.Next(2), random.Next(2) == 0)
+                {
+                    RetryAt = random.Next(4) == 0 ? random.Next(3, 1000) : 0,
+                },
             });
             if (random.Next(100) == 0)
             {

@@ -228,6 +228,16 @@ internal static class SubscriptionDescriptors
         IsListed = settings => settings.BacksOffAfterExpiry,
     };
 
+    public static readonly Setting<SubscriptionSettings, bool> DeadLetterMissing = new(
+        SubscriptionSetting.DeadLetterMissing,
+        Either("wait", "retry"),
+        settings => settings.RetriesWithoutLetterTopic,
+        (settings, value) => settings with { RetriesWithoutLetterTopic = value })
+    {
+        Level = FeatureLevel.StreamLifecycle,
+        IsListed = settings => settings.RetriesWithoutLetterTopic,
+    };
+
     /// <summary>The stored layout. A new setting is a new group at the end.</summary>
     public static readonly SettingTable<SubscriptionSettings> Table = new(
         "subscription",
@@ -243,7 +253,8 @@ internal static class SubscriptionDescriptors
         new(ShareGroup),
         new(Paused),
         new(RetentionAcked, KeyRedelivery, SnapshotExpiry),
-        new(LeaseBackoff));
+        new(LeaseBackoff),
+        new(DeadLetterMissing));
 
     private static ChoiceType<bool> Either(string whenFalse, string whenTrue) =>
         new((whenFalse, false), (whenTrue, true));

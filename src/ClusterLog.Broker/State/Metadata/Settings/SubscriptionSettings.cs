@@ -104,6 +104,9 @@ internal sealed record SubscriptionSettings
     /// <summary>Whether a record whose lease has expired waits for the backoff, like one that has failed.</summary>
     public bool BacksOffAfterExpiry { get; init; }
 
+    /// <summary>Whether a dead record is delivered again while its dead-letter topic does not exist.</summary>
+    public bool RetriesWithoutLetterTopic { get; init; }
+
     /// <summary>Which of the records that are ready comes next.</summary>
     public QueueOrder Order => IsByKey ? QueueOrder.Key : IsWeighted ? QueueOrder.Weighted : QueueOrder.Strict;
 
