@@ -83,15 +83,29 @@ export async function follow(page, name) {
 export async function submit(scope, fields, button) {
   const inputs = Object.entries(fields).map(([label, value]) => [scope.getByLabel(label, { exact: true }), value]);
 
-  // A dialog that has just opened moves the focus, which can send text to the wrong field.
   await expect(async () => {
     for (const [input, value] of inputs) {
-      await input.fill(value);
+      await fillOnly(input, value);
     }
 
     expect(await Promise.all(inputs.map(([input]) => input.inputValue()))).toEqual(Object.values(fields));
   }).toPass({ timeout: 45_000 });
   await scope.getByRole('button', { name: button, exact: true }).click();
+}
+
+/** A dialog that has just opened moves the focus. Text that would then go to another field is dropped. */
+async function fillOnly(input, value) {
+  const guard = await input.evaluateHandle((field) => {
+    const page = field.ownerDocument;
+    const drop = (event) => event.target === field || event.preventDefault();
+    page.addEventListener('beforeinput', drop, true);
+    return { end: () => page.removeEventListener('beforeinput', drop, true) };
+  });
+  try {
+    await input.fill(value);
+  } finally {
+    await guard.evaluate((one) => one.end());
+  }
 }
 
 export async function confirmByName(page, action, name) {
