@@ -59,7 +59,8 @@ internal static class InfoCommands
         var stream = await RequireAsync(session, StreamKey.Read(session, arguments, 2, AclOperation.Describe));
         var groups = await ConsumerGroup.ListAsync(session, stream);
         var summaries = await Task.WhenAll(groups.Select(static group => group.DescribeAsync()));
-        var lastId = await FindLastIdAsync(session, stream);
+        var isAnyDrained = Array.Exists(summaries, static summary => summary.Lag == 0);
+        var lastId = isAnyDrained ? await FindLastIdAsync(session, stream) : RecordId.Max;
         var reply = session.Reply.Array(groups.Count);
         foreach (var (group, summary) in groups.Zip(summaries))
         {
