@@ -2,6 +2,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Raft;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.State.Metadata;
@@ -35,6 +36,27 @@ public sealed class RisingLevelTests
 
         Raise(FeatureLevel.Settings, FeatureLevel.Settings);
         Assert.Equal(ErrorCode.None, (await proposal).Result.Error);
+    }
+
+    [Fact]
+    public async Task Propose_ToALeaderThatHasYetToApplyTheLevel_IsTriedAgain()
+    {
+        Raise(FeatureLevel.Settings, FeatureLevel.Settings);
+        (_group.IsLeader, _group.Leader) = (false, new ReplicaId(2));
+        var answers = new Queue<MetadataResult>(
+        [
+            new(ErrorCode.FeatureLevelTooLow, "The cluster's feature level is 1", new LogIndex(1)),
+            new(ErrorCode.None, "", new LogIndex(3)),
+        ]);
+        var peers = new FakePeers { OnRequest = (_, _, _) => new(MetadataForward.EncodeResponse(answers.Dequeue())) };
+        var options = new MetadataOptions { BrokerCount = 1 };
+        var proposer = new MetadataProposer(options, _group, peers, TimeProvider.System, NullLogger.Instance);
+        var command = new CreateTopicCommand("t", 1, 1, 9, []) { Config = new() { MaxRecordBytes = 2048 } };
+
+        var (result, mayBeRepeated) = await proposer.ProposeAsync(
+            command, TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+
+        Assert.Equal((ErrorCode.None, false, 2), (result.Error, mayBeRepeated, peers.Requests));
     }
 
     private void Raise(int level, int supported)

@@ -16,6 +16,7 @@ namespace ClusterLog.Broker.State.Metadata;
 internal sealed class MetadataProposer
 {
     private const string Uncertain = "The change may or may not have been applied";
+    private const string ControllerIsLoading = "the controller is still loading the metadata";
 
     private readonly MetadataOptions _options;
     private readonly IMetadataGroup _group;
@@ -106,10 +107,7 @@ internal sealed class MetadataProposer
         {
             return _group.HasCaughtUp
                 ? MetadataAttempt.Done(early)
-                : MetadataAttempt.Failed(
-                    ErrorCode.MetadataNotAvailable,
-                    "the controller is still loading the metadata",
-                    outcomeUnknown: false);
+                : MetadataAttempt.Failed(ErrorCode.MetadataNotAvailable, ControllerIsLoading, outcomeUnknown: false);
         }
 
         var (ready, refusal) = MetadataPreparation.Prepare(command, _group.Snapshot, _options);
@@ -178,6 +176,14 @@ internal sealed class MetadataProposer
             var response = await _peers.RequestAsync(
                 leader, MetadataForward.EncodeRequest(command), timeout, cancellationToken);
             var result = MetadataForward.DecodeResponse(response, out var error);
+
+            // This broker has seen the level, and levels never fall: a new leader has yet to apply that entry.
+            if (result is { Error: ErrorCode.FeatureLevelTooLow } && result.Index < _group.Snapshot.Version)
+            {
+                return MetadataAttempt.Failed(
+                    ErrorCode.MetadataNotAvailable, ControllerIsLoading, outcomeUnknown: false);
+            }
+
             return result is null
                 ? MetadataAttempt.Failed(
                     ErrorCode.Internal,
