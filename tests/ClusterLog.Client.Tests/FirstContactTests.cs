@@ -44,6 +44,28 @@ public sealed class FirstContactTests
         Assert.Contains($"{listener.LocalEndpoint} is an HTTP port", error.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Call_HandshakeOutlastsTheFirstContactTimeout_ConnectsAgain()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        await using var client = new ClusterLogClient(new ClusterLogClientOptions
+        {
+            Bootstrap = [listener.LocalEndpoint.ToString()!],
+            RequestTimeout = TimeSpan.FromMinutes(10),
+            ConnectTimeout = TimeSpan.FromSeconds(3),
+            FirstContactTimeout = TimeSpan.FromMilliseconds(100),
+        });
+
+        var call = client.Admin.ListTopicsAsync(Cancelled);
+        using var silent = await listener.AcceptTcpClientAsync(Cancelled);
+        var answering = AnswerAsync(listener);
+
+        var error = await Assert.ThrowsAsync<ClusterLogException>(() => call.WaitAsync(Patience, Cancelled));
+        Assert.Equal(ErrorCode.MalformedRequest, error.Code);
+        await answering;
+    }
+
     private static ClusterLogClient CreateClient(string address) => new(new ClusterLogClientOptions
     {
         Bootstrap = [address],

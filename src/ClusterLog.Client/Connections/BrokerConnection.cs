@@ -59,17 +59,33 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
     public ClusterLogException? CloseReason => Volatile.Read(ref _closeReason);
 
     /// <summary>Connects and shakes hands, within the connect timeout.</summary>
+    /// <param name="slow">Called if the address accepted the connection, but the time ran out after that.</param>
     public static async Task<BrokerConnection> ConnectAsync(
-        BrokerAddress address, ClusterLogClientOptions options, ClientLogin login, ILogger logger, CancellationToken cancellationToken)
+        BrokerAddress address,
+        ClusterLogClientOptions options,
+        ClientLogin login,
+        ILogger logger,
+        Action slow,
+        CancellationToken cancellationToken)
     {
+        var isAccepted = false;
         using var timeout = new CancellationTokenSource(options.ConnectTimeout, options.TimeProvider);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return await ConnectOnceAsync(address, options, login, logger, either.Token).ConfigureAwait(false);
+            var connecting = options.Tls.Dialer?.Invoke(address.Host, address.Port, either.Token)
+                ?? ConnectionTransport.ConnectAsync(address.Host, address.Port, layer: null, either.Token);
+            var transport = await connecting.ConfigureAwait(false);
+            isAccepted = true;
+            return await OpenAsync(transport, address, options, login, logger, either.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
+            if (isAccepted)
+            {
+                slow();
+            }
+
             var limit = HumanFormat.ExactDuration(options.ConnectTimeout);
             throw Unreachable(address, $"it did not answer within {limit}", new TimeoutException());
         }
@@ -100,14 +116,22 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
         await _renewing.ConfigureAwait(false);
     }
 
-    private static async Task<BrokerConnection> ConnectOnceAsync(
-        BrokerAddress address, ClusterLogClientOptions options, ClientLogin login, ILogger logger, CancellationToken cancellationToken)
+    private static async Task<BrokerConnection> OpenAsync(
+        ConnectionTransport transport,
+        BrokerAddress address,
+        ClusterLogClientOptions options,
+        ClientLogin login,
+        ILogger logger,
+        CancellationToken cancellationToken)
     {
-        var connecting = options.Tls.Dialer?.Invoke(address.Host, address.Port, cancellationToken)
-            ?? ConnectionTransport.ConnectAsync(address.Host, address.Port, options.Layer, cancellationToken);
-        var transport = await connecting.ConfigureAwait(false);
         try
         {
+            // A dialer adds its own layer.
+            if (options.Tls.Dialer is null && options.Layer is { } layer)
+            {
+                await transport.AddLayerAsync(layer, address.Host, cancellationToken).ConfigureAwait(false);
+            }
+
             // After connecting: on Unix, .NET opens a new socket for each address of a host and cannot carry over every option.
             NoticeGoneHosts(transport.Socket);
         }

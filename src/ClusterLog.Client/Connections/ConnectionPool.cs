@@ -56,8 +56,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
     }
 
     /// <summary>
-    /// How long a call may go on trying: less while no broker has ever shaken hands, since then the addresses may be
-    /// wrong.
+    /// How long a call may go on trying: less while no broker has ever been reached, since then the addresses may be
+    /// wrong. A handshake that timed out counts as reached: on a busy machine, the first TLS login can take that long.
     /// </summary>
     public TimeSpan Patience => _hasConnected
         ? _options.RequestTimeout
@@ -165,7 +165,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
 
         var startedAt = _options.TimeProvider.GetTimestamp();
-        var connection = await BrokerConnection.ConnectAsync(address, _options, _login, _logger, _closing.Token)
+        var connection = await BrokerConnection
+            .ConnectAsync(address, _options, _login, _logger, slow: () => _hasConnected = true, _closing.Token)
             .ConfigureAwait(false);
         Skew.Add(connection.Handshake.BrokerId, connection.Handshake.TimeMs, startedAt);
         if (connection.Serves<CreateQueueRequest>())
