@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
+using ClusterLog.Server.Hosting;
 
 namespace ClusterLog.Server.Tests;
 
@@ -29,7 +30,7 @@ internal sealed class ServerProcess : IAsyncDisposable
     /// <summary>Lines of standard output so far.</summary>
     public IReadOnlyList<string> Output => [.. _output];
 
-    /// <summary>Lines of standard error so far.</summary>
+    /// <summary>Lines of standard error so far, without the progress that only a slow machine shows.</summary>
     public IReadOnlyList<string> Error => [.. _error];
 
     /// <summary>The line in which `dev` says that it is ready; fails if the process ends before.</summary>
@@ -120,7 +121,7 @@ internal sealed class ServerProcess : IAsyncDisposable
 
     private void TakeError(string? line)
     {
-        if (line is not null)
+        if (line is not null && !line.StartsWith(StartProgress.Prefix, StringComparison.Ordinal))
         {
             _error.Enqueue(line);
         }

@@ -170,6 +170,7 @@ internal sealed class DevCommand
         var runner = new BrokerRunner(brokers, logs, signals, _console)
         {
             Prepare = seed is null ? null : seed.ApplyAsync,
+            ReportsProgress = true,
         };
         return await runner.RunAsync(
             () => _console.Output.WriteLine(DevCluster.Welcome(brokers, isSecure ? security.LoginCommand : null)),

@@ -36,6 +36,9 @@ internal sealed class BrokerRunner
     /// <summary>Runs before the brokers are announced as ready. False stops them instead.</summary>
     public Func<CancellationToken, Task<bool>>? Prepare { get; init; }
 
+    /// <summary>Whether a slow start says on standard error what it waits for.</summary>
+    public bool ReportsProgress { get; init; }
+
     private TimeSpan StopTimeout => _options.Max(options => options.ShutdownTimeout);
 
     /// <param name="ready">Called once, when every group of every broker has a leader.</param>
@@ -44,18 +47,21 @@ internal sealed class BrokerRunner
     public async Task<int> RunAsync(Action ready, Func<CancellationToken, Task>? workload = null)
     {
         Logger.Starting(BrokerVersion.Text, Environment.ProcessId);
+        await using var progress = new StartProgress(ReportsProgress ? _console.Error : TextWriter.Null, _time);
         if (!await StartAsync())
         {
+            await progress.DisposeAsync();
             await StopAsync();
             return ExitCode.Failed;
         }
 
         using var ending = new CancellationTokenSource();
-        var announcing = AnnounceAsync(ready, workload, ending.Token);
+        var announcing = AnnounceAsync(progress, ready, workload, ending.Token);
         var failures = _brokers.Select(broker => broker.Failure).ToList();
         await Task.WhenAny([_signals.Asked, _unprepared.Task, .. failures]);
         await ending.CancelAsync();
         await announcing;
+        await progress.DisposeAsync();
         var hasFailed = await ReportAsync(failures) || _unprepared.Task.IsCompleted;
         if (!hasFailed)
         {
@@ -106,17 +112,24 @@ internal sealed class BrokerRunner
         return RestartingBroker.StartAsync(options, loggers, Logger, _time, _console.DiskLayer);
     }
 
-    private async Task AnnounceAsync(Action ready, Func<CancellationToken, Task>? workload, CancellationToken cancellationToken)
+    private async Task AnnounceAsync(
+        StartProgress progress,
+        Action ready,
+        Func<CancellationToken, Task>? workload,
+        CancellationToken cancellationToken)
     {
         try
         {
+            progress.Awaited = DescribeUnreadyBrokers;
             await Task.WhenAll(_brokers.Select(broker => broker.Ready)).WaitAsync(cancellationToken);
+            progress.Awaited = static () => "applying the definition files";
             if (Prepare is not null && !await Prepare(cancellationToken))
             {
                 _unprepared.SetResult();
                 return;
             }
 
+            await progress.DisposeAsync();
             ready();
             await (workload?.Invoke(cancellationToken) ?? Task.CompletedTask).WaitAsync(_signals.Hurry);
         }
@@ -124,6 +137,18 @@ internal sealed class BrokerRunner
         {
             // It stops before it was ready, or a second signal ends the wait for the workload.
         }
+    }
+
+    private string DescribeUnreadyBrokers()
+    {
+        var descriptions = new List<string>();
+        foreach (var broker in _brokers.Where(broker => !broker.Ready.IsCompleted))
+        {
+            var reasons = broker.Host.Health.Reasons.DefaultIfEmpty("waiting for its replicas");
+            descriptions.Add($"broker {broker.Host.Options.BrokerId}: {string.Join(", ", reasons)}");
+        }
+
+        return string.Join("; ", descriptions);
     }
 
     /// <summary>Tells why brokers cannot go on; false where none has failed.</summary>

@@ -1,0 +1,36 @@
+using ClusterLog.Protocol.Text;
+
+namespace ClusterLog.Server.Hosting;
+
+/// <summary>Says at intervals what a slow start waits for, until it is disposed. A quick start says nothing.</summary>
+internal sealed class StartProgress : IAsyncDisposable
+{
+    public const string Prefix = "Still starting after ";
+
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
+
+    private readonly TextWriter _writer;
+    private readonly TimeProvider _time;
+    private readonly long _startedAt;
+    private readonly ITimer _timer;
+
+    public StartProgress(TextWriter writer, TimeProvider time)
+    {
+        _writer = writer;
+        _time = time;
+        _startedAt = time.GetTimestamp();
+        _timer = time.CreateTimer(_ => Report(), null, Interval, Interval);
+    }
+
+    /// <summary>Describes what the start waits for now. Called on a timer's thread.</summary>
+    public Func<string> Awaited { get; set; } = static () => "opening the data directories and the ports";
+
+    /// <summary>Nothing is written after it completes. Safe to call twice.</summary>
+    public ValueTask DisposeAsync() => _timer.DisposeAsync();
+
+    private void Report()
+    {
+        var seconds = (int)_time.GetElapsedTime(_startedAt).TotalSeconds;
+        _writer.WriteLine($"{Prefix}{seconds} s: {PrintableText.Escape(Awaited())}.");
+    }
+}
