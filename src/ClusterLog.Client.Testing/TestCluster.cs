@@ -7,8 +7,8 @@ namespace ClusterLog.Client.Testing;
 
 /// <summary>
 /// An in-process cluster for tests. It runs one or more real brokers on free loopback ports and stores their data in a
-/// temporary directory, which is deleted on disposal. Clusters share no state, so any number of them can run in
-/// parallel.
+/// temporary directory, without fsync, and deletes it on disposal. Clusters share no state, so any number of them can
+/// run in parallel.
 /// </summary>
 /// <example>
 /// <code>
@@ -150,7 +150,7 @@ public sealed class TestCluster : IAsyncDisposable
             Push = { AllowedDestinations = _options.PushDestinations },
             Topics = { PartitionsDefault = _options.PartitionsDefault },
             Raft = { TickInterval = TimeSpan.FromMilliseconds(members.Length == 1 ? 10 : 50) },
-            Storage = { TailBytesMax = 32L << 20, WalFileBytes = 20L << 20, WalSpareFilesMax = 1 },
+            Storage = { TailBytesMax = 32L << 20, WalFileBytes = 20L << 20, WalSpareFilesMax = 1, SkipsSync = true },
         };
         _options.Configure?.Invoke(options);
         return options;

@@ -70,7 +70,7 @@ public class KafkaCluster : IAsyncLifetime
             Kafka = { Listen = Reserve(), AutoCreateTopics = true },
             DataDirectory = Path.Combine(Folder, $"{member.BrokerId}"),
             Shards = 1,
-            Storage = { TailBytesMax = 32L << 20, WalFileBytes = 20L << 20, WalSpareFilesMax = 1 },
+            Storage = { TailBytesMax = 32L << 20, WalFileBytes = 20L << 20, WalSpareFilesMax = 1, SkipsSync = true },
         });
         var client = new ClusterLogClientOptions { Bootstrap = [.. _options.Select(one => $"{one.ClientListen}")] };
         Array.ForEach(_options, options => Configure(options, client));

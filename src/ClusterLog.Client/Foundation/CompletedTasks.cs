@@ -8,7 +8,11 @@ internal static class CompletedTasks
     /// <summary>Gets the result of a task that has completed, or throws its exception.</summary>
     public static T GetCompletedResult<T>(this Task<T> task)
     {
-        Debug.Assert(task.IsCompleted, "The caller checks that the task has completed.");
+        if (!task.IsCompleted)
+        {
+            throw new UnreachableException("The caller checks that the task has completed.");
+        }
+
 #pragma warning disable RS0030 // Reads the result of a task that has completed.
         return task.GetAwaiter().GetResult();
 #pragma warning restore RS0030

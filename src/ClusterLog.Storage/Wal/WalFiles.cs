@@ -240,7 +240,9 @@ internal sealed partial class WalFiles
 
     private bool TryMakeSpare(bool isNext)
     {
-        if (Maker.TryMake(mayReserve: _areWritesLong, isNext) is not { } spare)
+        // Zeros are written ahead only to make the later syncs of small writes cheap.
+        var mayReserve = _areWritesLong || _options.WalSyncMode == WalSyncMode.None;
+        if (Maker.TryMake(mayReserve, isNext) is not { } spare)
         {
             return false;
         }

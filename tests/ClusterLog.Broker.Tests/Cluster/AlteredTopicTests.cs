@@ -19,6 +19,7 @@ public sealed class AlteredTopicTests
     {
         await using var cluster = await TestCluster.StartAsync(3, Cancelled, options =>
         {
+            TestCluster.UseFsync(options);
             // Only what asks for its sync is synced.
             options.Storage.UnsyncedTimeMax = TimeSpan.FromMinutes(1);
             options.Storage.UnsyncedBytesMax = 64 << 20;

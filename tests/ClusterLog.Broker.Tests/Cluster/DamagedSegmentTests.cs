@@ -15,6 +15,7 @@ public sealed class DamagedSegmentTests
     {
         await using var cluster = await TestCluster.StartAsync(3, Cancelled, options =>
         {
+            TestCluster.UseFsync(options);
             // Nothing stays in memory once it is in a segment, so that every read goes to disk.
             options.Storage.TailBytesMax = 0;
             options.Storage.SegmentFlushBytes = 1;

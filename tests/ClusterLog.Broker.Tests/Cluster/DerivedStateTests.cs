@@ -71,6 +71,7 @@ public sealed class DerivedStateTests
 
     private static void SetSizes(BrokerOptions options, int scale)
     {
+        TestCluster.UseFsync(options);
         var (storage, limits) = (options.Storage, options.Limits);
         (options.Compaction.IndexMemoryBytes, options.Compaction.MapBytesMax) = (scale << 20, scale * 100_000);
         (limits.MessageIdsInMemoryMax, limits.MessageIdsMax, limits.QueueRecordsMax) = (scale * 1_000, scale * 100_000, scale * 1_000);

@@ -54,8 +54,11 @@ public sealed class EncryptionAtRestTests : IDisposable
         }
     }
 
-    private static void FlushEagerly(BrokerOptions options) =>
+    private static void FlushEagerly(BrokerOptions options)
+    {
+        TestCluster.UseFsync(options);
         (options.Storage.SegmentFlushBytes, options.Storage.CheckpointEntries) = (1, 10);
+    }
 
     private async Task RollAsync(TestCluster cluster, Action<string> inspect)
     {

@@ -24,6 +24,7 @@ public sealed class LargeRecordTests
     {
         await using var cluster = await StartAsync(3, static options =>
         {
+            TestCluster.UseFsync(options);
             if (options.BrokerId == 3)
             {
                 (options.Limits.FrameBytesMax, options.Limits.RecordBytesMax) = (64 << 10, 1 << 10);

@@ -65,6 +65,7 @@ public sealed class RandomRestartsTests
     /// <summary>Elections are quick, and files so small that they are filled, recycled and read back all the time.</summary>
     private static void Configure(BrokerOptions options)
     {
+        TestCluster.UseFsync(options);
         options.Raft.TickInterval = TimeSpan.FromMilliseconds(20);
         options.Limits.FrameBytesMax = 64 << 10;
         options.Limits.RecordBytesMax = 32 << 10;

@@ -66,6 +66,7 @@ public sealed class RestartTests
 
     private static void NeverHasSegments(BrokerOptions options)
     {
+        TestCluster.UseFsync(options);
         options.Storage.SegmentFlushInterval = TimeSpan.FromHours(1);
         options.Storage.SegmentFlushBytes = 64 << 20;
     }

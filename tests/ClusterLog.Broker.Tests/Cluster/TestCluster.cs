@@ -11,6 +11,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace ClusterLog.Broker.Tests.Cluster;
 
 /// <summary>Real brokers in this process, on free ports of the loopback address, with data in a temporary folder.</summary>
+/// <remarks>They skip fsync, unless the test has a disk layer or calls <see cref="UseFsync"/>.</remarks>
 internal sealed class TestCluster : IAsyncDisposable
 {
     private readonly Dictionary<int, BrokerHost> _running = [];
@@ -41,6 +42,7 @@ internal sealed class TestCluster : IAsyncDisposable
             };
             options.Raft.TickInterval = TimeSpan.FromMilliseconds(50);
             options.Storage.WalFileBytes = 16 << 20;
+            options.Storage.SkipsSync = diskLayer is null;
             configure?.Invoke(options);
             _options.Add(member.BrokerId, options);
         }
@@ -75,6 +77,9 @@ internal sealed class TestCluster : IAsyncDisposable
         return cluster;
     }
 
+    /// <summary>For tests of durability and recovery: the disk is written as in production.</summary>
+    public static void UseFsync(BrokerOptions options) => options.Storage.SkipsSync = false;
+
     public BrokerOptions OptionsOf(int id) => _options[id];
 
     /// <summary>A broker that is to join by way of these; it is started as any other.</summary>
@@ -94,6 +99,7 @@ internal sealed class TestCluster : IAsyncDisposable
         };
         options.Raft.TickInterval = TimeSpan.FromMilliseconds(50);
         options.Storage.WalFileBytes = 16 << 20;
+        options.Storage.SkipsSync = _diskLayer is null;
         _options[id] = options;
         return options;
     }

@@ -69,7 +69,7 @@ internal sealed class GatewayCluster : IAsyncDisposable
             Shards = 1,
             Topics = { PartitionsDefault = 1 },
             Raft = { TickInterval = TimeSpan.FromMilliseconds(count == 1 ? 10 : 100) },
-            Storage = { WalFileBytes = 20L << 20, WalSpareFilesMax = 1 },
+            Storage = { WalFileBytes = 20L << 20, WalSpareFilesMax = 1, SkipsSync = true },
             Amqp =
             {
                 Listen = new(Host, cluster.ReservePort()),

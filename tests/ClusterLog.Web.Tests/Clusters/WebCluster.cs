@@ -42,7 +42,7 @@ internal sealed class WebCluster : IAsyncDisposable
             Shards = 1,
             Topics = { PartitionsDefault = 1 },
             Raft = { TickInterval = TimeSpan.FromMilliseconds(count == 1 ? 10 : 100) },
-            Storage = { WalFileBytes = 20L << 20, WalSpareFilesMax = 1 },
+            Storage = { WalFileBytes = 20L << 20, WalSpareFilesMax = 1, SkipsSync = true },
             Web = { Mode = WebMode.Console, RequestTimeout = TimeSpan.FromSeconds(45) },
         });
         if (isSecure)

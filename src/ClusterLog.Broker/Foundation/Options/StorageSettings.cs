@@ -6,16 +6,14 @@ namespace ClusterLog.Broker.Foundation.Options;
 /// <summary>How the node keeps its data. The node's.</summary>
 internal sealed class StorageSettings
 {
-#if DEBUG
-    private const bool PayloadsArePoisoned = true;
-#else
-    private const bool PayloadsArePoisoned = false;
-#endif
-
     // Appends and replies on their way, and what blocks have beside the payloads in them.
     private const long PayloadBytesBeside = 128L << 20;
 
     private const long PayloadBytesFreeMin = 9L << 20;
+
+    // Test programs set this switch, so that a payload that is read after its release shows as garbage.
+    private static readonly bool PayloadsArePoisoned =
+        AppContext.TryGetSwitch("ClusterLog.PoisonPayloads", out var isOn) && isOn;
 
     /// <summary>Bytes of one WAL file; default 64 MiB; two frames to 1 GiB, a multiple of 4 KiB.</summary>
     public long WalFileBytes { get; set; } = 64L << 20;
@@ -77,6 +75,12 @@ internal sealed class StorageSettings
     /// <summary>Entries for the same, however small they are; default 20,000; 1 to 1,000,000,000.</summary>
     public int CheckpointEntries { get; set; } = 20_000;
 
+    /// <summary>
+    /// Leaves out every fsync, for in-process test clusters, whose data never outlives the page cache. It is not a
+    /// setting, so an operator cannot turn it on.
+    /// </summary>
+    internal bool SkipsSync { get; set; }
+
     /// <summary>When groups capture their states.</summary>
     public CheckpointOptions ToCheckpointOptions() => new() { BytesMax = CheckpointBytes, EntriesMax = CheckpointEntries };
 
@@ -94,6 +98,7 @@ internal sealed class StorageSettings
         WalSpareFilesMax = WalSpareFilesMax,
         WalSyncMode = WalSync switch
         {
+            _ when SkipsSync => WalSyncMode.None,
             WalSync.Direct => WalSyncMode.DirectSync,
             WalSync.Fdatasync => WalSyncMode.Fdatasync,
             _ => WalSyncMode.Auto,

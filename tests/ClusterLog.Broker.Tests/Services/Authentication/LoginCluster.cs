@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using System.Text;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Tests.Cluster;
@@ -15,7 +16,7 @@ internal sealed class LoginCluster : IAsyncDisposable
     public const string Password = "pässword, =1";
     public const int HangsAfterMs = 120_000;
 
-    private readonly Stack<IAsyncDisposable> _owned = [];
+    private readonly ConcurrentStack<IAsyncDisposable> _owned = [];
 
     public static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
