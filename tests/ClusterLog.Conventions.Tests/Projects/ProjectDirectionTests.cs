@@ -32,12 +32,13 @@ public class ProjectDirectionTests
     [Fact]
     public void EverySourceProject_HasATestProjectThatRefersToIt() => Report.None(
         "tests/ mirrors src/, except that the packages built on the client share one test project, "
-            + "the server's covers S3, the CLI's covers backups and the gateways' covers the newer gateways:",
+            + "the server's covers S3, the CLI's covers backups and the gateways' covers all that the server hosts:",
         from project in ProjectFile.InSource
         let suite = project.Name.StartsWith("ClusterLog.Client.", StringComparison.Ordinal) ? "ClusterLog.Client.Testing"
             : project.Name == "ClusterLog.ObjectStorage" ? "ClusterLog.Server"
             : project.Name == "ClusterLog.Backup" ? "ClusterLog.Cli"
             : project.Name is "ClusterLog.SchemaRegistry" or "ClusterLog.Redis" or "ClusterLog.PubSub"
+                or "ClusterLog.Amqp" or "ClusterLog.Aws" or "ClusterLog.Web"
                 ? "ClusterLog.Gateways"
             : project.Name
         let test = ProjectFile.All.SingleOrDefault(p => p.Path == $"tests/{suite}.Tests/{suite}.Tests.csproj")

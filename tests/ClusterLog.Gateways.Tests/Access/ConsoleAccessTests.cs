@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Gateways.Tests.Web.Clusters;
 using ClusterLog.Kafka.Shares;
-using ClusterLog.Web.Tests.Clusters;
 using Microsoft.AspNetCore.Components;
 
 namespace ClusterLog.Gateways.Tests.Access;
