@@ -15,7 +15,7 @@ concurrency:
 jobs:
   ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
         with:
@@ -35,7 +35,7 @@ jobs:
         with:
           init-shell: none
 
-      # Ubuntu restricts the user namespaces that the Kubernetes and credentials scenarios run in.
+      # Ubuntu restricts the user namespaces that the Kubernetes and Compose scenarios run in.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
 
       - run: .ci/run

@@ -1,6 +1,5 @@
-name: Simulator
+name: Nightly
 
-# CI has time for few seeds. This runs many, starting at a new one each night.
 on:
   schedule:
     - cron: '17 2 * * *'
@@ -10,25 +9,29 @@ permissions:
   contents: read
 
 jobs:
-  seeds:
+  full:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - { seeds: 1000, options: '' }
-          - { seeds: 200, options: --world tiered }
+    timeout-minutes: 300
     steps:
       - uses: actions/checkout@v4
         with:
+          # The upgrade tests build the released commits.
+          fetch-depth: 0
           persist-credentials: false
 
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
 
-      - run: |
-          first=$((GITHUB_RUN_NUMBER * 1000))
-          dotnet run -c Release --project tests/ClusterLog.Simulation -- \
-            run --seeds "$first..$((first + ${{ matrix.seeds }} - 1))" ${{ matrix.options }}
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+
+      # Ubuntu restricts the user namespaces that the credentials scenario runs in.
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+
+      - run: .ci/full

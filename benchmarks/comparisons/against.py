@@ -76,10 +76,11 @@ def add_baseline_options(parser):
 
 
 @contextlib.contextmanager
-def baseline(options):
-    """Gives the server and the CLI to compare with."""
+def baseline(options, default=None):
+    """Gives the server and the CLI to compare with: those of the options, the default commit or the last release."""
+    commit = options.commit or default or versions.previous()
     with tempfile.TemporaryDirectory(prefix="clusterlog-release-") as folder:
-        yield (options.binaries or versions.build(options.commit or versions.previous(), pathlib.Path(folder) / "source"))[:2]
+        yield (options.binaries or versions.build(commit, pathlib.Path(folder) / "source"))[:2]
 
 
 def main():

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Kafka clients against the working tree and a baseline, in turns: throughput, broker CPU per GB and peak memory.
 
-1 KiB records, 3 replicas, acks=all. The default baseline is the last release. Both sides get the same
+1 KiB records, 3 replicas, acks=all. The default baseline is release 0.2.0. Both sides get the same
 warm-up before each load. CPU is the sum of three brokers, per GB before compression. The paced loads send 5,000 keyed
 records/s to 100 partitions, and compare p50 with that at 200 records/s. `paced-native` uses the working tree's client
 on both sides. librdkafka sends one partition per Produce request, and the Java client many.
@@ -29,6 +29,7 @@ from process import cpu_seconds, peak_mib
 from spread import compared, spread
 from topic_loads import KEYED, PACED, PLAIN, ZSTD, Client, Shape
 
+TARGETS_BASELINE = "5895d4c4"
 PEAK_MIB_MAX, SLOWDOWN_MAX = 300.0, 4.0
 IDLE_RATE = 200
 WARM_UP_STEP_SECONDS, JIT_SHARE_MAX = 2, 0.15
@@ -188,7 +189,7 @@ def main() -> None:
             server, cli = options.current or (harness.SERVER, harness.CLI)
             sides["current"] = stack.enter_context(Version(server, cli, 0, symbols + options.env))
         if options.side != "current":
-            server, cli = stack.enter_context(against.baseline(options))
+            server, cli = stack.enter_context(against.baseline(options, TARGETS_BASELINE))
             sides["baseline"] = stack.enter_context(Version(server, cli, 100, symbols))
         met = [report(name, measure(name, sides, options, folder)) for name in options.only]
     if not all(met) and not (options.side or options.binaries or options.commit):

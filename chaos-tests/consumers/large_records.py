@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A 16 MiB record passes a spool, a delay, push, a follower fetch and a partition move, with TLS between all brokers.
 
-The CLI of the last release, which cannot receive the record, must get a clear error and the records around it.
+The CLI of release 0.2.0, which cannot receive the record, must get a clear error and the records around it.
 """
 import base64
 import http.server
@@ -98,7 +98,7 @@ def main() -> None:
     cluster = SecureCluster(0, tls=True)
     cluster.extra += settings({"Push.AllowedDestinations": "127.0.0.1"})
     cluster.arguments_of = lambda broker: settings({"Rack": f"rack-{broker}"})
-    release = versions.build(versions.previous(), cluster.folder / "release")
+    release = versions.build(versions.releases()[1], cluster.folder / "release")
     with cluster:
         cluster.admin(
             "topic", "create", TOPIC, "--partitions", "1", "--replicas", "2", "--config", "max.record.bytes=17MiB")
