@@ -23,7 +23,7 @@ from differential.servers import Broker, RabbitMq
 SKIPPED = 77
 VERSION = "4.2."
 PARALLEL_PROGRAMS = 4
-DOCS = cluster.ROOT / "docs/reference/amqp-differences.md"
+DOCS = cluster.ROOT / "docs/protocols/rabbitmq.md"
 
 # Neither server tells when it has finished its background work, so a fast run can start an operation too early. A
 # difference therefore counts only if the slower runs show one too.

@@ -9,7 +9,7 @@ namespace ClusterLog.Gateways.Tests.PubSub;
 public sealed class PubSubFieldTests
 {
     private static readonly string Page =
-        File.ReadAllText(Path.Combine(RepositoryRoot.Path, "docs/reference/google-pubsub.md"));
+        File.ReadAllText(Path.Combine(RepositoryRoot.Path, "docs/protocols/google-pubsub.md"));
 
     [Fact]
     public void Fields_OfGooglesDescriptors_AreEachClassifiedOnceAndDocumented() =>

@@ -67,8 +67,8 @@ public sealed class KafkaSettingListTests
     [Fact]
     public void Page_ListsEachSettingInItsClass()
     {
-        var sections = File.ReadAllText(Path.Combine(RepositoryRoot.Path, "docs/reference/kafka-settings.md"))
-            .Split("\n## ")
+        var sections = File.ReadAllText(Path.Combine(RepositoryRoot.Path, "docs/protocols/kafka.md"))
+            .Split(["\n## ", "\n### ", "\n#### "], StringSplitOptions.None)
             .ToDictionary(section => section.Split('\n')[0], section => section.Split('\n'));
         var settings = KafkaTopicSettings.All.ToLookup(
             setting => setting.Descriptor is not null || setting.Name == KafkaTopicSettings.Compression);

@@ -28,7 +28,7 @@ public sealed class ApiTableTests(SingleBroker cluster)
     [Fact]
     public void CompatibilityPage_ListsEveryApiWithItsVersions()
     {
-        var page = File.ReadAllText(Path.Combine(RepositoryRoot.Path, "docs/reference/kafka.md"));
+        var page = File.ReadAllText(Path.Combine(RepositoryRoot.Path, "docs/protocols/kafka.md"));
 
         var missing = cluster.Protocol.Apis.Values
             .Select(api => $" {api.Name["Kafka".Length..]} {string.Join('-', new[] { api.Versions.Min, api.Versions.Max }.Distinct())}")

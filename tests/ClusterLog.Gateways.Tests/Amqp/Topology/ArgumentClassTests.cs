@@ -49,8 +49,8 @@ public sealed class ArgumentClassTests
     [Fact]
     public void ReferencePage_ListsEverythingInItsClass()
     {
-        var sections = File.ReadAllText(Path.Combine(RepositoryRoot.Path, "docs", "reference", "amqp-arguments.md"))
-            .Split("\n## ")
+        var sections = File.ReadAllText(Path.Combine(RepositoryRoot.Path, "docs", "protocols", "rabbitmq.md"))
+            .Split(["\n## ", "\n### ", "\n#### "], StringSplitOptions.None)
             .ToDictionary(static section => section[..section.IndexOf('\n', StringComparison.Ordinal)]);
         var all = OfQueues.Select(static one => (one.Class, one.Name))
             .Concat(Others.SelectMany(static group => group.Names.Select(name => (group.Class, Name: name))));

@@ -140,12 +140,14 @@ public sealed class ClassificationTests(AwsCluster aws)
             root = root.Parent!;
         }
 
-        var page = File.ReadAllText(Path.Combine(root.FullName, "docs/reference/sqs-sns-attributes.md"));
+        var section = File.ReadAllText(Path.Combine(root.FullName, "docs/protocols/sqs-sns.md"))
+            .Split("\n### ")
+            .Single(static one => one.StartsWith("Attributes\n", StringComparison.Ordinal));
         foreach (var row in QueueRows.Concat(TopicRows).Concat(SubscriptionRows).Where(one => one.Class != "Honored"))
         {
             // The page names the feedback attributes once for all protocols.
             var suffix = Math.Max(0, row.Name.IndexOf("Feedback", StringComparison.Ordinal) - "Success".Length);
-            Assert.Contains(row.Name[suffix..] + "`", page, StringComparison.Ordinal);
+            Assert.Contains(row.Name[suffix..] + "`", section, StringComparison.Ordinal);
         }
     }
 
