@@ -2,12 +2,13 @@ using ClusterLog.Conventions.Tests.Sources;
 
 namespace ClusterLog.Conventions.Tests.Documents;
 
-/// <summary>Parses the diagram that opens docs/architecture.md.</summary>
+/// <summary>Parses the source map, which is the first text block of docs/architecture.md.</summary>
 internal static class ArchitectureDiagram
 {
     private const string Prefix = "ClusterLog.";
 
-    private static readonly string[][] Rows = Checkout.Read("docs/architecture.md").Split("```")[1]
+    private static readonly string[][] Rows = Checkout.Read("docs/architecture.md")
+        .Split("```text")[1].Split("```")[0]
         .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
         .Select(line => line.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries))
         .ToArray();
