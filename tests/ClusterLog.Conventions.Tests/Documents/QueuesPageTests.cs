@@ -21,12 +21,9 @@ public partial class QueuesPageTests
     [
         "docs/guides/queues/workers.md",
         "docs/guides/queues/subscriptions.md",
-        "docs/guides/queues/filters.md",
         "docs/guides/message-ids.md",
         "docs/guides/queues/backpressure.md",
         "docs/guides/queues/dead-letters.md",
-        "docs/guides/queues/redrive.md",
-        "docs/guides/queues/seek.md",
         "docs/guides/queues/inspecting.md",
         "docs/guides/queues/manual-acks.md",
     ];

@@ -7,7 +7,7 @@ using ClusterLog.Conventions.Tests.Sources;
 
 namespace ClusterLog.Conventions.Tests.Documents;
 
-/// <summary>The seek of docs/guides/queues/seek.md, as it stands there, does to a real broker what the page says.</summary>
+/// <summary>The seek of docs/guides/queues/inspecting.md, as it stands there, does to a real broker what the page says.</summary>
 public class SeekCommandTests
 {
     private const string Seek = "clusterlog subscription seek send-mails --to -1h";
@@ -18,7 +18,7 @@ public class SeekCommandTests
     [Fact]
     public async Task Seek_AnHourBack_BringsAgainWhatWasDoneSince_AndLeavesEarlierRecordsAsTheyAre()
     {
-        Assert.Contains(Seek, Checkout.Read("docs/guides/queues/seek.md"), StringComparison.Ordinal);
+        Assert.Contains(Seek, Checkout.Read("docs/guides/queues/inspecting.md"), StringComparison.Ordinal);
         await using var cluster = await TestCluster.StartAsync(new TestClusterOptions { Topics = ["mails"] }, Cancelled);
         await using var client = cluster.CreateClient();
         await client.Admin.CreateSubscriptionAsync("send-mails", "mails", cancellationToken: Cancelled);
