@@ -1,4 +1,4 @@
-"""The differences that stay. docs/reference/amqp-differences.md lists them under the same names."""
+"""The differences that stay. docs/protocols/rabbitmq.md lists them under the same names."""
 import dataclasses
 import re
 from collections.abc import Callable

@@ -22,7 +22,7 @@ SKIPPED = 77
 PIPELINES = 150
 ID = re.compile(r"\d{13}-\d+")
 
-# docs/reference/redis.md lists these differences.
+# docs/protocols/redis.md lists these differences.
 UNCOMPARED = {
     "radix-tree-keys", "radix-tree-nodes", "idle", "seen-time", "entries-read", "lag", "last-delivered-id",
 }

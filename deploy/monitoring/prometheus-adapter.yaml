@@ -1,4 +1,5 @@
-# Values for the prometheus-adapter chart: serves each subscription's depth to autoscalers. See docs/operations/autoscaling.md.
+# Values for the prometheus-adapter chart: serves each subscription's depth to autoscalers.
+# See docs/operations/kubernetes.md#autoscaling-workers.
 rules:
   external:
     - name: {as: clusterlog_queue_depth}

@@ -1,4 +1,4 @@
-# See docs/operations/helm.md. Objects are named after the release.
+# See docs/operations/kubernetes.md. Objects are named after the release.
 
 image:
   repository: clusterlog
@@ -131,7 +131,7 @@ rollout:
   # AlwaysAllow lets a node drain evict an unready broker even while another broker is down.
   unhealthyPodEvictionPolicy: IfHealthyBudget
 
-# Scales your worker Deployments, by name, on queue depth. See docs/operations/autoscaling.md.
+# Scales your worker Deployments, by name, on queue depth. See docs/operations/kubernetes.md#autoscaling-workers.
 #   mailer: {subscription: emails, recordsPerWorker: 100, minReplicas: 1, maxReplicas: 20}
 autoscalers: {}
 

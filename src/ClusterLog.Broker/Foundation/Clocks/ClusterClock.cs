@@ -1,9 +1,9 @@
 namespace ClusterLog.Broker.Foundation.Clocks;
 
 /// <summary>
-/// The time of day for everything that is replicated or deletes data (docs/adr/0039-cluster-time.md). It is the latest
-/// <see cref="Estimate"/> advanced by the monotonic clock, so a jump of the local wall clock has no effect by itself.
-/// Timers and timestamps are the local ones. Times are Unix milliseconds. Thread safe.
+/// The time of day for everything that is replicated or deletes data (docs/internals/metadata.md#cluster-time). It is
+/// the latest <see cref="Estimate"/> advanced by the monotonic clock, so a jump of the local wall clock has no effect
+/// by itself. Timers and timestamps are the local ones. Times are Unix milliseconds. Thread safe.
 /// Invariant: ConfirmedMs &lt;= EarliestMs &lt;= LatestMs, and all three are equal while a majority agrees.
 /// </summary>
 /// <param name="isOnlyBroker">While this is true there is nothing to compare, and the local wall clock is used.</param>

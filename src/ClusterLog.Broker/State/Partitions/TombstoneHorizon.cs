@@ -3,7 +3,7 @@ namespace ClusterLog.Broker.State.Partitions;
 /// <summary>
 /// Below which offset the marks of deleted keys (tombstones) may go. Part of the partition's replicated state; immutable.
 /// Invariant: 0 &lt;= Effective &lt;= Pending, and every replica that is or comes to be in the group holds no record below
-/// Pending of a key that has a tombstone there (docs/adr/0009-tombstone-horizon.md).
+/// Pending of a key that has a tombstone there (docs/internals/compaction.md#tombstone-horizon).
 /// </summary>
 /// <param name="Effective">Tombstones below it may go.</param>
 /// <param name="Pending">Those below it may go once all readers have had the grace period to see them.</param>

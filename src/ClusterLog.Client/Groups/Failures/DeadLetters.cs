@@ -17,8 +17,8 @@ public static class DeadLetters
     /// </summary>
     /// <remarks>
     /// A dead letter that the topic cannot accept is adapted without data loss: it is split into parts if it is too
-    /// large, and given a key and a value if the topic is compacted. See docs/guides/handler-failures.md for the
-    /// headers that mark these changes.
+    /// large, and given a key and a value if the topic is compacted. See docs/guides/consuming.md#handler-failures
+    /// for the headers that mark these changes.
     /// </remarks>
     /// <param name="producer">The producer that sends the dead letters. Dispose it after the consumer.</param>
     /// <param name="topic">The topic, which must exist.</param>

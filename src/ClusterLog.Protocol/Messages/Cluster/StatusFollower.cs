@@ -6,7 +6,7 @@ namespace ClusterLog.Protocol.Messages;
 /// <param name="IsVoter">False for a member that is joining or leaving.</param>
 /// <param name="IsFed">
 /// It is connected, lags by at most ten election timeouts, and is not in a minority with a full disk. A voter with
-/// this flag is <see href="docs/operations/status.md#in-sync-replicas">in sync</see>.
+/// this flag is <see href="docs/operations/monitoring.md#in-sync-replicas">in sync</see>.
 /// </param>
 /// <param name="EntriesBehind">Log entries that it is not known to have on disk.</param>
 /// <param name="BytesBehind">Their approximate size.</param>

@@ -4,7 +4,7 @@ namespace ClusterLog.Protocol.Messages;
 
 /// <summary>Finds the broker that coordinates a consumer group. Any broker answers.</summary>
 /// <param name="Group">
-/// Follows the rules for topic names. Groups made by <see href="docs/reference/kafka.md#consumer-groups">Kafka
+/// Follows the rules for topic names. Groups made by <see href="docs/protocols/kafka.md#consumer-groups">Kafka
 /// clients</see> may have other names, and can be managed but not joined.
 /// </param>
 /// <param name="TimeoutMs">How long to wait for the coordinator to have a leader.</param>

@@ -36,7 +36,7 @@ internal sealed partial record ReceiveRequest(
     public long PollId { get; init; }
 
     /// <summary>
-    /// With <c>order=key</c>, allows <see href="docs/guides/patterns/order-by-key.md#batches-of-one-key">several
+    /// With <c>order=key</c>, allows <see href="docs/guides/queues/manual-acks.md#batches-of-one-key">several
     /// records of one key</see>. Ignored below feature level 22.
     /// </summary>
     [WireOptional]

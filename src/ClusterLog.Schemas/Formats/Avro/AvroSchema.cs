@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace ClusterLog.Schemas.Formats.Avro;
 
-/// <summary>An Avro schema. docs/reference/schemas/avro.md describes its rules.</summary>
+/// <summary>An Avro schema. docs/protocols/schema-registry.md#avro describes its rules.</summary>
 internal sealed class AvroSchema : ParsedSchema
 {
     private readonly AvroType _root;

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace ClusterLog.Schemas.Formats.Protobuf;
 
-/// <summary>One .proto file with its imports. docs/reference/schemas/protobuf.md describes the rules.</summary>
+/// <summary>One .proto file with its imports. docs/protocols/schema-registry.md#protobuf describes the rules.</summary>
 internal sealed class ProtobufSchema : ParsedSchema
 {
     private readonly ProtoFile _file;

@@ -1,6 +1,6 @@
 namespace ClusterLog.Schemas.Formats.Json.Model;
 
-/// <summary>The limits that only JSON Schema has. docs/reference/schemas/json-schema.md lists them.</summary>
+/// <summary>The limits that only JSON Schema has. docs/protocols/schema-registry.md lists them.</summary>
 internal static class JsonSchemaLimits
 {
     /// <summary>The most subschemas of a schema and its references.</summary>
