@@ -43,6 +43,7 @@ install_build() {
     check_configuration "$kept"
   else
     install -m 0640 -o root -g "$user" "$here/broker.json" "$config"
+    set_join_token
     [[ -d $secrets ]] || echo "the broker needs certificates and keys: run deploy/create-secrets, then $0 --secrets DIR"
   fi
 
@@ -65,11 +66,34 @@ install_secrets() {
   done
   [[ ! -e $secrets/master.key ]] || cmp -s "$1/master.key" "$secrets/master.key" \
     || fail "nothing was changed: $secrets/master.key differs, and the data cannot be read without it"
+  if [[ -e $1/join.token ]]; then
+    # These characters need no escaping in JSON.
+    [[ $(<"$1/join.token") =~ ^[A-Za-z0-9+/=._-]{16,512}$ ]] \
+      || fail "nothing was changed: $1/join.token must have 16 to 512 letters, digits or +/=._-"
+    files+=("$1/join.token")
+  fi
 
   make_places
   install -d -m 0750 -o root -g "$user" "$secrets"
   install -C -m 0640 -o root -g "$user" "${files[@]}" "$secrets"
   echo "installed the secrets in $secrets"
+  set_join_token
+}
+
+# Fills in an empty JoinToken. An environment variable would override a token that the operator has set, and commands that are
+# run by hand with this configuration would not see it. Only builtins handle the token, which keeps it out of the process list.
+set_join_token() {
+  [[ -e $config && -s $secrets/join.token ]] || return 0
+  local text token file empty='"JoinToken": ""'
+  text=$(<"$config")
+  token=$(<"$secrets/join.token")
+  [[ $text == *"$empty"* ]] || return 0
+
+  file=$(realpath "$config")
+  install -m 0640 -g "$user" /dev/null "$file.new"
+  printf '%s"JoinToken": "%s"%s\n' "${text%%"$empty"*}" "$token" "${text#*"$empty"}" >"$file.new"
+  mv "$file.new" "$file"
+  echo "set JoinToken in $config; a running broker uses it after a restart"
 }
 
 make_places() {
