@@ -15,8 +15,8 @@ internal static class PolicyRights
         var more = key.Kind == PolicyEntries.OperatorKind ? " An operator policy also needs Alter on the cluster." : "";
         return new(
             ErrorCode.AccessDenied,
-            $"Changing {what} needs Read, Write, Create, Alter and Delete on all topics and subscriptions of the "
-                + $"vhost. Grant All on {names} for both, with no deny rule inside it.{more}",
+            $"Changing {what} needs Read, Create, Alter and Delete on all topics and subscriptions of the vhost, and "
+                + $"Write on its topics. Grant All on {names} for both, with no deny rule inside it.{more}",
             cause);
     }
 }

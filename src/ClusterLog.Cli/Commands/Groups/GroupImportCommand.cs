@@ -31,7 +31,8 @@ internal static class GroupImportCommand
         };
         command.Details =
             "Reads JSON objects with topic, partition and offset: one per line, pretty-printed or in an array, in UTF-8 or UTF-16.\n\n"
-            + "Creates the group if necessary; an existing group must have no members. Partitions that are not in the file keep "
+            + "Creates the group if necessary; an existing group must be paused or have no members. "
+            + "Partitions that are not in the file keep "
             + "their offsets. Nothing changes if a partition does not exist or an offset is out of range. With --by-time, each "
             + "partition resumes at its first record at or after the time, so records with that timestamp may be processed twice.";
         command.SetAction((parse, cancellationToken) => RunAsync(
