@@ -37,7 +37,7 @@ internal sealed class ClientServices
 
     public required BrokerOptions Options { get; init; }
 
-    public required ShardSet Shards { get; init; }
+    public required IShardSet Shards { get; init; }
 
     public required IMetadataGroup Metadata { get; init; }
 
@@ -95,7 +95,7 @@ internal sealed class ClientServices
     public ParsedSchemaCache ParsedSchemas { get; } = new();
 
     /// <summary>First used while the broker is built, on one thread.</summary>
-    public CatalogPeers CatalogPeers => field ??= new(Metadata, Peers, Shards, Time);
+    public CatalogPeers CatalogPeers { get => field ??= new(Metadata, Peers, Shards, Time); init; }
 
     public LeasedLetters LeasedLetters =>
         field ??= new(Options.BrokerId, Metadata, Shards, ColdFetches.Leases, Leaders, Peers, Time);

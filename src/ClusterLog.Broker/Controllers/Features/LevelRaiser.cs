@@ -13,7 +13,7 @@ namespace ClusterLog.Broker.Controllers.Features;
 /// earlier version and is about to say so. One that is not connected counts by its registration.
 /// </summary>
 internal sealed class LevelRaiser(
-    PeerOptions options, IMetadataGroup group, MetadataService metadata, PeerMesh mesh, ILogger logger)
+    PeerOptions options, IMetadataGroup group, MetadataService metadata, IPeerLevels mesh, ILogger logger)
 {
     /// <summary>Looks once; true where the level has risen.</summary>
     /// <exception cref="BrokerException">Why it has not, though it could; it is to be looked at again.</exception>

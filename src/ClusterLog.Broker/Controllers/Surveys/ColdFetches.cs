@@ -11,7 +11,7 @@ using ClusterLog.Storage.Segments;
 namespace ClusterLog.Broker.Controllers.Surveys;
 
 /// <summary>Reads of segments for clients, on pool threads, a few at a time; the others wait in line.</summary>
-internal sealed class ColdFetches(ShardSet shards, ReadMemory pool) : IDisposable
+internal sealed class ColdFetches(IShards shards, ReadMemory pool) : IDisposable
 {
     /// <summary>Most reads under way at a time: enough to keep a disk busy, too few to occupy the pool.</summary>
     public const int ReadsMax = 8;
@@ -30,6 +30,9 @@ internal sealed class ColdFetches(ShardSet shards, ReadMemory pool) : IDisposabl
     /// <summary>Reads what has left the disk. Null if the broker has no object store.</summary>
     public RemoteLog? Remote { get; init; }
 
+    /// <summary>Runs the reads: the thread pool, except in the simulator.</summary>
+    public TaskScheduler Scheduler { get; init; } = TaskScheduler.Default;
+
     /// <inheritdoc cref="LeaseReader.NewBuffers"/>
     public ReadBuffers NewBuffers() => new(pool);
 
@@ -40,7 +43,8 @@ internal sealed class ColdFetches(ShardSet shards, ReadMemory pool) : IDisposabl
         await _places.WaitAsync();
         try
         {
-            return await Task.Run(read);
+            return await Task.Factory.StartNew(
+                read, CancellationToken.None, TaskCreationOptions.DenyChildAttach, Scheduler);
         }
         catch (CorruptLogException damage)
         {

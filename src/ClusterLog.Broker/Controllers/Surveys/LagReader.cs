@@ -12,7 +12,7 @@ namespace ClusterLog.Broker.Controllers.Surveys;
 /// Tells how much lies behind offsets of partitions that this broker leads, and how old it is, to the accuracy of one batch. Safe to
 /// use from any thread.
 /// </summary>
-internal sealed class LagReader(ShardSet shards, ColdFetches coldFetches, Func<MetadataSnapshot> metadata)
+internal sealed class LagReader(IShardSet shards, ColdFetches coldFetches, Func<MetadataSnapshot> metadata)
 {
     /// <summary>
     /// The most batches that are read from disk for one question. Of the other partitions that are so far behind the index tells the

@@ -6,7 +6,7 @@ using ClusterLog.Protocol.Messages;
 namespace ClusterLog.Broker.Controllers.Surveys;
 
 /// <summary>Tells how far subscriptions are in the partitions that this broker leads. Safe to use from any thread.</summary>
-internal sealed class SubscriptionReader(ShardSet shards, LagReader lags, Func<MetadataSnapshot> metadata)
+internal sealed class SubscriptionReader(IShardSet shards, LagReader lags, Func<MetadataSnapshot> metadata)
 {
     // A producer can send any timestamp, but clients fail on one that is no date.
     private static readonly long TimestampMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();

@@ -22,12 +22,18 @@ internal static class FollowUps
     [ThreadStatic]
     private static bool _hasBegun;
 
+    [ThreadStatic]
+    private static Action<IThreadPoolWorkItem>? _poolSubstitute;
+
+    /// <summary>Has this thread's follow-ups go to the simulator instead of the pool; null undoes that.</summary>
+    public static void SubstitutePool(Action<IThreadPoolWorkItem>? queue) => _poolSubstitute = queue;
+
     /// <summary>Has something done by this thread at the end of its work, or by the pool where it has not begun any.</summary>
     public static void Add(IThreadPoolWorkItem item)
     {
         if (!TryAdd(item))
         {
-            ThreadPool.UnsafeQueueUserWorkItem(item, preferLocal: false);
+            QueueToPool(item);
         }
     }
 
@@ -70,6 +76,18 @@ internal static class FollowUps
         return new Scope(isOutermost: true, hasOtherWork);
     }
 
+    private static void QueueToPool(IThreadPoolWorkItem item)
+    {
+        if (_poolSubstitute is { } queue)
+        {
+            queue(item);
+        }
+        else
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(item, preferLocal: false);
+        }
+    }
+
     private static bool TryTake([NotNullWhen(true)] out IThreadPoolWorkItem? item) =>
         _waiting!.TryDequeue(out item) || _writers!.TryDequeue(out item);
 
@@ -98,7 +116,7 @@ internal static class FollowUps
                 _hasBegun = false;
                 while (TryTake(out var left))
                 {
-                    ThreadPool.UnsafeQueueUserWorkItem(left, preferLocal: false);
+                    QueueToPool(left);
                 }
             }
         }

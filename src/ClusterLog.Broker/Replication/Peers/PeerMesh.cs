@@ -12,7 +12,7 @@ namespace ClusterLog.Broker.Replication.Peers;
 /// messages of all groups, leader announcements and small requests share the way. Safe for use by many threads.
 /// <see cref="Send"/> never waits: what finds no connection or no room is dropped and counted, for Raft sends again.
 /// </summary>
-internal sealed partial class PeerMesh : IReplicaTransport, IPeerRequests, IAsyncDisposable
+internal sealed partial class PeerMesh : IReplicaTransport, IPeerRequests, IPeerLevels, IAsyncDisposable
 {
     private readonly PeerMeshContext _context;
     private readonly PeerOptions _options;

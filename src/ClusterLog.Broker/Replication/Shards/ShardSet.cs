@@ -7,7 +7,7 @@ namespace ClusterLog.Broker.Replication.Shards;
 /// All shards of a broker: finds the shard of a group (by the group's id, for good), passes on what the peers say, and
 /// makes the shards tick. The metadata group has a shard of its own, so it never waits behind partitions.
 /// </summary>
-internal sealed class ShardSet : IShards, IAsyncDisposable
+internal sealed class ShardSet : IShardSet, IAsyncDisposable
 {
     private readonly ShardLoop[] _loops;
     private readonly TickGate[] _gates;
