@@ -1,6 +1,4 @@
-using ClusterLog.Simulation.Faults;
 using ClusterLog.Simulation.Recovery;
-using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Tests;
 
@@ -13,12 +11,9 @@ public class RecoverySimulationTests
         var interruptions = 0;
         foreach (var seed in Enumerable.Range(1, 20))
         {
-            var random = SimulatedRandom.For((ulong)seed, (ulong)RandomStream.Settings);
-            var settings = new WorldSettings(random) { Brokers = seed % 2 == 0 ? 3 : 5, SafetyTime = WorldSettings.Second, LivenessTimeMax = 300 * WorldSettings.Second };
-            var script = new RecoveryScript(random);
-            var violation = new World((ulong)seed, settings, FaultPlan.None, new(null)).Run(script);
-            Assert.True(violation is null, $"seed {seed}: {violation}");
-            interruptions += script.Interruptions;
+            var run = RecoveryScript.Run((ulong)seed, text: null);
+            Assert.True(run.Result.Violation is null, $"seed {seed}: {run.Result.Violation}");
+            interruptions += run.Interruptions;
         }
 
         Assert.True(interruptions > 20, $"only {interruptions} recoveries were interrupted");

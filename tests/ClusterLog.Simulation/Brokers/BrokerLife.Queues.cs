@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
@@ -33,6 +34,7 @@ internal sealed partial class BrokerLife
         new(partition, subscription, items, _pauses)
         {
             DeadlineMilliseconds = Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+            KeepsReasons = Metadata.Snapshot.FeatureLevel >= FeatureLevel.Reasons,
         };
 
     private LetterBox NewLetterBox() =>

@@ -1,5 +1,5 @@
+using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Replication.Shards;
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Worlds;
 
@@ -10,9 +10,6 @@ internal sealed partial class BrokerLife
 {
     /// <summary>Ticks between two looks at storage by the clock, since it retries some things about each second.</summary>
     private const int TicksPerStorageLook = 5;
-
-    /// <summary>What produce requests are made of, as the product's handler has them.</summary>
-    public Spares<ProduceWork> ProduceWorks { get; } = new(64);
 
     /// <summary>Everything that a process does comes through here: it may die in the middle of it.</summary>
     private void Run(Action action) => _broker.Run(this, action);
@@ -57,6 +54,9 @@ internal sealed partial class BrokerLife
 
         private void Process()
         {
+            // As in the product, requests go on after the turn. Within it, one that asks again at once would never see
+            // the clock move.
+            using var followUps = FollowUps.Begin();
             while (life.Shard.Inbox.TryTake(out var work))
             {
                 if (work.Work is ShardWrites.DurableWork durable)

@@ -3,7 +3,6 @@ using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Transactions;
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
@@ -28,7 +27,7 @@ namespace ClusterLog.Simulation.Brokers;
 /// One process of a broker, from its start to its end: the product's storage, shard, replicas and metadata, put together
 /// as its composition root does, and driven by the world instead of by threads.
 /// </summary>
-internal sealed partial class BrokerLife : IShards, IColdReads
+internal sealed partial class BrokerLife : IShardSet, IColdReads
 {
     private readonly SimulatedBroker _broker;
     private readonly World _world;
@@ -102,6 +101,8 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         var letters = NewLetterBox();
         _courier = NewCourier(letters, loggers);
         Transactions = new(new(broker.Id, this, Mesh, Leaders, () => Metadata.Snapshot, Time), this, Time);
+        Services = new(this, broker, _pauses, loggers.Logger);
+        _levels = new(this, broker, loggers.Logger);
         Questions =
             new PeerQuestions(MetadataService, Admission, keeper, letters: letters, transactions: Transactions.Link)
         {
@@ -197,6 +198,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
 
         Mesh.Start();
         _clocks.Start();
+        _levels.Start();
         _world.After(_turns.Between(0, _world.Settings.Tick), new BrokerTick(this));
         Registering = JoinAsync();
     }
@@ -269,13 +271,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
         Raft = _world.Settings.ToRaftOptions(),
         Pacing = _world.Settings.Pacing,
         Checkpoints = _world.Settings.Checkpoints,
-        FeatureLevel = () => Metadata.Snapshot.FeatureLevel switch
-        {
-            >= FeatureLevel.QueueModel => FeatureLevel.QueueModel,
-            >= FeatureLevel.Resilience => FeatureLevel.Resilience,
-            >= FeatureLevel.Gateways => FeatureLevel.Gateways,
-            _ => FeatureLevel.Safeguards,
-        },
+        FeatureLevel = () => Metadata.Snapshot.FeatureLevel,
         HasSessionEnded = id => Sessions.Keeper.Live.HasEnded(id),
         Logger = loggers.Logger,
         OnStorageFailed = _broker.OnStorageFailed,
@@ -336,9 +332,7 @@ internal sealed partial class BrokerLife : IShards, IColdReads
                 _turn.Wake();
             }
 
-            await MetadataService.RegisterBrokerAsync(
-                new BrokerInfo(_broker.Id, "simulated", _broker.Id, $"simulated:{_broker.Id}", "", FeatureLevel.Spoken.Announce("simulated"), Directories.DirectoryId),
-                CancellationToken.None);
+            await MetadataService.RegisterBrokerAsync(Describe(), CancellationToken.None);
         }
         catch (BrokerException error)
         {

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Worlds;
 using ClusterLog.Storage.Foundation;
@@ -65,6 +66,18 @@ internal sealed partial class SimulatedBroker
         }
 
         Disk.Restart(powerLost, losesAll);
+    }
+
+    /// <summary>Installs the current release, and restarts the process if it runs.</summary>
+    public void Upgrade()
+    {
+        World.Trace.Note($"broker {Id} is upgraded from {Levels}");
+        Levels = FeatureLevel.Spoken;
+        if (IsRunning)
+        {
+            Crash(powerLost: false, losesAll: false);
+            World.After(_restarts.Between(1, 1_000) * WorldSettings.Millisecond, Start);
+        }
     }
 
     /// <summary>Runs a part of the process, which may end in it.</summary>

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Disk;
@@ -18,6 +19,7 @@ internal sealed partial class SimulatedBroker
         _restarts = RandomFor(BrokerStream.Restarts);
         Clock = new SimulatedClock(world);
         Disk = NewDisk();
+        Levels = new(FeatureLevel.First, world.Settings.StartLevel);
     }
 
     public World World { get; }
@@ -29,6 +31,12 @@ internal sealed partial class SimulatedBroker
 
     /// <summary>The id that this start gives to a disk that is new, or of which nobody knows what it has lost.</summary>
     public long NewDirectoryId => (Id * 1_000_000L) + Starts;
+
+    /// <summary>The feature levels that the installed release supports.</summary>
+    public FeatureLevels Levels { get; private set; }
+
+    /// <summary>Every broker has a rack of its own, so that a consumer's rack names one replica.</summary>
+    public string Rack => $"rack{Id}";
 
     /// <summary>Processes started so far.</summary>
     public int Starts { get; private set; }

@@ -30,7 +30,6 @@ internal sealed class ClockWorkload : IWorkload
     private const string Brief = "brief";
     private const string Group = "g";
     private const int LifetimeMs = 2 * 86_400_000;
-    private const int BytesMax = 4 << 10;
 
     private static readonly string[] Topics = [Kept, Brief, InternalTopics.Groups];
 
@@ -51,7 +50,8 @@ internal sealed class ClockWorkload : IWorkload
     private long TrueNow => _world.Clock.UtcNow.ToUnixTimeMilliseconds();
 
     public static SimulationResult Run(ulong seed, TextWriter? text) =>
-        TransactionWorkload.RunShortWorld(seed, text, Name, static world => new ClockWorkload(world));
+        TransactionWorkload.RunShortWorld(
+            seed, text, Name, static world => new ClockWorkload(world), levelMin: FeatureLevel.Gateways);
 
     public async void Start(World world)
     {
@@ -145,7 +145,7 @@ internal sealed class ClockWorkload : IWorkload
         var kept = new CreateTopicCommand(Kept, 1, 3, 2, []) { Config = new() { RetentionMs = LifetimeMs } };
         try
         {
-            await service.ProposeAsync(new SetFeatureLevelCommand(FeatureLevel.Gateways), default);
+            life.RequireLevel(FeatureLevel.Gateways);
             if (TransactionCalls.Find(life, Brief) is null)
             {
                 await service.CreateTopicAsync(Brief, 1, 3, new TopicConfig { RetentionMs = 2_000 }, timeout, default);
@@ -173,19 +173,8 @@ internal sealed class ClockWorkload : IWorkload
 
     private async Task<bool> WorkAsync(TransactionRequests at)
     {
-        var (life, partition, subscription) = (at.Life, at.Partition, at.Partition.Subscriptions[0]);
-        var work = new ReceiveWork(partition, subscription, recordsMax: 2, BytesMax, LifetimeMs, waiter: null)
-        {
-            DeadlineMilliseconds = at.Deadline,
-        };
-        life.Post(partition.Group, work);
-        var (received, records) = (await work.Answer, new Dictionary<long, WorkloadRecord>());
-        using var memory = life.Leases.NewBuffers();
-        var read = await life.Leases.ReadAsync(partition, received.Leases, BytesMax, memory);
-        var undelivered = new UndeliveredLeases(life, life.Clock, _ => _random);
-        read = undelivered.RemoveExpired(new(partition, subscription), read, received.Expiry);
-        read.Batches.ToList().ForEach(batch => WorkloadRecord.Read(batch.First, records));
-        foreach (var lease in read.Leases)
+        var (leases, records) = await at.ReceiveAsync(at.NewReceive(recordsMax: 2, LifetimeMs));
+        foreach (var lease in leases)
         {
             Require(lease.Deliveries == 1 || _leasesMayEndEarly, $"the lease of offset {lease.First} has ended");
             for (var offset = lease.First; offset < lease.First + lease.Count; offset++)

@@ -32,6 +32,28 @@ internal sealed partial class InvariantChecker
         record.AcknowledgedEnd = Math.Max(record.AcknowledgedEnd, baseOffset + sent.RecordCount);
     }
 
+    /// <summary>A consumer is given a batch by a broker.</summary>
+    /// <returns>The batch as an entry of the log.</returns>
+    public LogEntry Served(GroupId group, ReadOnlyMemory<byte> batch)
+    {
+        if (!RecordBatchHeader.TryRead(batch.Span, out var header)
+            || GroupOf(group).FindOffset(header.BaseOffset) is not { } known)
+        {
+            throw Violation(
+                Invariant.ServedIsCommitted, $"group {group} served offset {header.BaseOffset}, which is not committed");
+        }
+
+        var entry = known with
+        {
+            Term = new Term(header.Term),
+            BaseOffset = header.BaseOffset,
+            OffsetCount = header.OffsetCount,
+            Payload = batch,
+        };
+        Served(group, entry);
+        return entry;
+    }
+
     /// <summary>A consumer is given an entry by a broker.</summary>
     public void Served(GroupId group, LogEntry entry)
     {

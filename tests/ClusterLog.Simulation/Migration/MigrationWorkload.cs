@@ -141,7 +141,7 @@ internal sealed class MigrationWorkload : IWorkload
         {
             var service = life.MetadataService;
             var level = Pauser is null ? FeatureLevel.KafkaTools : FeatureLevel.Operations;
-            await service.ProposeAsync(new SetFeatureLevelCommand(level), default);
+            life.RequireLevel(level);
             await service.ProposeAsync(new CreateTopicCommand(Topic, PartitionCount, 1, 1, []), default);
             if (TransactionCalls.Find(life, Topic) is not null)
             {

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
@@ -22,9 +21,6 @@ internal sealed class MirrorWorkload : IWorkload
 {
     public const string Name = "mirror";
     public const string Topic = "mirror";
-
-    /// <summary>A plain run includes this world for one seed in so many.</summary>
-    public const ulong SeedsPerRun = 4;
 
     private const long LinkId = 1;
 
@@ -56,7 +52,6 @@ internal sealed class MirrorWorkload : IWorkload
     public async void Start(World world)
     {
         var topic = new CreateTopicCommand(Topic, _partitions.Length, 3, 1, []);
-        await _metadata.CommitAsync(new SetFeatureLevelCommand(FeatureLevel.Links));
         await _metadata.CreateLinkAsync(LinkId, Topic);
         await _metadata.CommitAsync(new CreateMirrorCommand(LinkId, new(Topic, Guid.Empty), topic));
         await _metadata.CommitAsync(new CreateSubscriptionCommand(Topic, Topic, 1, [], new() { FailuresMax = 0 }));

@@ -36,7 +36,7 @@ internal sealed class ModelSource(SimulatedRandom random)
         }
 
         var bytes = builder.Build(producerId: 7, producerEpoch: 0, baseSequence: _batches.Count).ToArray();
-        bytes = isKafka ? KafkaRecords.Store(bytes, compress: false) : bytes;
+        bytes = isKafka ? KafkaRecords.Store(bytes, compress: false).Batch : bytes;
         RecordBatchHeader.PatchBaseOffset(bytes, _end);
         _batches.Add((_end, _end + count, bytes));
         _end += count + (random.Chance(400) ? random.Next(1, 4) : 0);

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
@@ -28,7 +27,6 @@ internal sealed class RecreatedMirror(World world, SimulatedRandom random, Trans
 
     public async Task RunAsync()
     {
-        await metadata.CommitAsync(new SetFeatureLevelCommand(FeatureLevel.StreamLifecycle));
         await metadata.CreateLinkAsync(LinkId, Topic);
         var first = await CreateAsync();
         await CopyAsync();

@@ -1,13 +1,14 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Controllers.Recovery;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Disk;
+using ClusterLog.Simulation.Faults;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Rot;
+using ClusterLog.Simulation.Upgrades;
 using ClusterLog.Simulation.Worlds;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Directories;
@@ -24,6 +25,24 @@ internal sealed class RecoveryScript(SimulatedRandom random) : RotScript, IObser
     private RecoveryPlan? _plan;
 
     public int Interruptions { get; private set; }
+
+    public static (SimulationResult Result, int Interruptions) Run(ulong seed, TextWriter? text)
+    {
+        var random = SimulatedRandom.For(seed, (ulong)RandomStream.Settings);
+        var settings = new WorldSettings(random)
+        {
+            Brokers = seed % 2 == 0 ? 3 : 5,
+            SafetyTime = WorldSettings.Second,
+            LivenessTimeMax = 300 * WorldSettings.Second,
+        };
+        var script = new RecoveryScript(random);
+        var world = new World(seed, settings, FaultPlan.None, new(text));
+        var violation = world.Run(script);
+
+        // A recovery skips millions of log indexes, which would swamp the totals of a run.
+        world.Statistics.Committed = 0;
+        return (new(seed, world.Trace.Hash, violation, world.Statistics, FaultPlan.None), script.Interruptions);
+    }
 
     public override void OnBrokerStopped(SimulatedBroker broker, bool diskLost) =>
         base.OnBrokerStopped(broker, diskLost && _plan?.Lost.Contains(broker.Id) != true);
@@ -43,7 +62,7 @@ internal sealed class RecoveryScript(SimulatedRandom random) : RotScript, IObser
     {
         ImmutableArray<int> all = [.. World.Brokers.Select(static broker => broker.Id)];
         await Cluster.SettleAsync();
-        await ChangeAsync(new SetFeatureLevelCommand(FeatureLevel.LeasedLimit));
+        await Cluster.UntilAsync("the feature level rises", () => World.Statistics.Level == Releases.Current);
         await ChangeAsync(new NameClusterCommand(7, all));
         await ChangeAsync(new CreateTopicCommand("t", 2, all.Length, 1, [all, all]));
         var partitions = NewPartitions();

@@ -47,8 +47,11 @@ internal sealed class RetiringTopic(World world, SimulatedRandom random, Transac
 
     public async Task CreateAsync()
     {
-        await ChangeAsync(
-            new SetFeatureLevelCommand(FeatureLevel.Streams), () => _newest.FeatureLevel >= FeatureLevel.Streams);
+        while (_newest.FeatureLevel < FeatureLevel.Streams)
+        {
+            await calls.PauseAsync(300);
+        }
+
         await CreateTopicAsync(creationId: 1);
         await SubscribeAsync(Subscription, FirstName, new() { FailuresMax = 0 });
         _id = _newest.Topics[FirstName].Id;

@@ -23,9 +23,6 @@ internal sealed class SnapshotWorkload : IWorkload
 {
     public const string Name = "snapshots";
 
-    /// <summary>One of so many seeds runs this world beside its others.</summary>
-    public const int SeedsPerRun = 4;
-
     private const string Work = RetiringTopic.Subscription;
     private const int LeaseMs = 3_000;
 
@@ -113,13 +110,8 @@ internal sealed class SnapshotWorkload : IWorkload
 
     private static async Task<List<QueueLease>> ReceiveAsync(TransactionRequests at)
     {
-        var work = new ReceiveWork(at.Partition, Find(at, Work), recordsMax: 8, 4 << 10, LeaseMs, waiter: null)
-        {
-            DeadlineMilliseconds = at.Deadline,
-        };
-        at.Life.Post(at.Partition.Group, work);
-        var received = await work.Answer;
-        return received.Code == ErrorCode.None ? [.. received.Leases] : throw new BrokerException(received.Code, Work);
+        var (leases, _) = await at.ReceiveAsync(at.NewReceive(Find(at, Work), recordsMax: 8, LeaseMs));
+        return leases;
     }
 
     private Task<T> InsistAsync<T>(Func<TransactionRequests, Task<T>> request) =>

@@ -1,8 +1,9 @@
+using System.Buffers;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
-using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
@@ -14,18 +15,22 @@ using ClusterLog.Simulation.Workload;
 
 namespace ClusterLog.Simulation.Transactions;
 
-/// <summary>Does on one broker, for one partition, what the product's services do. Refusals are thrown as <see cref="BrokerException"/>.</summary>
+/// <summary>
+/// Requests to one broker about one partition. Produce, fetch and receive go through the product's services; the others
+/// do what their services do. Refusals are thrown as <see cref="BrokerException"/>.
+/// </summary>
 internal sealed class TransactionRequests(BrokerLife life, PartitionInfo partition)
 {
     private const string Group = "g";
     private const int BytesMax = 4 << 10;
     private const int LeaseMs = 2_000;
+    private const int TimeoutMs = 2_000;
 
     public BrokerLife Life => life;
 
     public PartitionInfo Partition => partition;
 
-    public long Deadline => life.Time.GetMilliseconds() + 2_000;
+    public long Deadline => life.Time.GetMilliseconds() + TimeoutMs;
 
     private SubscriptionInfo Subscription => partition.Subscriptions is [var only] ? only : throw Retry();
 
@@ -52,40 +57,67 @@ internal sealed class TransactionRequests(BrokerLife life, PartitionInfo partiti
         (await ProposeAsync(new TransactionCommand(commits ? TransactionVerb.Commit : TransactionVerb.Abort, id, producer))).State!.Last.IsCommitted;
 
     /// <summary>Returns the offset of the batch's only record, or null if its message id is a duplicate.</summary>
-    public Task<long?> ProduceAsync(byte[] batch, bool isTransactional = true)
+    public async Task<long?> ProduceAsync(byte[] batch, bool isTransactional = true)
     {
-        var (copy, reply) = (life.Payloads.Rent(batch.Length), new Reply());
-        batch.CopyTo(copy);
-        RecordBatchHeader.TryRead(batch, out var header);
-        var work = ProduceWork.Of(life.ProduceWorks, partition, copy, header, Acks.All, reply);
-        (work.DeadlineMilliseconds, work.MessageIds, work.IsTransactional) = (Deadline, BatchMessageIds.TryRead(batch, header), isTransactional);
-        life.Post(partition.Group, work);
-        return reply.Task;
+        var result = await new SimulatedRequest(life).ProduceAsync(
+            new(partition.Topic, partition.Partition), batch, Acks.All, TimeoutMs, isTransactional);
+        return result.Offsets is [< 0] ? null : result.BaseOffset;
     }
 
     public async Task<(long First, long End, Dictionary<long, WorkloadRecord> Records)> FetchAsync(long offset)
     {
-        var work = new FetchWork(partition, offset, BytesMax);
-        life.Post(partition.Group, work);
-        var read = await work.Read;
-        using var held = read.Held;
-        if (read.FirstOffset > offset)
+        var request = new SimulatedRequest(life);
+        var fetched = await request.FetchAsync(new(partition.Topic, partition.Partition, offset, BytesMax));
+        try
         {
-            return (read.FirstOffset, read.FirstOffset, []);
-        }
+            if (fetched.LogStart > offset)
+            {
+                return (fetched.LogStart, fetched.LogStart, []);
+            }
 
-        Check(read.Code);
-        var entries = read.Cold is { } cold ? await life.ReadColdAsync(partition, () => cold.ReadFromOffset(offset, read.UpTo, BytesMax)) : read.Entries;
-        var (batches, records) = (entries.Where(static entry => entry.OffsetCount > 0).ToList(), new Dictionary<long, WorkloadRecord>());
-        batches.ForEach(batch => WorkloadRecord.Read(read.Aborted.Hide(batch), records));
-        return batches is [] ? (offset, offset, records) : (batches[0].BaseOffset, batches[^1].NextOffset, records);
+            Check(fetched.Error);
+            if (fetched.Batches.Count == 0)
+            {
+                return (offset, offset, []);
+            }
+
+            _ = RecordBatchHeader.TryRead(fetched.Batches[0].FirstSpan, out var first);
+            _ = RecordBatchHeader.TryRead(fetched.Batches[^1].FirstSpan, out var last);
+            return (first.BaseOffset, last.NextOffset, Decode(fetched.Batches));
+        }
+        finally
+        {
+            request.Release();
+        }
+    }
+
+    /// <summary>A receive from the partition's only subscription that does not wait.</summary>
+    public ReceiveArguments NewReceive(int recordsMax, int leaseMs) => NewReceive(Subscription, recordsMax, leaseMs);
+
+    public ReceiveArguments NewReceive(SubscriptionInfo subscription, int recordsMax, int leaseMs) => new(
+        subscription.Name,
+        [new(partition.Topic, [partition.Partition])],
+        leaseMs,
+        MaxWaitMs: 0,
+        recordsMax,
+        BytesMax,
+        Isolates: false);
+
+    /// <summary>The leases have the queue's own tokens. The records are all those of their batches.</summary>
+    public async Task<(List<QueueLease> Leases, Dictionary<long, WorkloadRecord> Records)> ReceiveAsync(
+        ReceiveArguments arguments)
+    {
+        var request = new SimulatedRequest(life);
+        var result = await request.ReceiveAsync(arguments);
+        var records = Decode(result.Batches);
+        request.Release();
+        return ([.. result.Leases.Select(ClientLeases.ToLease)], records);
     }
 
     public async Task<HeldAck[]> LeaseAsync()
     {
-        var work = new ReceiveWork(partition, Subscription, recordsMax: 4, BytesMax, LeaseMs, waiter: null) { DeadlineMilliseconds = Deadline };
-        life.Post(partition.Group, work);
-        return [.. (await work.Answer).Leases.Select(lease => new HeldAck(Subscription.Id, lease.First, lease.Count, lease.Token))];
+        var (leases, _) = await ReceiveAsync(NewReceive(recordsMax: 4, LeaseMs));
+        return [.. leases.Select(lease => new HeldAck(Subscription.Id, lease.First, lease.Count, lease.Token))];
     }
 
     public async Task<long> ReadGroupOffsetAsync(int id)
@@ -134,6 +166,17 @@ internal sealed class TransactionRequests(BrokerLife life, PartitionInfo partiti
         return [.. entries.Where(static entry => entry.OffsetCount > 0).Select(entry => read.Aborted.Hide(entry).ToArray())];
     }
 
+    private static Dictionary<long, WorkloadRecord> Decode(IReadOnlyList<ReadOnlySequence<byte>> batches)
+    {
+        var records = new Dictionary<long, WorkloadRecord>();
+        foreach (var batch in batches)
+        {
+            WorkloadRecord.Read(batch.First, records);
+        }
+
+        return records;
+    }
+
     private static BrokerException Retry() => new(ErrorCode.TooManyRequests, "Not ready.");
 
     private static void Check(ErrorCode code)
@@ -150,16 +193,5 @@ internal sealed class TransactionRequests(BrokerLife life, PartitionInfo partiti
         work.DeadlineMilliseconds = Deadline;
         life.Post(partition.Group, work);
         return work.Answer;
-    }
-
-    private sealed class Reply() : TaskCompletionSource<long?>(TaskCreationOptions.RunContinuationsAsynchronously), IProduceReply
-    {
-        private bool _isSkipped;
-
-        public void Tell(IReadOnlyList<long> offsets) => _isSkipped = offsets is [< 0];
-
-        public void Succeed(long baseOffset, bool isDuplicate) => SetResult(_isSkipped ? null : baseOffset);
-
-        public void Fail(ErrorCode code, string message) => SetException(new BrokerException(code, message));
     }
 }

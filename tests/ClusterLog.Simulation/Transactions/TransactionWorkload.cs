@@ -10,6 +10,7 @@ using ClusterLog.Simulation.Faults;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Shrinking;
 using ClusterLog.Simulation.Traces;
+using ClusterLog.Simulation.Upgrades;
 using ClusterLog.Simulation.Workload;
 using ClusterLog.Simulation.Worlds;
 
@@ -49,17 +50,22 @@ internal sealed class TransactionWorkload : IWorkload
 
     private bool Evicts => _world.Seed % 2 == 0;
 
-    private bool EvictsByTenant => _world.Seed % 8 == 0;
-
     private bool CountsRecords => _world.Seed % 4 == 0;
 
-    public static SimulationResult Run(ulong seed, TextWriter? text) => RunShortWorld(seed, text, Name, static world => new TransactionWorkload(world));
+    public static SimulationResult Run(ulong seed, TextWriter? text) =>
+        RunShortWorld(seed, text, Name, static world => new TransactionWorkload(world), LevelMinOf(seed));
 
     /// <summary>Runs a workload for 30 seconds under the seed's faults, sped up.</summary>
-    public static SimulationResult RunShortWorld(ulong seed, TextWriter? text, string name, Func<World, IWorkload> workloadOf)
+    /// <param name="levelMin">The lowest feature level at which the world may start; null for the current one.</param>
+    public static SimulationResult RunShortWorld(
+        ulong seed, TextWriter? text, string name, Func<World, IWorkload> workloadOf, int? levelMin = null)
     {
         const long Duration = 30 * WorldSettings.Second;
-        var settings = new WorldSettings(SimulatedRandom.For(seed, (ulong)RandomStream.Settings)) { SafetyTime = Duration };
+        var settings = new WorldSettings(SimulatedRandom.For(seed, (ulong)RandomStream.Settings))
+        {
+            SafetyTime = Duration,
+            StartLevel = Releases.DrawStartLevel(seed, levelMin ?? Releases.Current),
+        };
         var scenario = Scenario.Of(seed);
         var plan = new FaultPlan([.. scenario.FaultsOf([.. scenario.All]).Faults
             .Select(static fault => fault with { Time = (3 * WorldSettings.Second) + (fault.Time / FaultSpeedUp), Duration = fault.Duration / FaultSpeedUp })
@@ -106,6 +112,9 @@ internal sealed class TransactionWorkload : IWorkload
 
     public string? MissingForLiveness(World world) => _missing;
 
+    /// <summary>Even seeds evict producers and count records, which 0.2.0 could not.</summary>
+    private static int LevelMinOf(ulong seed) => seed % 2 == 0 ? FeatureLevel.Tenants : FeatureLevel.ObjectStorage;
+
     private object? Leader(string topic) =>
         _world.Brokers.Select(broker => TransactionCalls.Find(broker.Life, topic)).FirstOrDefault(static one => one is not null) is { } partition
             ? Leaders.Find(_world, partition.Group)?.Machine
@@ -141,11 +150,7 @@ internal sealed class TransactionWorkload : IWorkload
         var (service, timeout) = (life.MetadataService, TimeSpan.FromSeconds(2));
         try
         {
-            var level = EvictsByTenant ? FeatureLevel.Tenants
-                : CountsRecords ? FeatureLevel.QueueModel
-                : Evicts ? FeatureLevel.Resilience
-                : FeatureLevel.ObjectStorage;
-            await service.ProposeAsync(new SetFeatureLevelCommand(level), default);
+            life.RequireLevel(LevelMinOf(_world.Seed));
             foreach (var topic in AllTopics.Where(topic => TransactionCalls.Find(life, topic) is null))
             {
                 var config = TopicConfig.Default with { DeduplicationMs = 3_600_000, IsRestoring = topic == BackupClient.Restored };

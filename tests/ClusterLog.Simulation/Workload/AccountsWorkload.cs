@@ -79,11 +79,10 @@ internal sealed class AccountsWorkload(World world) : IWorkload
     {
         try
         {
-            MetadataCommand command = life.Metadata.Snapshot.FeatureLevel < FeatureLevel.Gateways
-                ? new SetFeatureLevelCommand(FeatureLevel.Gateways)
-                : new AlterSecurityCommand(step + 1, Cycle[step % Cycle.Length].Change);
+            life.RequireLevel(FeatureLevel.Gateways);
+            var command = new AlterSecurityCommand(step + 1, Cycle[step % Cycle.Length].Change);
             await life.MetadataService.ChangeAsync(command, CancellationToken.None);
-            call.Answer(() => onEnd(command is AlterSecurityCommand));
+            call.Answer(() => onEnd(true));
         }
         catch (BrokerException)
         {

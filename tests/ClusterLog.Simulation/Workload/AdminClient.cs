@@ -6,6 +6,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Invariants;
+using ClusterLog.Simulation.Upgrades;
 using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Workload;
@@ -38,25 +39,6 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
         {
             SubscriptionsMissing++;
             SubscribeUntilThere(subscription);
-        }
-
-        if (workload.Plan.Producers.Any(static producer => producer.DeliveriesFrom < long.MaxValue))
-        {
-            RaiseUntilThere(FeatureLevel.QueueControl);
-        }
-
-        // Most worlds switch the queue rules while workers hold records.
-        var upgrade = ClusterWorkload.RandomOf(world, 9_022);
-        if (workload.Plan.Workers.Count > 0 && upgrade.Next(4) > 0)
-        {
-            var delay = upgrade.Between(0, 20 * WorldSettings.Second);
-            world.After(delay, () => RaiseUntilThere(FeatureLevel.QueueModel));
-        }
-
-        if (world.Tiered is not null)
-        {
-            // Late in some seeds, so that partitions also have keys from before this level.
-            world.After((long)(world.Seed % 3) * 10_000_000, () => RaiseUntilThere(FeatureLevel.Tenants));
         }
 
         // Half of the compacted topics are not compacted for a while.
@@ -115,15 +97,8 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
             broker,
             async (life, answer) =>
             {
-                if (topic.Config.RemoteStorage)
-                {
-                    await life.MetadataService.ProposeAsync(new SetFeatureLevelCommand(FeatureLevel.ObjectStorage), CancellationToken.None);
-                }
-                else if (SettingsGate.Needed(topic.Config).Level >= FeatureLevel.QueueControl)
-                {
-                    await RaiseAsync(life);
-                }
-
+                // No release has run below this level, which producers and workers need.
+                life.RequireLevel(Releases.Oldest);
                 try
                 {
                     await life.MetadataService.CreateTopicAsync(
@@ -148,7 +123,7 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
         _random.Next(1, world.Brokers.Count + 1),
         async (life, answer) =>
         {
-            await RaiseAsync(life, FeatureLevel.KafkaTools);
+            life.RequireLevel(FeatureLevel.KafkaTools);
             var (name, command, holds) = KafkaAdminSteps.All[step];
             var after = await life.MetadataService.ChangeAsync(command, name, Timeout, CancellationToken.None);
             answer(() =>
@@ -178,7 +153,7 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
         _random.Next(1, world.Brokers.Count + 1),
         async (life, answer) =>
         {
-            await RaiseAsync(life, FeatureLevel.KafkaTools);
+            life.RequireLevel(FeatureLevel.KafkaTools);
             var change = new TopicConfigChange().With(TopicDescriptors.Cleanup, cleanup);
             if (world.Seed % 2 == 0)
             {
@@ -196,7 +171,6 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
         _random.Next(1, world.Brokers.Count + 1),
         async (life, answer) =>
         {
-            await RaiseAsync(life);
             try
             {
                 await (TopicName.IsPattern(subscription.Topic)
@@ -213,24 +187,6 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
             answer(() => SubscriptionsMissing--);
         },
         () => world.After(WorldSettings.Second, () => SubscribeUntilThere(subscription)));
-
-    /// <summary>Records may say how they are to be delivered, whether anybody subscribes to them or not.</summary>
-    private void RaiseUntilThere(int level) => Call(
-        _random.Next(1, world.Brokers.Count + 1),
-        async (life, answer) =>
-        {
-            await RaiseAsync(life, level);
-            answer(static () => { });
-        },
-        () => world.After(WorldSettings.Second, () => RaiseUntilThere(level)));
-
-    private static async Task RaiseAsync(BrokerLife life, int level = FeatureLevel.QueueControl)
-    {
-        if (life.Metadata.Snapshot.FeatureLevel < level)
-        {
-            await life.MetadataService.ProposeAsync(new SetFeatureLevelCommand(level), CancellationToken.None);
-        }
-    }
 
     private void Carry(PlannedChange change)
     {

@@ -102,7 +102,7 @@ internal sealed class BackoffWorkload(World world) : IWorkload
         _hasQueue |= broker.Life.Metadata.Snapshot.Subscriptions.ContainsKey(Queue);
         try
         {
-            await metadata.ProposeAsync(new SetFeatureLevelCommand(FeatureLevel.StreamLifecycle), default);
+            broker.Life.RequireLevel(FeatureLevel.StreamLifecycle);
             await metadata.ProposeAsync(
                 new CreateQueueCommand(new(Queue, 1, 3, 1, []), new(Queue, Queue, 1, [], settings), []), default);
         }
@@ -122,13 +122,7 @@ internal sealed class BackoffWorkload(World world) : IWorkload
             return true;
         }
 
-        var subscription = at.Partition.Subscriptions[0];
-        var work = new ReceiveWork(at.Partition, subscription, _random.Next(1, 20), 4 << 10, LeaseMs, waiter: null)
-        {
-            DeadlineMilliseconds = at.Deadline,
-        };
-        at.Life.Post(at.Partition.Group, work);
-        await work.Answer;
+        await at.ReceiveAsync(at.NewReceive(_random.Next(1, 20), LeaseMs));
         return true;
     }
 }

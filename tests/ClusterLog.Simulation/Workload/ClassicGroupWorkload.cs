@@ -115,11 +115,7 @@ internal sealed class ClassicGroupWorkload(World world) : IWorkload
 
     private static async Task<(ClassicView View, long? Offset)> AskAsync(BrokerLife life, Client client)
     {
-        if (life.Metadata.Snapshot.FeatureLevel < FeatureLevel.Kafka)
-        {
-            await life.MetadataService.ChangeAsync(new SetFeatureLevelCommand(FeatureLevel.Kafka), CancellationToken.None);
-        }
-
+        life.RequireLevel(FeatureLevel.Kafka);
         var coordinator = (life.Metadata.Snapshot.Coordinators()
             ?? await life.MetadataService.MakeInternalTopicAsync(InternalTopics.Groups, 1, TimeSpan.FromSeconds(2), CancellationToken.None)).Partitions[0];
         if (client.View is not { } view)

@@ -1,6 +1,7 @@
 using ClusterLog.Checking.Logs;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Worlds;
@@ -15,7 +16,7 @@ internal sealed class ConsumerClient : IScheduled
     private readonly ClusterWorkload _workload;
     private readonly World _world;
     private readonly SimulatedRandom _random;
-    private FetchAttempt? _attempt;
+    private FetchCall? _attempt;
     private GroupId? _group;
     private long _position;
     private long _invokedAt;
@@ -26,9 +27,13 @@ internal sealed class ConsumerClient : IScheduled
         (_workload, _world, Plan) = (workload, world, plan);
         _random = ClusterWorkload.RandomOf(world, plan.Number);
         _leader = _random.Next(1, world.Brokers.Count + 1);
+        Rack = plan.Number % 2 == 0 ? null : world.Broker(_leader).Rack;
     }
 
     public PlannedConsumer Plan { get; }
+
+    /// <summary>Every second consumer has one, and reads from the replica there even if it follows.</summary>
+    public string? Rack { get; }
 
     public bool IsSettled => _attempt is null;
 
@@ -51,14 +56,16 @@ internal sealed class ConsumerClient : IScheduled
         {
             _invokedAt = _workload.History.NextTime();
             var bytesMax = _random.Next(3) switch { 0 => 1, 1 => 1 << 10, _ => 64 << 10 };
-            _attempt = new FetchAttempt(this, _workload.Checker, _position, bytesMax);
+            var waitMs = _random.Next(2) == 0 ? 0 : _random.Next(1, 2_000);
+            var wanted = new FetchPartition(Plan.Topic, Plan.Partition, _position, bytesMax);
+            _attempt = new FetchCall(this, _workload.Checker, wanted, waitMs);
             _attempt.Send(_leader, _world);
         }
 
         _world.After(_random.Between(1, 2 * Plan.Pause), this);
     }
 
-    public void OnFetched(FetchAttempt attempt, GroupId group, IReadOnlyList<LogEntry> entries)
+    public void OnFetched(FetchCall attempt, GroupId group, IReadOnlyList<LogEntry> entries)
     {
         if (!IsCurrent(attempt) || IsOtherGroup(group))
         {
@@ -85,7 +92,7 @@ internal sealed class ConsumerClient : IScheduled
         _world.Trace.Mix((ulong)Plan.Number, (ulong)_position, (ulong)records.Count);
     }
 
-    public void OnFailed(FetchAttempt attempt, GroupId? group, ErrorCode code, long firstOffset)
+    public void OnFailed(FetchCall attempt, GroupId? group, ErrorCode code, long firstOffset)
     {
         if (!IsCurrent(attempt) || (group is { } known && IsOtherGroup(known)))
         {
@@ -98,7 +105,7 @@ internal sealed class ConsumerClient : IScheduled
             return;
         }
 
-        _leader = attempt.LeaderHint > 0 ? attempt.LeaderHint : _random.Next(1, _world.Brokers.Count + 1);
+        _leader = attempt.BrokerHint > 0 ? attempt.BrokerHint : _random.Next(1, _world.Brokers.Count + 1);
     }
 
     /// <summary>Decodes the records of an entry from an offset on.</summary>
@@ -137,7 +144,7 @@ internal sealed class ConsumerClient : IScheduled
             Plan.Number, _workload.History.NameOf(group), offset, _workload.History.NextTime()));
     }
 
-    private bool IsCurrent(FetchAttempt attempt)
+    private bool IsCurrent(FetchCall attempt)
     {
         if (_attempt != attempt)
         {

@@ -50,7 +50,8 @@ internal sealed class ExpiryWorkload : IWorkload
 
     private bool HasTtl => _world.Seed % 3 == 0;
 
-    public static SimulationResult Run(ulong seed, TextWriter? text) => TransactionWorkload.RunShortWorld(seed, text, Name, static world => new ExpiryWorkload(world));
+    public static SimulationResult Run(ulong seed, TextWriter? text) => TransactionWorkload.RunShortWorld(
+        seed, text, Name, static world => new ExpiryWorkload(world), levelMin: FeatureLevel.Gateways);
 
     public async void Start(World world)
     {
@@ -108,7 +109,7 @@ internal sealed class ExpiryWorkload : IWorkload
         var topic = new CreateTopicCommand(Queue, 1, 3, 2, []) { Config = TopicConfigText.Parse([new("cleanup", _world.Seed % 2 == 0 ? "acked" : "delete")]) };
         try
         {
-            await life.MetadataService.ProposeAsync(new SetFeatureLevelCommand(FeatureLevel.Gateways), default);
+            life.RequireLevel(FeatureLevel.Gateways);
             await life.MetadataService.ProposeAsync(new CreateTopicCommand(Letters, 1, 3, 1, []), default);
             await life.MetadataService.ProposeAsync(new CreateQueueCommand(topic, new(Queue, Queue, 2, [], settings), []), default);
         }
@@ -142,15 +143,8 @@ internal sealed class ExpiryWorkload : IWorkload
     private async Task<bool> WorkAsync(TransactionRequests at)
     {
         var (life, partition, subscription) = (at.Life, at.Partition, at.Partition.Subscriptions[0]);
-        var work = new ReceiveWork(partition, subscription, _random.Next(1, 6), 4 << 10, leaseMs: 1_000, waiter: null) { DeadlineMilliseconds = at.Deadline };
-        life.Post(partition.Group, work);
-        var (received, records) = (await work.Answer, new Dictionary<long, WorkloadRecord>());
-        using var memory = life.Leases.NewBuffers();
-        var read = await life.Leases.ReadAsync(partition, received.Leases, 4 << 10, memory);
-        read = new UndeliveredLeases(life, life.Clock, _ => _random)
-            .RemoveExpired(new(partition, subscription), read, received.Expiry);
-        read.Batches.ToList().ForEach(batch => WorkloadRecord.Read(batch.First, records));
-        foreach (var (offset, token) in read.Leases.SelectMany(static lease => Enumerable.Range(0, lease.Count).Select(i => (lease.First + i, lease.Token))))
+        var (leases, records) = await at.ReceiveAsync(at.NewReceive(_random.Next(1, 6), leaseMs: 1_000));
+        foreach (var (offset, token) in leases.SelectMany(static lease => Enumerable.Range(0, lease.Count).Select(i => (lease.First + i, lease.Token))))
         {
             var (number, verb) = (records[offset].Number, _random.Chance(600) ? SettleVerb.Ack : _random.Chance(500) ? SettleVerb.Release : SettleVerb.Extend);
             Require(_expiries[(int)number] > life.Clock.ConfirmedMs, $"record {number} is delivered after its expiry");

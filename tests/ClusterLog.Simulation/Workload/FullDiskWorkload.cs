@@ -49,6 +49,7 @@ internal sealed class FullDiskWorkload(World world) : IWorkload
             WalFileBytes = 256 << 10,
             MinFreeBytes = MinFreeBytes,
             RecordsInWalFrom = 1,
+            RecordBytesMax = 2 * BigRecordBytes,
 
             // The simulated disk cannot punch holes, so only the big topic may keep WAL files as stores.
             RunBytesMin = BigRecordBytes,
@@ -225,12 +226,16 @@ internal sealed class FullDiskWorkload(World world) : IWorkload
     }
 
     /// <summary>Null if a disk is full.</summary>
-    private static Task<long?> ProduceAsync(TransactionRequests at, byte[] batch)
+    private static async Task<long?> ProduceAsync(TransactionRequests at, byte[] batch)
     {
-        var broker = at.Life.Shard.Find(at.Partition.Group)!.Identity.Value;
-        return WriteCheck.RefuseRecords(at.Life.Shard.Services, at.Partition, broker) is null
-            ? at.ProduceAsync(batch, isTransactional: false)
-            : Task.FromResult<long?>(null);
+        try
+        {
+            return await at.ProduceAsync(batch, isTransactional: false);
+        }
+        catch (BrokerException error) when (error.Code == ErrorCode.StorageFull)
+        {
+            return null;
+        }
     }
 
     /// <summary>Runs a request on the leader of a topic until it succeeds.</summary>

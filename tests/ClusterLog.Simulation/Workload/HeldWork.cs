@@ -12,6 +12,9 @@ internal sealed class HeldWork(QueueHistory history, QueueLease lease)
 
     public QueueLease Lease => lease;
 
+    /// <summary>The token as the client was given it.</summary>
+    public ulong ClientToken { get; init; }
+
     /// <summary>When it is to be settled.</summary>
     public long DueAt { get; set; }
 
@@ -19,5 +22,5 @@ internal sealed class HeldWork(QueueHistory history, QueueLease lease)
     public SettleVerb Verb { get; set; }
 
     /// <summary>The request that settles it, while one is under way.</summary>
-    public SettleAttempt? Attempt { get; set; }
+    public SettleCall? Attempt { get; set; }
 }

@@ -8,7 +8,7 @@ namespace ClusterLog.Simulation.Workload;
 internal static class KafkaRecords
 {
     /// <summary>A <see cref="KafkaBatch"/> with the records of a native batch that has no delivery block.</summary>
-    public static byte[] Store(byte[] native, bool compress)
+    public static (byte[] Batch, KafkaBatchSummary Summary) Store(byte[] native, bool compress)
     {
         _ = RecordBatchReader.TryOpen(native, out var reader);
         var header = reader.Header;
@@ -42,7 +42,7 @@ internal static class KafkaRecords
             PlainBytes = plainBytes,
         };
         KafkaBatch.WriteHead(batch, header, summary.NativeBytes, sentHead: [], Crc32C.Compute(records));
-        return batch;
+        return (batch, summary);
     }
 
     private static void AddField(List<byte> output, ReadOnlyMemory<byte>? bytes)

@@ -25,9 +25,6 @@ internal sealed class PendingWorkload : IWorkload
 {
     public const string Name = "pending";
 
-    /// <summary>One of so many seeds runs this world beside its others.</summary>
-    public const int SeedsPerRun = 4;
-
     private const string Queue = "queue";
 
     /// <summary>Receipts are forgotten after two minutes of cluster time, which a clock jump can skip.</summary>
@@ -107,7 +104,7 @@ internal sealed class PendingWorkload : IWorkload
         var topic = new CreateTopicCommand(Queue, 1, 3, 1, []) { Config = config };
         try
         {
-            await life.MetadataService.ProposeAsync(new SetFeatureLevelCommand(FeatureLevel.Streams), default);
+            life.RequireLevel(FeatureLevel.Streams);
             await life.MetadataService.ProposeAsync(
                 new CreateQueueCommand(topic, new(Queue, Queue, 1, [], new() { FailuresMax = 0 }), []), default);
         }
@@ -148,17 +145,8 @@ internal sealed class PendingWorkload : IWorkload
 
     private async Task<List<(long Offset, int Deliveries)>> ReceiveAsync(string consumer, long id)
     {
-        var leases = await InsistAsync(async at =>
-        {
-            var work = new ReceiveWork(at.Partition, SubscriptionOf(at), recordsMax: 4, 4 << 10, 1, waiter: null)
-            {
-                DeadlineMilliseconds = at.Deadline,
-                Named = new(consumer, id, AutoAcks: false),
-            };
-            at.Life.Post(at.Partition.Group, work);
-            var received = await work.Answer;
-            return received.Code == ErrorCode.None ? received.Leases : throw new BrokerException(received.Code, Queue);
-        });
+        var (leases, _) = await InsistAsync(at => at.ReceiveAsync(
+            at.NewReceive(recordsMax: 4, leaseMs: 1) with { Named = new(consumer, id, AutoAcks: false) }));
 
         // Nothing rewinds, so each record is received once, whatever became of it before a retry.
         return [.. from lease in leases from i in Enumerable.Range(0, lease.Count) select (lease.First + i, 1)];

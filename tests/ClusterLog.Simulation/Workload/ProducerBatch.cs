@@ -13,6 +13,9 @@ internal sealed class ProducerBatch(long producer, byte[] bytes, in RecordBatchH
 
     public RecordBatchHeader Header { get; } = header;
 
+    /// <summary>What the Kafka listener would have found in it; null for a native batch.</summary>
+    public KafkaBatchSummary? KafkaSummary { get; init; }
+
     public int RecordCount => Header.RecordCount;
 
     /// <summary>The value of the first record; those of the others follow.</summary>
@@ -30,7 +33,7 @@ internal sealed class ProducerBatch(long producer, byte[] bytes, in RecordBatchH
     public long RetryAt { get; set; }
 
     /// <summary>The attempt under way.</summary>
-    public ProduceAttempt? Attempt { get; set; }
+    public ProduceCall? Attempt { get; set; }
 
     public int Attempts { get; set; }
 

@@ -8,7 +8,7 @@ namespace ClusterLog.Simulation.Workload;
 /// <content>What the brokers answer.</content>
 internal sealed partial class ProducerClient
 {
-    public void OnSucceeded(ProduceAttempt attempt, long baseOffset, IReadOnlyList<long> offsets)
+    public void OnSucceeded(ProduceCall attempt, long baseOffset, IReadOnlyList<long> offsets)
     {
         if (Plan.Acks == Acks.All && offsets.Count > 0)
         {
@@ -33,7 +33,7 @@ internal sealed partial class ProducerClient
         End(batch, isKnown ? Outcome.Ok : Outcome.Unknown, isKnown ? attempt.Group : null, baseOffset);
     }
 
-    public void OnFailed(ProduceAttempt attempt, ErrorCode code, string message)
+    public void OnFailed(ProduceCall attempt, ErrorCode code, string message)
     {
         // A batch that was given up is of an epoch that is over.
         var isRefusedWrongly = code is ErrorCode.CorruptBatch or ErrorCode.InvalidBatch or ErrorCode.Internal
@@ -60,7 +60,7 @@ internal sealed partial class ProducerClient
         }
     }
 
-    public void OnLost(ProduceAttempt attempt)
+    public void OnLost(ProduceCall attempt)
     {
         _leader = _random.Next(1, _world.Brokers.Count + 1);
         if (IsCurrent(attempt) && !ChangesGroup(attempt))
@@ -69,7 +69,7 @@ internal sealed partial class ProducerClient
         }
     }
 
-    private void FailOrRetry(ProduceAttempt attempt, ErrorCode code)
+    private void FailOrRetry(ProduceCall attempt, ErrorCode code)
     {
         var batch = attempt.Batch;
         if (code is ErrorCode.RecordTooLarge or ErrorCode.FeatureLevelTooLow)
@@ -104,7 +104,7 @@ internal sealed partial class ProducerClient
         or ErrorCode.UnknownPartition
         or ErrorCode.MetadataNotAvailable;
 
-    private static bool IsCurrent(ProduceAttempt attempt)
+    private static bool IsCurrent(ProduceCall attempt)
     {
         if (attempt.Batch.IsEnded || attempt.Batch.Attempt != attempt)
         {
@@ -116,7 +116,7 @@ internal sealed partial class ProducerClient
     }
 
     /// <summary>The topic was deleted and made anew: a new partition knows nothing of this producer.</summary>
-    private bool ChangesGroup(ProduceAttempt attempt)
+    private bool ChangesGroup(ProduceCall attempt)
     {
         if (attempt.Group is not { } group || group == _group)
         {

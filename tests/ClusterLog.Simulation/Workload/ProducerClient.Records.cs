@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Simulation.Worlds;
 
@@ -32,21 +33,23 @@ internal sealed partial class ProducerClient
         }
 
         var built = Plan.IsIdempotent ? builder.Build(_producerId, _epoch, _nextSequence) : builder.Build();
-        var copy = ChooseFormat(built.ToArray(), first);
+        var (copy, summary) = ChooseFormat(built.ToArray(), first);
         RecordBatchHeader.TryRead(copy, out var header);
         return new ProducerBatch(Plan.Number, copy, header, first, _workload.History.NextTime())
         {
+            KafkaSummary = summary,
             GiveUpAt = _world.Now + _random.Between(10, 40) * WorldSettings.Second,
         };
     }
 
     /// <summary>Half of the batches that the Kafka listener would store as they came get that format.</summary>
-    private byte[] ChooseFormat(byte[] native, long firstValue) =>
+    private (byte[] Batch, KafkaBatchSummary? Summary) ChooseFormat(byte[] native, long firstValue) =>
         firstValue % 2 == 0
+        && _world.Statistics.Level >= FeatureLevel.KafkaBatches
         && RecordBatchHeader.TryRead(native, out var header) && !header.Attributes.HasDeliveries
         && RecordBatchValidator.Validate(native, ClusterWorkload.RecordBytesMax).IsValid
             ? KafkaRecords.Store(native, compress: Plan.IsKeyed && firstValue % 4 == 0)
-            : native;
+            : (native, null);
 
     private void Append(RecordBatchBuilder builder, ReadOnlyMemory<byte> value)
     {

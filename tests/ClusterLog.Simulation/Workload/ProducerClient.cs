@@ -125,7 +125,7 @@ internal sealed partial class ProducerClient : IScheduled
     private void Attempt(ProducerBatch batch)
     {
         batch.Attempts++;
-        batch.Attempt = new ProduceAttempt(this, batch, Plan.Acks);
+        batch.Attempt = new ProduceCall(this, batch, Plan.Acks);
         batch.Attempt.Send(_leader, _world.Clients, _world.Now);
     }
 

@@ -120,7 +120,7 @@ internal sealed class RecordIdWorkload : IWorkload
     {
         try
         {
-            await life.MetadataService.ProposeAsync(new SetFeatureLevelCommand(FeatureLevel.Streams), default);
+            life.RequireLevel(FeatureLevel.Streams);
             await life.MetadataService.ProposeAsync(new CreateTopicCommand(Topic, 1, 3, 1, []), default);
         }
         catch (BrokerException error)

@@ -120,7 +120,7 @@ internal sealed class RedriveWorkload : IWorkload
         var topic = new CreateTopicCommand(Queue, 1, 3, 2, []) { Config = config };
         try
         {
-            await life.MetadataService.ProposeAsync(new SetFeatureLevelCommand(FeatureLevel.QueueModel), default);
+            life.RequireLevel(FeatureLevel.QueueModel);
             await life.MetadataService.ProposeAsync(new CreateTopicCommand(Letters, 1, 3, 1, []), default);
             await life.MetadataService.ProposeAsync(
                 new CreateQueueCommand(topic, new(Queue, Queue, 2, [], settings), []), default);
@@ -134,16 +134,8 @@ internal sealed class RedriveWorkload : IWorkload
     private async Task<bool> WorkAsync(TransactionRequests at)
     {
         var (life, partition, subscription) = (at.Life, at.Partition, at.Partition.Subscriptions[0]);
-        var work = new ReceiveWork(partition, subscription, _random.Next(1, 9), 4 << 10, leaseMs: 1_000, waiter: null)
-        {
-            DeadlineMilliseconds = at.Deadline,
-        };
-        life.Post(partition.Group, work);
-        var (received, records) = (await work.Answer, new Dictionary<long, WorkloadRecord>());
-        using var memory = life.Leases.NewBuffers();
-        var read = await life.Leases.ReadAsync(partition, received.Leases, 4 << 10, memory);
-        read.Batches.ToList().ForEach(batch => WorkloadRecord.Read(batch.First, records));
-        foreach (var lease in read.Leases)
+        var (leases, records) = await at.ReceiveAsync(at.NewReceive(_random.Next(1, 9), leaseMs: 1_000));
+        foreach (var lease in leases)
         {
             for (var offset = lease.First; offset < lease.First + lease.Count; offset++)
             {

@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol.Schemas;
@@ -30,7 +29,6 @@ internal sealed class SchemaWorkload(World world) : IWorkload
 
     private static readonly MetadataCommand[] Setup =
     [
-        new SetFeatureLevelCommand(FeatureLevel.Schemas),
         new AlterSchemaSettingsCommand(
             1, SchemaSettingsAction.SetMode, new(Imported, SchemaConfig.Empty, SchemaMode.Import)),
     ];

@@ -23,7 +23,7 @@ internal sealed class SessionWorkload : IWorkload
     public const string Name = "sessions";
 
     private const string Queue = "queue";
-    private const int LeaseMs = int.MaxValue;
+    private const int LeaseMs = (int)SubscriptionSettings.DurationMsMax;
 
     private readonly Dictionary<long, (int Deliveries, long Session)> _holders = [];
     private readonly Dictionary<long, (BrokerLife Life, string Queue, LogIndex CreatedAt)> _owners = [];
@@ -104,7 +104,7 @@ internal sealed class SessionWorkload : IWorkload
     private static async Task CreateAsync(BrokerLife life)
     {
         var settings = new SubscriptionSettings { FailuresMax = 0, Policy = new(RequeuesByOffset: true) };
-        await life.MetadataService.ProposeAsync(new SetFeatureLevelCommand(FeatureLevel.Compatibility), default);
+        life.RequireLevel(FeatureLevel.Compatibility);
         await life.MetadataService.ProposeAsync(
             new CreateQueueCommand(new(Queue, 1, 3, 1, []), new(Queue, Queue, 1, [], settings), []), default);
     }
@@ -172,14 +172,8 @@ internal sealed class SessionWorkload : IWorkload
 
     private async Task<bool> LeaseAsync(TransactionRequests at, long session)
     {
-        var subscription = at.Partition.Subscriptions[0];
-        var work = new ReceiveWork(at.Partition, subscription, _random.Next(1, 4), 4 << 10, LeaseMs, waiter: null)
-        {
-            DeadlineMilliseconds = at.Deadline,
-            Session = session,
-        };
-        at.Life.Post(at.Partition.Group, work);
-        foreach (var lease in (await work.Answer).Leases)
+        var (leases, _) = await at.ReceiveAsync(at.NewReceive(_random.Next(1, 4), LeaseMs) with { Session = session });
+        foreach (var lease in leases)
         {
             for (var offset = lease.First; offset < lease.First + lease.Count; offset++)
             {

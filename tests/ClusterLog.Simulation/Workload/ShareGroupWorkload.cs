@@ -86,11 +86,7 @@ internal sealed class ShareGroupWorkload(World world) : IWorkload
         BrokerLife life, string id, int epoch)
     {
         var (metadata, token) = (life.MetadataService, CancellationToken.None);
-        if (life.Metadata.Snapshot.FeatureLevel < FeatureLevel.KafkaTools)
-        {
-            await metadata.ChangeAsync(new SetFeatureLevelCommand(FeatureLevel.KafkaTools), token);
-        }
-
+        life.RequireLevel(FeatureLevel.KafkaTools);
         var coordinators = life.Metadata.Snapshot.Coordinators()
             ?? await metadata.MakeInternalTopicAsync(InternalTopics.Groups, 1, TimeSpan.FromSeconds(2), token);
         var info = new MemberInfo(id, "", "", "", "", TimeoutMs, Subscription.Of(epoch == 0 ? [id] : [], ""))

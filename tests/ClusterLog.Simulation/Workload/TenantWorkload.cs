@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
@@ -32,7 +31,6 @@ internal sealed class TenantWorkload(World world) : IWorkload
 
     private static readonly MetadataCommand[] Setup =
     [
-        new SetFeatureLevelCommand(FeatureLevel.Tenants),
         new AlterSecurityCommand(1, new(SecurityAction.CreateUser, Operator)),
         new AlterSecurityCommand(2, new(SecurityAction.AddAcls) { Acls = [OperatorAcl] }),
         new AlterTenantCommand(3, new(TenantAction.Create, "b") { Settings = new() { Definitions = DefinitionsMax } }),

@@ -1,7 +1,8 @@
-using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
+using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Worlds;
 
@@ -20,7 +21,8 @@ internal sealed class WorkerClient : IScheduled
     private readonly World _world;
     private readonly SimulatedRandom _random;
     private readonly List<HeldWork> _held = [];
-    private ReceiveAttempt? _receive;
+    private ReceiveCall? _receive;
+    private SimulatedConnection? _connection;
     private int _leader;
 
     public WorkerClient(ClusterWorkload workload, World world, PlannedWorker plan)
@@ -58,8 +60,7 @@ internal sealed class WorkerClient : IScheduled
 
         if (_receive is null && !_workload.AreQueuesDrained)
         {
-            _receive = new ReceiveAttempt(
-                this, _random.Next(1, 30), _random.Next(3) == 0 ? 100 : 64 << 10, _workload.History.NextTime());
+            _receive = new ReceiveCall(this, DrawReceive(), _workload.History.NextTime());
             _receive.Send(_leader, _world);
         }
         else if (_receive is { } waiting && !_world.IsHealed && _world.Now - waiting.SentAt > ReceiveTimeout)
@@ -73,10 +74,22 @@ internal sealed class WorkerClient : IScheduled
         }
     }
 
-    public void OnReceived(ReceiveAttempt attempt, GroupId group, LeaseRead read)
+    /// <summary>Keeps its connection while it can, because a broker gives each connection one suspect at most.</summary>
+    public SimulatedConnection ConnectTo(BrokerLife life)
+    {
+        if (_connection is null || !_connection.IsOpenTo(life))
+        {
+            _connection = new SimulatedConnection(life, $"worker {Plan.Number}");
+        }
+
+        return _connection;
+    }
+
+    public void OnReceived(ReceiveCall attempt, GroupId group, ReceiveResult result)
     {
         _receive = null;
-        if (ShrinksRetries
+        var read = ClientLeases.ToRead(result);
+        if (attempt.ShrinksRetries
             && read.Leases.Any(static lease => lease.Failures + 1 >= PlannedSubscription.FailuresMax)
             && read.Leases.Sum(static lease => lease.Count) > 1)
         {
@@ -86,25 +99,26 @@ internal sealed class WorkerClient : IScheduled
 
         var records = _workload.Checker.Leased(group, read);
         var history = _workload.QueueOf(Plan.Subscription, group);
-        foreach (var lease in read.Leases)
+        foreach (var leased in result.Leases)
         {
+            var lease = ClientLeases.ToLease(leased);
             var leasedAt = _workload.Checker.TimeOfLease(group, lease.Token);
             var given = new GivenWork(records, attempt.BegunAt, leasedAt, attempt.StartOffset);
             history.Given(lease, given with { KeyBatches = KeyBatches });
-            _held.Add(new HeldWork(history, lease) { DueAt = _world.Now + DrawHold() });
+            _held.Add(new HeldWork(history, lease) { ClientToken = leased.Token, DueAt = _world.Now + DrawHold() });
             _world.Trace.Mix((ulong)Plan.Number, (ulong)lease.First, lease.Token);
             _world.Trace.Note($"worker {Plan.Number}: has {lease} of group {group}");
         }
     }
 
     /// <summary>Refused, or lost: in that case somebody may have leased the records that nobody has.</summary>
-    public void OnNothing(ReceiveAttempt attempt)
+    public void OnNothing(ReceiveCall attempt)
     {
         _receive = null;
         ChooseLeader(attempt.LeaderHint);
     }
 
-    public void OnSettled(SettleAttempt attempt, ErrorCode error)
+    public void OnSettled(SettleCall attempt, ErrorCode error)
     {
         var work = attempt.Work;
         work.Attempt = null;
@@ -132,7 +146,7 @@ internal sealed class WorkerClient : IScheduled
     }
 
     /// <summary>Nobody knows whether it is settled: it is tried again.</summary>
-    public void OnUnsettled(SettleAttempt attempt)
+    public void OnUnsettled(SettleCall attempt)
     {
         attempt.Work.Attempt = null;
         attempt.Work.History.Unsettled(attempt.Item);
@@ -153,9 +167,31 @@ internal sealed class WorkerClient : IScheduled
             work.Verb = work.Verb == default ? DrawVerb() : work.Verb;
             var lease = work.Lease;
             var item = new SettledItem(lease.First, lease.Count, lease.Token, work.Verb, DrawDelay(work.Verb), "drawn");
-            work.Attempt = new SettleAttempt(this, work, item, work.History.LastOver(lease, work.Verb));
+            work.Attempt = new SettleCall(this, work, item, work.History.LastOver(lease, work.Verb));
             work.Attempt.Send(_leader, _world);
         }
+    }
+
+    private ReceiveArguments DrawReceive()
+    {
+        // Once the faults have ended, no timeout may make up for a lost wakeup.
+        var waitMs = SimulatedServices.WaitForeverMs;
+        if (!_world.IsHealed && _random.Next(4) == 0)
+        {
+            waitMs = _random.Next(2) == 0 ? 0 : _random.Next(1, 5_000);
+        }
+
+        return new ReceiveArguments(
+            Plan.Subscription.Name,
+            [new(Plan.Topic, [Plan.Partition])],
+            Plan.LeaseMs,
+            waitMs,
+            MaxRecords: _random.Next(1, 30),
+            MaxBytes: _random.Next(3) == 0 ? 100 : 64 << 10,
+            Isolates: Plan.Number % 2 != 0)
+        {
+            KeyBatches = KeyBatches,
+        };
     }
 
     private long DrawHold() => _random.Next(Plan.HangsOneIn) == 0

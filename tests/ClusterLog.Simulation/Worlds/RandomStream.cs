@@ -17,6 +17,8 @@ internal enum RandomStream
     Limits,
     MessageIds,
     InFlight,
+    Releases,
+    Upgrade,
 
     /// <summary>The first of the brokers' own; broker n has this plus 16 n and the 15 that follow.</summary>
     Broker = 64,

@@ -33,6 +33,12 @@ internal sealed class Statistics
 
     public long Steps { get; set; }
 
+    /// <summary>The feature level of the release with which the world started. Not summed.</summary>
+    public int StartLevel { get; set; }
+
+    /// <summary>The highest feature level that any broker has applied. Not summed.</summary>
+    public int Level { get; set; }
+
     public void Add(Statistics other)
     {
         Committed += other.Committed;

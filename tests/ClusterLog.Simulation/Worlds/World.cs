@@ -1,8 +1,10 @@
+using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Faults;
 using ClusterLog.Simulation.Network;
 using ClusterLog.Simulation.Tiering;
 using ClusterLog.Simulation.Traces;
+using ClusterLog.Simulation.Upgrades;
 using ClusterLog.Storage.Disk;
 
 namespace ClusterLog.Simulation.Worlds;
@@ -100,6 +102,7 @@ internal sealed partial class World
     {
         var before = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(_context);
+        FollowUps.SubstitutePool(item => _context.Post(static state => ((IThreadPoolWorkItem)state!).Execute(), item));
         try
         {
             ViolationException.Forget();
@@ -133,6 +136,7 @@ internal sealed partial class World
 
             Statistics.Microseconds = Now;
             Statistics.Steps = Step;
+            FollowUps.SubstitutePool(null);
             SynchronizationContext.SetSynchronizationContext(before);
         }
     }
@@ -140,6 +144,7 @@ internal sealed partial class World
     private void Start(IWorkload? workload)
     {
         Observe(new StatisticsObserver(Statistics));
+        Observe(new RollingUpgrade(this));
         if (workload is not null)
         {
             Observe(workload);

@@ -1,6 +1,8 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
+using ClusterLog.Simulation.Upgrades;
+using ClusterLog.Simulation.Workload;
 using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Simulation.Worlds;
@@ -76,6 +78,9 @@ internal sealed class WorldSettings
     /// <summary>Brokers of the cluster; ids 1 to this.</summary>
     public int Brokers { get; init; }
 
+    /// <summary>The highest feature level that the brokers support until they are upgraded.</summary>
+    public int StartLevel { get; init; } = Releases.Current;
+
     /// <summary>Virtual microseconds of the phase in which faults happen.</summary>
     public long SafetyTime { get; init; }
 
@@ -121,6 +126,8 @@ internal sealed class WorldSettings
     public long UncommittedBytesMax { get; init; }
 
     public long WalFileBytes { get; init; }
+
+    public int RecordBytesMax { get; init; } = ClusterWorkload.RecordBytesMax;
 
     public long MinFreeBytes { get; init; }
 

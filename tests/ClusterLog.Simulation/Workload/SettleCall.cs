@@ -6,8 +6,8 @@ using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Workload;
 
-/// <summary>One request to settle records: does at the broker what the product's handler does.</summary>
-internal sealed class SettleAttempt(WorkerClient worker, HeldWork work, SettledItem item, long lastOver)
+/// <summary>Carries one request to settle records to a broker's settle service, and the answer back.</summary>
+internal sealed class SettleCall(WorkerClient worker, HeldWork work, SettledItem item, long lastOver)
 {
     private ClientCall? _call;
 
@@ -38,26 +38,15 @@ internal sealed class SettleAttempt(WorkerClient worker, HeldWork work, SettledI
     private async void AtBroker(SimulatedBroker broker, ClientCall call)
     {
         var life = broker.Life!;
-        var snapshot = life.Metadata.Snapshot;
-        if (snapshot.FindPartition(worker.Plan.Topic, worker.Plan.Partition) is not { } partition
-            || !snapshot.Subscriptions.TryGetValue(worker.Plan.Subscription.Name, out var subscription))
-        {
-            call.Answer(() => worker.OnUnsettled(this));
-            return;
-        }
-
-        LeaderHint = life.Leaders.LeaderOf(partition.Group).Leader.Value;
-        var settle = life.NewSettle(partition, subscription, [item]);
-        if (!life.Post(partition.Group, settle))
-        {
-            return;
-        }
-
+        var plan = worker.Plan;
+        LeaderHint = life.LeaderOf(plan.Topic, plan.Partition);
         try
         {
-            var errors = await settle.Answer;
-            StartOffset = (life.Shard.Find(partition.Group)?.Machine as Partition)?.StartOffset ?? long.MaxValue;
-            call.Answer(() => worker.OnSettled(this, errors[0]));
+            var result = await new SimulatedRequest(life).SettleAsync(
+                plan.Subscription.Name, new(plan.Topic, plan.Partition), [item with { Token = work.ClientToken }]);
+            var group = life.Metadata.Snapshot.FindPartition(plan.Topic, plan.Partition)!.Group;
+            StartOffset = (life.Shard.Find(group)?.Machine as Partition)?.StartOffset ?? long.MaxValue;
+            call.Answer(() => worker.OnSettled(this, result.Errors[0]));
         }
         catch (BrokerException)
         {

@@ -1,0 +1,36 @@
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Simulation.Brokers;
+
+/// <content>What clients use: the services, the leaders and the feature level.</content>
+internal sealed partial class BrokerLife
+{
+    private readonly SimulatedLevels _levels;
+
+    public SimulatedServices Services { get; }
+
+    ShardServices IShardSet.Services => Shard.Services;
+
+    /// <summary>The leader that this broker would name to a client; 0 for none.</summary>
+    public int LeaderOf(string topic, int partition) => Metadata.Snapshot.FindPartition(topic, partition) is { } found
+        ? Leaders.LeaderOf(found.Group).Leader.Value
+        : 0;
+
+    /// <summary>For workloads that skip the service which would check the level.</summary>
+    /// <exception cref="BrokerException">The cluster has not reached it yet.</exception>
+    public void RequireLevel(int level) => FeatureGate.Require(level, "the workload", Metadata);
+
+    async Task<IReadOnlyList<T>> IShardSet.AskAllAsync<T>(Func<Shard, T> question) =>
+        [await this.AskAsync(GroupId.Metadata, question)];
+
+    private BrokerInfo Describe()
+    {
+        var id = _broker.Id;
+        var version = _broker.Levels.Announce("simulated");
+        return new(id, "simulated", id, $"simulated:{id}", "", version, Directories.DirectoryId) { Rack = _broker.Rack };
+    }
+}
