@@ -31,6 +31,9 @@ internal sealed partial class BrokerLife
     {
         var id = _broker.Id;
         var version = _broker.Levels.Announce("simulated");
-        return new(id, "simulated", id, $"simulated:{id}", "", version, Directories.DirectoryId) { Rack = _broker.Rack };
+        return new(id, "simulated", id, $"simulated:{id}", "", version, Directories.DirectoryId)
+        {
+            Rack = _broker.Rack,
+        };
     }
 }

@@ -99,7 +99,8 @@ internal sealed class SimulatedRequest : ServiceRequest
         var isExcused = _life.IsDead || (exception is IOException && (broker.Disk.HasFailed || broker.IsDamaged));
         if (!isExcused)
         {
-            throw new ViolationException(nameof(Invariant.NoInternalError), $"A service of {broker} threw: {exception}");
+            throw new ViolationException(
+                nameof(Invariant.NoInternalError), $"A service of {broker} threw: {exception}");
         }
     }
 

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Simulation.Brokers;
 
-/// <summary>The product's client services in one broker process, wired as in <c>BrokerParts.CreateClients</c>.</summary>
+/// <summary>The product's client services in one broker process, wired as in <c>BrokerParts</c>.</summary>
 internal sealed class SimulatedServices
 {
     /// <summary>Longer than any world, so that a lost wakeup stalls a poll instead of delaying it.</summary>

@@ -40,7 +40,8 @@ internal sealed partial class InvariantChecker
             || GroupOf(group).FindOffset(header.BaseOffset) is not { } known)
         {
             throw Violation(
-                Invariant.ServedIsCommitted, $"group {group} served offset {header.BaseOffset}, which is not committed");
+                Invariant.ServedIsCommitted,
+                $"group {group} served offset {header.BaseOffset}, which is not committed");
         }
 
         var entry = known with

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Controllers.Tiering;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Tiering;
@@ -129,7 +130,14 @@ internal sealed class TieredWorld(World world) : IObserver
             });
         }
 
-        return broker == _wrongMount.Broker ? _wrongMount.Objects ?? _objects : _objects;
+        if (broker != _wrongMount.Broker || _wrongMount.Objects is not { } wrong)
+        {
+            return _objects;
+        }
+
+        // Brokers of 0.2.0 cannot be asked for an object, so a stale copy goes unnoticed until the upgrade (ADR 0038).
+        var canAskPeers = world.Broker(broker).Life?.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Resilience;
+        return wrong == _bare || canAskPeers ? wrong : _objects;
     }
 
     // A stall outlasts elections, so that deposed leaders still upload and delete.

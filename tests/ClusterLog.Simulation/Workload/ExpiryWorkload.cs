@@ -144,7 +144,9 @@ internal sealed class ExpiryWorkload : IWorkload
     {
         var (life, partition, subscription) = (at.Life, at.Partition, at.Partition.Subscriptions[0]);
         var (leases, records) = await at.ReceiveAsync(at.NewReceive(_random.Next(1, 6), leaseMs: 1_000));
-        foreach (var (offset, token) in leases.SelectMany(static lease => Enumerable.Range(0, lease.Count).Select(i => (lease.First + i, lease.Token))))
+        var leased = leases.SelectMany(
+            static lease => Enumerable.Range(0, lease.Count).Select(i => (lease.First + i, lease.Token)));
+        foreach (var (offset, token) in leased)
         {
             var (number, verb) = (records[offset].Number, _random.Chance(600) ? SettleVerb.Ack : _random.Chance(500) ? SettleVerb.Release : SettleVerb.Extend);
             Require(_expiries[(int)number] > life.Clock.ConfirmedMs, $"record {number} is delivered after its expiry");

@@ -74,7 +74,7 @@ internal sealed class WorkerClient : IScheduled
         }
     }
 
-    /// <summary>Keeps its connection while it can, because a broker gives each connection one suspect at most.</summary>
+    /// <summary>Keeps its connection, because a broker gives each connection one suspect at most.</summary>
     public SimulatedConnection ConnectTo(BrokerLife life)
     {
         if (_connection is null || !_connection.IsOpenTo(life))
