@@ -1,6 +1,5 @@
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Replication.Shards;
-using ClusterLog.Raft;
 using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Brokers;

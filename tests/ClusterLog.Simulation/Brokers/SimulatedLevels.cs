@@ -1,7 +1,6 @@
 using ClusterLog.Broker.Controllers.Features;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Upgrades;

@@ -1,11 +1,9 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
-using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Simulation.Brokers;

@@ -1,9 +1,7 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
-using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;

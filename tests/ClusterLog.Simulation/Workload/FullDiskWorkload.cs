@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;

@@ -2,7 +2,6 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
-using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Raft;
