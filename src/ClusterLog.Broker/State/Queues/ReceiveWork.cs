@@ -71,7 +71,10 @@ internal sealed class ReceiveWork(
     /// <summary>How suspects are leased, once the feature level allows it.</summary>
     public IsolationMode Isolation { get; init; }
 
-    /// <summary>Whether it may take several records of one key, once the feature level allows it.</summary>
+    /// <summary>
+    /// Whether it may take several records of one key, once the feature level allows it. Has no effect together with
+    /// <see cref="ShrinksRetries"/>.
+    /// </summary>
     public bool KeyBatches { get; init; }
 
     /// <summary>Whether <see cref="RetryBatches"/> applies. False below feature level 25.</summary>
@@ -102,8 +105,25 @@ internal sealed class ReceiveWork(
     /// <inheritdoc/>
     public override bool SetsDeadline => true;
 
+    // Replicas size a retry's lease by the first record of a key, so a later one could make its last attempt in a
+    // batch. Released brokers apply that rule, so the leader never proposes the combination.
+    private bool TakesKeyBatches => KeyBatches && !ShrinksRetries;
+
     /// <summary>How many records of this size it has room for, at least 1.</summary>
     public int RoomFor(long recordBytes) => (int)Math.Clamp(bytesMax / recordBytes, 1, recordsMax);
+
+    /// <summary>The rules by which replicas apply its lease.</summary>
+    /// <param name="hasQueueModel">See <see cref="PartitionQueues.HasQueueModel"/>.</param>
+    public LeaseRules ChooseRules(bool hasQueueModel)
+    {
+        var rules = ShrinksRetries ? LeaseRules.ShrinksRetries : LeaseRules.None;
+        if (hasQueueModel)
+        {
+            rules |= TakesKeyBatches ? LeaseRules.KeepsTokens | LeaseRules.KeyBatches : LeaseRules.KeepsTokens;
+        }
+
+        return rules;
+    }
 
     /// <summary>The same request once more, for so many records, and without a waiter.</summary>
     public ReceiveWork Again(int records, long nowMilliseconds) => new(Address, subscription, records, bytesMax, leaseMs, waiter: null)
@@ -156,7 +176,7 @@ internal sealed class ReceiveWork(
         var share = queues.ShareOf(subscription, wanted, Consumers?.Value ?? 1);
 
         // Key batches are shared out by keys, so that the records of a key stay together.
-        var room = KeyBatches && subscription.Settings.IsByKey ? wanted : share;
+        var room = TakesKeyBatches && subscription.Settings.IsByKey ? wanted : share;
 
         // A named consumer takes a short answer to mean that there are no more records.
         _awaitsMore = Named is not null && queues.IsAboutToHaveMore(subscription, room, AwaitedEnd);
@@ -167,9 +187,7 @@ internal sealed class ReceiveWork(
         }
 
         var limits = queues.LimitsOf(subscription) with { Isolation = queues.CanIsolate ? Isolation : IsolationMode.Off };
-        var rules = !queues.HasQueueModel ? LeaseRules.None
-            : KeyBatches ? LeaseRules.KeepsTokens | LeaseRules.KeyBatches
-            : LeaseRules.KeepsTokens;
+        var rules = ChooseRules(queues.HasQueueModel);
         _picks = queues.Pick(subscription, room, rules.HasFlag(LeaseRules.KeyBatches), keysMax: share);
         if (_picks is { Picks.Count: 0 } && !NeedsEntry(queues)
             && queues.QueueOf(subscription).NextDue(limits) > unixNow)
@@ -188,7 +206,7 @@ internal sealed class ReceiveWork(
             _picks?.Picks)
         {
             IsStrict = _picks?.Backlog.Order == QueueOrder.Strict,
-            Rules = ShrinksRetries ? rules | LeaseRules.ShrinksRetries : rules,
+            Rules = rules,
             Session = Session,
             BackoffMs = backsOff ? (int)subscription.Settings.BackoffMs : 0,
             BackoffMaxMs = backsOff ? (int)subscription.Settings.BackoffMaxMs : 0,
