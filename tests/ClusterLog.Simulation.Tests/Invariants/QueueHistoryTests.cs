@@ -149,7 +149,7 @@ public sealed class QueueHistoryTests
         Settle(Lease with { Count = 1 }, SettleVerb.Reject, heardAt: 5);
 
         Expect(Invariant.KeysInOrder, () => Give(new QueueLease(12, 1, 8, 1, 0), askedAt: 6));
-        _history.SeenTo(10, isAgain: true);
+        _history.SeenTo(10, count: 1, isAgain: true);
         Give(new QueueLease(10, 1, 9, 1, 0), askedAt: 7);
         Settle(new QueueLease(10, 1, 9, 1, 0), SettleVerb.Ack);
         Give(new QueueLease(12, 1, 10, 1, 0), askedAt: 8);
@@ -157,6 +157,25 @@ public sealed class QueueHistoryTests
 
         _history.Check(_records, new Dictionary<long, int> { [10] = 1 });
         Expect(Invariant.SettledOnce, () => _history.Check(_records, new Dictionary<long, int> { [10] = 2 }));
+    }
+
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(1, true)]
+    public void Given_ParkedRecordsOfAKeyBatchAgain_IsFoundUnlessAllWereRedriven(int redriven, bool isFound)
+    {
+        _history = NewHistory(new SubscriptionSettings { IsByKey = true, IsParking = true }, PlannedFilter.None);
+        _records[11] = _records[11] with { Key = "a" };
+        var batch = new GivenWork(_records, AskedAt: 1, LeasedAt: 0, StartOffset: 0) { KeyBatches = true };
+        _history.Given(Lease with { Count = 3 }, batch);
+        Settle(Lease, SettleVerb.Reject, heardAt: 5);
+        Settle(Lease with { First = 12, Count = 1 }, SettleVerb.Ack, heardAt: 5);
+        _history.SeenTo(10, redriven, isAgain: true);
+
+        var error = Record.Exception(() => _history.Given(Lease with { Token = 9 }, batch with { AskedAt = 6 }));
+
+        Assert.Equal(isFound ? nameof(Invariant.KeysInOrder) : null, (error as ViolationException)?.Invariant);
+        Assert.Equal(isFound, error is not null);
     }
 
     private static QueueHistory NewHistory(SubscriptionSettings settings, PlannedFilter filter) =>

@@ -135,14 +135,18 @@ internal sealed class QueueHistory(PlannedSubscription subscription, GroupId gro
         }
     }
 
-    /// <summary>An operator asks for something to become of a dead record that holds back its key.</summary>
-    /// <param name="isAgain">Whether it is to be delivered again.</param>
-    public void SeenTo(long offset, bool isAgain)
+    /// <summary>An operator redrives or drops dead records that hold back their key.</summary>
+    /// <param name="count">Adjacent records of a key batch that died alike are parked, and settled, as one run.</param>
+    /// <param name="isAgain">Whether they are to be delivered again.</param>
+    public void SeenTo(long first, int count, bool isAgain)
     {
-        var record = Find(offset);
-        record.IsSeenTo = true;
-        record.Lives += isAgain ? 1 : 0;
-        record.Key?.Unpark();
+        foreach (var offset in Offsets(first, count))
+        {
+            var record = Find(offset);
+            record.IsSeenTo = true;
+            record.Lives += isAgain ? 1 : 0;
+            record.Key?.Unpark();
+        }
     }
 
     /// <summary>An operator has the queue go on elsewhere. Once that is known to be done, what is returned wants to hear so.</summary>

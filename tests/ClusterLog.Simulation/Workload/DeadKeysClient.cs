@@ -64,7 +64,7 @@ internal sealed class DeadKeysClient : IScheduled
         {
             // The same as long as nobody knows whether it is done: who has a record delivered again that is done does not go by its key.
             var verb = run.First % 3 == 0 ? SettleVerb.Drop : SettleVerb.Redeliver;
-            history.SeenTo(run.First, isAgain: verb == SettleVerb.Redeliver);
+            history.SeenTo(run.First, (int)run.Count, isAgain: verb == SettleVerb.Redeliver);
             trace.Note($"operator: {verb} of dead {run} of {partition}");
             return new SettledItem(run.First, (int)run.Count, Token: 0, verb, DelayMs: 0, Reason: string.Empty);
         }
