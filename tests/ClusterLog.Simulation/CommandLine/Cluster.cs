@@ -62,6 +62,6 @@ internal static class Cluster
         world.Observe(new InvariantObserver(checker));
         world.Observe(new DepthObserver());
         world.Observe(new ExpiryObserver());
-        return new ClusterWorkload(plan, checker);
+        return new ClusterWorkload(Plans.PlanScope.Resolve(plan), checker);
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using ClusterLog.Simulation.Faults;
+using ClusterLog.Simulation.Plans;
 using ClusterLog.Simulation.Workload;
 using ClusterLog.Simulation.Worlds;
 
@@ -39,6 +40,23 @@ internal sealed class Scenario
             settings,
             FaultPlanner.Draw(SimulatedRandom.For(seed, (ulong)RandomStream.Faults), settings),
             WorkloadPlan.Draw(seed, settings));
+    }
+
+    public static Scenario Of(SimulationPlan plan)
+    {
+        var workload = plan.Workload ?? new WorkloadPlan([], [], [], [], [], []);
+        return new Scenario(plan.Seed, plan.Settings, new FaultPlan(plan.Faults), workload);
+    }
+
+    /// <summary>The plan that this scenario was made of, with only these parts.</summary>
+    public SimulationPlan Reduce(SimulationPlan plan, IEnumerable<ScenarioPart> kept)
+    {
+        var parts = kept.ToHashSet();
+        return plan with
+        {
+            Faults = FaultsOf(parts).Faults,
+            Workload = plan.Workload is null ? null : WorkloadOf(parts),
+        };
     }
 
     public FaultPlan FaultsOf(IReadOnlyCollection<ScenarioPart> kept) => new(Keep(_faults.Faults, 0, kept));

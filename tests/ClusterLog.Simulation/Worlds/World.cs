@@ -2,6 +2,7 @@ using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Faults;
 using ClusterLog.Simulation.Network;
+using ClusterLog.Simulation.Plans;
 using ClusterLog.Simulation.Tiering;
 using ClusterLog.Simulation.Traces;
 using ClusterLog.Simulation.Upgrades;
@@ -22,11 +23,11 @@ internal sealed partial class World
 
     public World(ulong seed, WorldSettings settings, FaultPlan plan, Trace trace)
     {
-        (Seed, Settings, Plan, Trace) = (seed, settings, plan, trace);
+        (Seed, Settings, Plan, Trace) = (seed, PlanScope.Resolve(settings), PlanScope.Resolve(plan), trace);
         Clock = new SimulatedClock(this);
         Network = new SimulatedNetwork(this);
         Clients = new ClientLinks(this);
-        Brokers = [.. Enumerable.Range(1, settings.Brokers).Select(id => new SimulatedBroker(this, id))];
+        Brokers = [.. Enumerable.Range(1, Settings.Brokers).Select(id => new SimulatedBroker(this, id))];
         Faults = new FaultDriver(this);
         Operator = new Operator(this);
     }
