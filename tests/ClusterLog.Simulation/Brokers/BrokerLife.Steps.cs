@@ -29,6 +29,7 @@ internal sealed partial class BrokerLife
     /// <summary>One turn of the shard: all that has arrived, then the writes and messages that follow from it.</summary>
     private sealed class ShardTurn(BrokerLife life) : IScheduled
     {
+        private Action? _process;
         private bool _isScheduled;
 
         public void Wake()
@@ -48,7 +49,7 @@ internal sealed partial class BrokerLife
             }
 
             _isScheduled = false;
-            life.Run(Process);
+            life.Run(_process ??= Process);
         }
 
         private void Process()
@@ -84,6 +85,7 @@ internal sealed partial class BrokerLife
     /// <summary>One step of one of storage's threads.</summary>
     private sealed class StorageStep(BrokerLife life, Func<bool> step) : IScheduled
     {
+        private Action? _process;
         private bool _isScheduled;
 
         public void Wake()
@@ -103,7 +105,7 @@ internal sealed partial class BrokerLife
             }
 
             _isScheduled = false;
-            life.Run(Process);
+            life.Run(_process ??= Process);
         }
 
         private void Process()
@@ -119,8 +121,11 @@ internal sealed partial class BrokerLife
                 life._isWalSynced = life._broker.Disk.LastWritten is not { HasUnsynced: true };
             }
 
-            // Completions went straight into the inbox.
-            life._turn.Wake();
+            // Completions went straight into the inbox. As in the product, a shard without work takes no turn.
+            if (life.Shard.Inbox.HasWork)
+            {
+                life._turn.Wake();
+            }
         }
     }
 

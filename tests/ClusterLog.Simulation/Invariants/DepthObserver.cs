@@ -19,7 +19,7 @@ internal sealed class DepthObserver : IObserver
     /// <inheritdoc/>
     public void OnStep(SimulatedBroker broker)
     {
-        foreach (var replica in broker.Replicas)
+        foreach (var replica in broker.ReplicaList)
         {
             if (replica is { IsReadyToServe: true, Machine: Partition partition } && partition.Address.Subscriptions.Any(Guards))
             {

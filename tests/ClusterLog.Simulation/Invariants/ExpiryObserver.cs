@@ -11,7 +11,7 @@ internal sealed class ExpiryObserver : IObserver
     /// <inheritdoc/>
     public void OnStep(SimulatedBroker broker)
     {
-        foreach (var replica in broker.Replicas)
+        foreach (var replica in broker.ReplicaList)
         {
             if (replica is { IsReadyToServe: true, Machine: Partition partition } && FindProblem(partition) is { } problem)
             {
@@ -29,7 +29,16 @@ internal sealed class ExpiryObserver : IObserver
         : partition.OpenQueues.Any(HoldsFreed) ? "has an expired record in a queue"
         : null;
 
-    private static bool HoldsFreed(PartitionQueue queue) => queue.Freed.Contains(queue.Next)
-        || queue.Runs.InOrder.Any(run => queue.Freed.FirstFrom(run.First) < run.End)
-        || queue.Aside.Ranges.Any(range => queue.Freed.FirstFrom(range.First) < range.End);
+    private static bool HoldsFreed(PartitionQueue queue)
+    {
+        // This runs after every turn, so it enumerates only what begins below the last freed offset.
+        var freed = queue.Freed;
+        if (freed.Contains(queue.Next))
+        {
+            return true;
+        }
+
+        return (queue.Runs.First < freed.End && queue.Runs.InOrder.Any(run => freed.FirstFrom(run.First) < run.End))
+            || (queue.Aside.First < freed.End && queue.Aside.Ranges.Any(one => freed.FirstFrom(one.First) < one.End));
+    }
 }

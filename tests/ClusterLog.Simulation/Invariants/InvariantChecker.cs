@@ -44,9 +44,11 @@ internal sealed partial class InvariantChecker
     }
 
     /// <summary>The turn of a broker that holds a replica has ended.</summary>
-    public void AfterTurn(IReplicaView view)
+    public void AfterTurn(IReplicaView view) => AfterTurn(view, RecordOf(view.Group, view.Id));
+
+    /// <summary>The same, for a caller that keeps the replica's record to save the lookup in every turn.</summary>
+    public void AfterTurn(IReplicaView view, ReplicaRecord record)
     {
-        var record = RecordOf(view.Group, view.Id);
         CheckTerm(record, view);
         FollowLog(record, view);
         var hasLed = record.Led == view.Term.Value;
@@ -92,7 +94,7 @@ internal sealed partial class InvariantChecker
         return record;
     }
 
-    private ReplicaRecord RecordOf(GroupId group, ReplicaId id)
+    public ReplicaRecord RecordOf(GroupId group, ReplicaId id)
     {
         if (!_replicas.TryGetValue((group, id), out var record))
         {

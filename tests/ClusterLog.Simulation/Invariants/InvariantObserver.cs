@@ -9,11 +9,11 @@ namespace ClusterLog.Simulation.Invariants;
 /// <summary>Shows the checks what happens in a world.</summary>
 internal sealed class InvariantObserver(InvariantChecker checker) : IObserver
 {
-    private List<ReplicaProbe>[] _probes = [];
+    private List<Watched>[] _probes = [];
 
     /// <inheritdoc/>
     public void OnStarted(World world) =>
-        _probes = [.. Enumerable.Range(0, world.Brokers.Count + 1).Select(static _ => new List<ReplicaProbe>())];
+        _probes = [.. Enumerable.Range(0, world.Brokers.Count + 1).Select(static _ => new List<Watched>())];
 
     /// <inheritdoc/>
     public void OnBrokerStarted(SimulatedBroker broker) => OnStep(broker);
@@ -31,7 +31,7 @@ internal sealed class InvariantObserver(InvariantChecker checker) : IObserver
         {
             // A replica that has stopped, or made way for another of its group, no longer counts on its writes.
             var writer = (Replica)write.Context!;
-            foreach (var probe in _probes[broker.Id])
+            foreach (var (probe, _) in _probes[broker.Id])
             {
                 if (ReferenceEquals(probe.Replica, writer))
                 {
@@ -46,7 +46,7 @@ internal sealed class InvariantObserver(InvariantChecker checker) : IObserver
     {
         var probes = _probes[broker.Id];
         var hasStopped = false;
-        foreach (var probe in probes)
+        foreach (var (probe, record) in probes)
         {
             if (probe.Replica.IsStopped)
             {
@@ -54,7 +54,7 @@ internal sealed class InvariantObserver(InvariantChecker checker) : IObserver
             }
             else
             {
-                checker.AfterTurn(probe);
+                checker.AfterTurn(probe, record);
             }
         }
 
@@ -67,17 +67,19 @@ internal sealed class InvariantObserver(InvariantChecker checker) : IObserver
     /// <inheritdoc/>
     public void OnMessage(SimulatedBroker sender, GroupId group, RaftMessage message) => checker.Sent(group, message);
 
-    private void LookForReplicas(SimulatedBroker broker, List<ReplicaProbe> probes)
+    private void LookForReplicas(SimulatedBroker broker, List<Watched> probes)
     {
-        probes.RemoveAll(static probe => probe.Replica.IsStopped);
+        probes.RemoveAll(static watched => watched.Probe.Replica.IsStopped);
         foreach (var replica in broker.Replicas)
         {
-            if (!replica.IsStopped && !probes.Exists(probe => probe.Replica == replica))
+            if (!replica.IsStopped && !probes.Exists(watched => watched.Probe.Replica == replica))
             {
                 var probe = new ReplicaProbe(replica);
-                probes.Add(probe);
+                probes.Add(new Watched(probe, checker.RecordOf(probe.Group, probe.Id)));
                 checker.Started(probe);
             }
         }
     }
+
+    private readonly record struct Watched(ReplicaProbe Probe, ReplicaRecord Record);
 }
