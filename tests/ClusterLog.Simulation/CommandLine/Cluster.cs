@@ -33,10 +33,6 @@ internal static class Cluster
         return result!;
     }
 
-    /// <summary>The single world that <c>--world</c> selects; null without the option.</summary>
-    public static Func<ulong, TextWriter?, SimulationResult>? SelectWorld(Arguments arguments) =>
-        arguments.Option("--world") is { } name ? WorldTable.Find(name).Run : null;
-
     /// <summary>Runs a part of what a seed draws.</summary>
     public static SimulationResult Run(Scenario scenario, IReadOnlyList<ScenarioPart> kept, TextWriter? text)
     {

@@ -1,6 +1,7 @@
 using ClusterLog.Simulation.Clocks;
 using ClusterLog.Simulation.Migration;
 using ClusterLog.Simulation.Mirrors;
+using ClusterLog.Simulation.Plans;
 using ClusterLog.Simulation.Recovery;
 using ClusterLog.Simulation.Shrinking;
 using ClusterLog.Simulation.Snapshots;
@@ -18,7 +19,7 @@ internal static class WorldTable
     // some variants from fresh seeds, so the periods are other primes.
     public static IReadOnlyList<WorldKind> All { get; } =
     [
-        new("main", Period: 1, Turn: 0, RunMain),
+        new(SimulationPlan.MainWorld, Period: 1, Turn: 0, RunMain),
         new(TransactionWorkload.Name, 1, 0, TransactionWorkload.Run),
         new(FullDiskWorkload.Name, 1, 0, FullDiskWorkload.Run),
         new(ClockWorkload.Name, 1, 0, ClockWorkload.Run),

@@ -1,5 +1,4 @@
 using ClusterLog.Simulation.CommandLine;
-using ClusterLog.Simulation.Shrinking;
 using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Plans;
@@ -11,7 +10,7 @@ internal static class PlanRunner
     public static (SimulationPlan Plan, SimulationResult Result) Record(ulong seed, string world, TextWriter? text)
     {
         using var scope = new PlanScope(stored: null);
-        var result = RunWorld(seed, world, text);
+        var result = WorldTable.Find(world).Run(seed, text);
         var plan = new SimulationPlan(seed, world, scope.Settings!, scope.Faults!.Faults) { Workload = scope.Workload };
         return (plan, result);
     }
@@ -20,18 +19,6 @@ internal static class PlanRunner
     public static SimulationResult Run(SimulationPlan plan, TextWriter? text)
     {
         using var scope = new PlanScope(plan);
-        return RunWorld(plan.Seed, plan.World, text) with { Plan = scope.Faults! };
-    }
-
-    private static SimulationResult RunWorld(ulong seed, string world, TextWriter? text)
-    {
-        if (world == SimulationPlan.MainWorld)
-        {
-            var scenario = Scenario.Of(seed);
-            return Cluster.Run(scenario, scenario.All, text);
-        }
-
-        var run = Cluster.SelectWorld(new Arguments(["--world", world], "--world"))!;
-        return run(seed, text);
+        return WorldTable.Find(plan.World).Run(plan.Seed, text) with { Plan = scope.Faults! };
     }
 }
