@@ -12,7 +12,7 @@ internal static class Lengths
     public const int MethodLinesMax = 60;
 
     public static IEnumerable<Length> OfMethods(SourceFile file) =>
-        from node in file.Root.DescendantNodes()
+        from node in file.Nodes<SyntaxNode>()
         let name = NameOf(node)
         where name is not null
         select new Length($"{file.Path}#{name}", SourceFile.Lines(node));

@@ -7,11 +7,15 @@ namespace ClusterLog.Conventions.Tests.Sources;
 /// <summary>One C# file, parsed but not bound: the checks here see syntax, and are written to need no more.</summary>
 internal sealed class SourceFile
 {
+    // Walking the trees takes seconds, and most tests need all of their nodes.
+    private readonly SyntaxNode[] _nodes;
+
     private SourceFile(string path, string text)
     {
         Path = path;
         Text = text;
         Root = (CompilationUnitSyntax)CSharpSyntaxTree.ParseText(text).GetRoot();
+        _nodes = [.. Root.DescendantNodes()];
     }
 
     /// <summary>Every file under src/, in the order of their paths.</summary>
@@ -35,7 +39,7 @@ internal sealed class SourceFile
     public static SourceFile FromText(string path, string text) => new(path, text);
 
     public IEnumerable<T> Nodes<T>()
-        where T : SyntaxNode => Root.DescendantNodes().OfType<T>();
+        where T : SyntaxNode => _nodes.OfType<T>();
 
     /// <summary>Where a node stands, as people and editors read it.</summary>
     public string At(SyntaxNode node) => $"{Path}:{node.GetLocation().GetLineSpan().StartLinePosition.Line + 1}";
