@@ -1,6 +1,7 @@
 """An earlier version of the server and its clients, built from this repository's own history.
 
-With RELEASES_DIR, builds are kept in that directory and reused. Running this file builds every release there.
+With RELEASES_DIR, builds are kept in that directory and reused. Running this file builds releases there: the versions
+that are its arguments, or else all.
 """
 import collections
 import os
@@ -28,9 +29,14 @@ def git(*arguments: str, check: bool = True, **options: Any) -> subprocess.Compl
         ["git", *arguments], cwd=ROOT, check=check, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, **options)
 
 
+def commits() -> dict[str, str]:
+    """The commit of each released version, oldest first."""
+    return {version: commit for version, commit, *_ in map(str.split, FILE.read_text().splitlines())}
+
+
 def releases() -> list[str]:
     """The released commits, oldest first."""
-    return [line.split()[1] for line in FILE.read_text().splitlines()]
+    return list(commits().values())
 
 
 def previous() -> str:
@@ -55,10 +61,18 @@ def compile_commit(commit: str, folder: pathlib.Path) -> None:
     subprocess.run(["tar", "-x", "-C", folder], input=git("archive", commit).stdout, check=True)
     for project in PROGRAMS:
         subprocess.run(["dotnet", "build", "-c", "Release", "-p:RestoreLockedMode=true", "-p:RunAnalyzers=false",
-                        "--nologo", "-v", "quiet", project], cwd=folder, check=True)
+                        "-p:Features=run-nullable-analysis=never", "--nologo", "-v", "quiet", project],
+                       cwd=folder, check=True)
     (folder / "built").touch()
 
 
+def main(wanted: list[str]) -> None:
+    known = commits()
+    if unknown := [version for version in wanted if version not in known]:
+        sys.exit(f"not released: {', '.join(unknown)}; the releases are {', '.join(known)}")
+    for version in wanted or known:
+        build(known[version], pathlib.Path(os.environ["RELEASES_DIR"]))
+
+
 if __name__ == "__main__":
-    for release in releases():
-        build(release, pathlib.Path(os.environ["RELEASES_DIR"]))
+    main(sys.argv[1:])
