@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Kafka.Admin;
 using ClusterLog.Kafka.Shares;
 using ClusterLog.Kafka.Wire;
 
@@ -15,26 +16,37 @@ public sealed class ShareLeaderTests(KafkaCluster cluster)
             await producer.ProduceAsync(queue, new() { Value = "a" }, Cancelled);
         }
 
-        var group = cluster.Hosts[0].Metadata.Snapshot.FindPartition(queue, 0)!.Group;
-        var former = 0;
-        await UntilAsync(() => (former = cluster.Services[1].Leaders.LeaderOf(group).Leader.Value) > 0);
-        var (services, next) = (cluster.Services[former], (former % cluster.Size) + 1);
-        using var member = new RawShareMember(cluster, queue, [queue], former);
+        const int Former = 1;
+        const int Next = 2;
+        await PinLeaderAsync(queue, [Former, Next, 3]);
+        using var member = new RawShareMember(cluster, queue, [queue], Former);
         Assert.Equal("0:1", await member.FetchAsync());
-        await UntilAsync(() => services.Shards.AskAsync(group, shard =>
-        {
-            shard.Find(group)!.TransferLeadership(new(next));
-            return services.Leaders.LeaderOf(group).Leader.Value == next;
-        }));
+        await PinLeaderAsync(queue, [Next, Former, 3]);
 
         var response = await member.AskAsync(member.NextFetch(new AcknowledgedRange(0, 0, [AcknowledgeType.Accept])));
 
         var partition = response.Topics.Single().Partitions.Single();
         Assert.Equal(KafkaError.NotLeaderOrFollower, partition.Error);
         Assert.Equal(KafkaError.NotLeaderOrFollower, partition.AcknowledgeError);
-        Assert.Equal((next, next), (partition.Leader.Id, response.Nodes.Single().Id));
-        Assert.Equal(cluster.Hosts[next - 1].Options.Kafka.Listen!.Port, response.Nodes[0].Port);
-        using var moved = new RawShareMember(cluster, queue, [queue], next);
+        Assert.Equal((Next, Next), (partition.Leader.Id, response.Nodes.Single().Id));
+        Assert.Equal(cluster.Hosts[Next - 1].Options.Kafka.Listen!.Port, response.Nodes[0].Port);
+        using var moved = new RawShareMember(cluster, queue, [queue], Next);
         Assert.Equal("0:2", await moved.FetchAsync());
+    }
+
+    /// <summary>After a plain transfer, the leader balancer could move the partition again at any moment.</summary>
+    private async Task PinLeaderAsync(string topic, int[] brokers)
+    {
+        using var client = cluster.Connect();
+        var request = new AlterPartitionReassignmentsRequest(60_000, true, [new(topic, [new(0, brokers)])]);
+        var response = await client.AskAsync<AlterPartitionReassignmentsResponse>(request);
+        Assert.Equal(KafkaError.None, response.Topics[0].Partitions[0].Error);
+        await cluster.SettleAsync();
+
+        var group = cluster.Hosts[0].Metadata.Snapshot.FindPartition(topic, 0)!.Group;
+        var leader = cluster.Services[brokers[0]];
+        await UntilAsync(async () =>
+            await leader.Shards.AskAsync(group, shard => shard.Find(group) is { IsReadyToServe: true })
+            && brokers.All(broker => cluster.Services[broker].Leaders.LeaderOf(group).Leader.Value == brokers[0]));
     }
 }

@@ -16,10 +16,15 @@ public sealed class SourceDialerTests : IDisposable
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly TestPki _pki = new();
     private readonly TwoSites _sites;
+    private readonly TlsSnapshot _tls;
 
     public SourceDialerTests(TwoSites sites)
     {
         _sites = sites;
+
+        // Before any client's connect timeout runs: on a busy machine, the first certificate takes seconds.
+        var identity = SslStreamCertificateContext.Create(_pki.Broker(_pki.Ours), [_pki.Ours], offline: true);
+        _tls = new TlsSnapshot("", new X509Certificate2Collection(_pki.Root), identity);
         _listener.Start();
     }
 
@@ -115,10 +120,8 @@ public sealed class SourceDialerTests : IDisposable
 
     private async Task<ConnectionTransport> AcceptTlsAsync()
     {
-        var identity = SslStreamCertificateContext.Create(_pki.Broker(_pki.Ours), [_pki.Ours], offline: true);
-        var tls = new TlsSnapshot("", new X509Certificate2Collection(_pki.Root), identity);
         var transport = new ConnectionTransport(await _listener.AcceptSocketAsync(Cancelled));
-        await transport.AddLayerAsync((raw, _, token) => TlsStream.AcceptAsync(raw, tls, token), null, Cancelled);
+        await transport.AddLayerAsync((raw, _, token) => TlsStream.AcceptAsync(raw, _tls, token), null, Cancelled);
         return transport;
     }
 }
