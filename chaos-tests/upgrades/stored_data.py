@@ -120,7 +120,9 @@ def check(version: str, port_offset: int) -> None:
     assert archive_of(version).exists(), f"it has no archive: run chaos-tests/run stored-data --record {version}"
     with StoredBroker(harness.SERVER, harness.CLI, port_offset) as broker:
         with tarfile.open(archive_of(version)) as tar:
-            tar.extractall(broker.kept, filter="data")
+            # Python before 3.11.4, such as Debian 12's, has no filters.
+            tar.extraction_filter = getattr(tarfile, "data_filter", None)
+            tar.extractall(broker.kept)
         expected = json.loads((broker.kept / EXPECTED).read_text())
         broker.state.read, broker.state.worked = expected["read"], expected["worked"]
         parts = [part(broker) for part in PLAIN] + added_parts(version, broker)
