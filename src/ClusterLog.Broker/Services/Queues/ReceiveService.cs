@@ -183,7 +183,7 @@ internal sealed class ReceiveService(ClientServices services)
     private TimeSpan PauseUntil(long dueAt, TimeSpan left, bool holdsSuspect)
     {
         var due = Math.Clamp(dueAt - services.Clock.EarliestMs, 0, holdsSuspect ? SuspectPollMs : long.MaxValue);
-        return due < left.TotalMilliseconds ? TimeSpan.FromMilliseconds(due) : left;
+        return due < left.TotalMilliseconds ? TimeSpan.FromMilliseconds(due) : TimerDelay.RoundUp(left);
     }
 
     private (ReceiveResult? Result, TimeSpan Pause) AnswerEmpty(

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Threads;
 
 namespace ClusterLog.Broker.State.Partitions;
@@ -40,7 +41,7 @@ internal sealed class FetchWaiter
     /// <param name="cancellationToken">Ends it too.</param>
     public void Rest(IThreadPoolWorkItem next, TimeSpan time, CancellationToken cancellationToken)
     {
-        _timer.Change(time, Timeout.InfiniteTimeSpan);
+        _timer.Change(TimerDelay.RoundUp(time), Timeout.InfiniteTimeSpan);
         _cancellation = cancellationToken.UnsafeRegister(WakeAny, this);
         lock (_lock)
         {

@@ -51,6 +51,16 @@ public sealed class FetchWaiterTests
     }
 
     [Fact]
+    public void Rest_ForAFractionOfAMillisecond_WaitsAWholeOne()
+    {
+        var half = TimeSpan.FromMicroseconds(500);
+        _waiter.Begin();
+        _waiter.Rest(_owner, half, CancellationToken.None);
+        Assert.Equal(0, StepsAfter(() => _time.Advance(half)));
+        Assert.Equal(1, StepsAfter(() => _time.Advance(half)));
+    }
+
+    [Fact]
     public void End_OfAWait_LeavesNeitherItsTimeNorItsTokenToTheNext()
     {
         using var closed = new CancellationTokenSource();
