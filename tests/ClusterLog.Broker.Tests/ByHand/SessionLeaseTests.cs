@@ -54,6 +54,24 @@ public sealed class SessionLeaseTests
     }
 
     [Fact]
+    public void Apply_AfterAnUnannouncedSessionEnd_ReleasesItsLeases()
+    {
+        using var rig = new DispatchRig { Session = Dead };
+        rig.Produce(1);
+        Assert.Single(rig.Ask(room: 1).Leases);
+
+        // A broker that does not serve the partition yet misses the announcement.
+        rig.Cluster.Tick(5);
+        rig.Cluster.EndedSessions.Add(Dead);
+        rig.Produce(1);
+        rig.Cluster.Tick(5);
+
+        var queues = ((IQueueHost)rig.Cluster[rig.Leader].Replica(rig.Info.Group).Machine).Queues;
+        var runs = Assert.Single(queues.Table.Queues).Runs;
+        Assert.Equal((0, 1), (runs.Leased, runs.Waiting));
+    }
+
+    [Fact]
     public void Encode_OfALeaseInASession_AppendsIt()
     {
         QueueChange[] changes = [new LeaseChange(new(300), 64, 0, 5, new(100, LeasedMax: 7)) { Session = Dead }];

@@ -146,6 +146,23 @@ internal sealed partial class PartitionQueues
         return dueAt;
     }
 
+    /// <summary>A new leader may apply a lease only after it has heard that the lease's session has ended.</summary>
+    private void LookForAbandoned()
+    {
+        if (Table.Count == 0 || !Replica.Leads)
+        {
+            return;
+        }
+
+        foreach (var queue in Table.Queues)
+        {
+            if (SessionLeases.HasAbandoned(queue))
+            {
+                LookSoon();
+            }
+        }
+    }
+
     private void ReleaseAbandoned(long nowMilliseconds)
     {
         var hasReleased = false;

@@ -113,6 +113,7 @@ internal sealed partial class PartitionQueues
         CallSorter();
         CallCourier();
         LookForExcess();
+        LookForAbandoned();
     }
 
     /// <summary>Another replica leads, or this one does in another term: what it knew of the order of records may be wrong.</summary>

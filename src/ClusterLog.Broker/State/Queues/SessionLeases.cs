@@ -45,7 +45,8 @@ internal sealed class SessionLeases(IQueueHost partition)
         return true;
     }
 
-    private bool HasAbandoned(PartitionQueue queue)
+    /// <summary>Whether a session that has ended holds leases of a queue.</summary>
+    public bool HasAbandoned(PartitionQueue queue)
     {
         foreach (var session in queue.Runs.Sessions)
         {
