@@ -77,7 +77,9 @@ class Sandbox(contextlib.ExitStack):
             address = self.hosts.get(name, "127.0.0.1")
             return f"{mounts[mount]}{text.removeprefix(mount)}" if mount else text.replace("0.0.0.0", address)
 
-        command = [localize(str(part)) for part in command]
+        # The programs themselves may lie under a mount point, such as /tmp.
+        programs = (str(cluster.SERVER), str(cluster.CLI))
+        command = [str(part) if str(part) in programs else localize(str(part)) for part in command]
         return self.start(name, [*self.inside, *command], {key: localize(value) for key, value in (IMAGE_ENV | env).items()})
 
     def forward(self, source, target):
