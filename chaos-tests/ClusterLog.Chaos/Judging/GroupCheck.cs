@@ -82,13 +82,22 @@ internal static class GroupCheck
         {
             var first = grant.MinBy(static run => run.From)!;
             var last = commits.Where(commit => commit.Epoch < first.Epoch).MaxBy(static commit => commit.Next);
-            if (first.From < last?.Next)
+            if (first.From < last?.Next && !MayBeOverwritten(last, first.From, partition))
             {
                 findings.Add(
                     $"{name}: member {first.Member} began at offset {first.From} under epoch {first.Epoch}, though member {last.Member} had committed {last.Next} under epoch {last.Epoch}");
             }
         }
     }
+
+    /// <summary>
+    /// Kafka's commits have no sequence numbers. One that its member gave up on can still be on its way, on an earlier
+    /// connection, and then replaces that member's later one.
+    /// </summary>
+    private static bool MayBeOverwritten(GroupCommit commit, long offset, GroupPartition partition) =>
+        commit.KafkaGroup is not null
+        && partition.Commits.Exists(
+            late => late.Outcome == Outcome.Unknown && late.Member == commit.Member && late.Next == offset);
 
     private sealed record GroupPartition(List<GroupRun> Handled, List<GroupCommit> Commits, long End);
 }

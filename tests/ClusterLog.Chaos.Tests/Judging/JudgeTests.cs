@@ -129,6 +129,20 @@ public class JudgeTests
         Assert.True(run.Judge([]).IsGood);
     }
 
+    [Theory]
+    [InlineData(1, 2, true)]
+    [InlineData(1, 1, false)]
+    [InlineData(3, 2, false)]
+    public void Run_KafkaCommitThatTimedOut_ExplainsOnlyItsOwnMemberAndOffset(int member, long offset, bool isGood)
+    {
+        using var run = RecordedRun.Good(run => run
+            .Handle(1, 5, 0, 3, "eager")
+            .Commit(member, 6, offset, Outcome.Unknown, "eager")
+            .Commit(1, 7, 3, kafkaGroup: "eager")
+            .Handle(2, 8, 2, 3, "eager"));
+        Assert.Equal(isGood, run.Judge().IsGood);
+    }
+
     [Fact]
     public void Run_NothingAcknowledged_IsNotGood()
     {
