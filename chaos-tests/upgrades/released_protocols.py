@@ -161,13 +161,25 @@ class RetryLoops:
                 channel.basic_reject(self.get(channel, queue), requeue=True)
 
     def get(self, channel: BlockingChannel, queue: str) -> int:
-        """Waits for the message, checks its history, and returns its delivery tag."""
-        method, properties, _ = wait_for(
-            f"round {self.rounds} of {queue}", lambda: (got := channel.basic_get(queue))[0] and got, 90)
+        """Waits for the message of this round, and returns its delivery tag."""
+        return int(wait_for(f"round {self.rounds} of {queue}", lambda: self.try_get(channel, queue), 90))
+
+    def try_get(self, channel: BlockingChannel, queue: str) -> int | None:
+        """Checks the history of the next message. Forwarding is at least once, so it may be a copy from before."""
+        method, properties, _ = channel.basic_get(queue)
+        if method is None:
+            return None
         deaths = [(one["queue"], one["reason"], one["count"]) for one in (properties.headers or {}).get("x-death", [])]
-        expected = [(f"{queue}-wait", "expired", self.rounds), (queue, "rejected", self.rounds)] if self.rounds else []
-        assert deaths == expected, f"x-death is {deaths}, not {expected}"
-        return int(method.delivery_tag)
+        if deaths == self.history(queue, self.rounds):
+            return int(method.delivery_tag)
+        earlier = [self.history(queue, rounds) for rounds in range(self.rounds)]
+        assert deaths in earlier, f"x-death is {deaths}, not {self.history(queue, self.rounds)}"
+        channel.basic_reject(method.delivery_tag, requeue=False)
+        return None
+
+    @staticmethod
+    def history(queue: str, rounds: int) -> list[tuple[str, str, int]]:
+        return [(f"{queue}-wait", "expired", rounds), (queue, "rejected", rounds)] if rounds else []
 
 
 def connect(cluster: UpgradedCluster, broker: int = 1) -> pika.BlockingConnection:
