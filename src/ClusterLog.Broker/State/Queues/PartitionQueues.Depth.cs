@@ -42,8 +42,7 @@ internal sealed partial class PartitionQueues
     /// <summary>How many records of a subscription may be under way here.</summary>
     public QueueLimits LimitsOf(SubscriptionInfo subscription)
     {
-        var subscriptions = Math.Max(1, _partition.Address.Subscriptions.Length);
-        var share = Math.Max(1, Replica.Services.QueueRecordsMax / subscriptions);
+        var share = Math.Max(1, Replica.Services.QueueRecordsMax / SubscriptionCount);
         return subscription.Settings.InFlightMax switch
         {
             0 => new QueueLimits(share),
@@ -56,7 +55,7 @@ internal sealed partial class PartitionQueues
     public PendingBudget BudgetOf(SubscriptionInfo subscription)
     {
         var recordsMax = Replica.Services.QueueRecordsMax;
-        var share = recordsMax / Math.Max(1, _partition.Address.Subscriptions.Length);
+        var share = recordsMax / SubscriptionCount;
         return PendingBudget.Of(Table, subscription, recordsMax, Math.Max(1, share));
     }
 
@@ -181,7 +180,8 @@ internal sealed partial class PartitionQueues
         // Dead records are outstanding until their letters are stored, and must leave room for leases.
         var (head, room) = (queue.Next, deadLetters ? ((LimitsOf(subscription).OutstandingMax + 1L) / 2) - queue.Runs.Dead : long.MaxValue);
         List<(long First, long End)> taken = [];
-        foreach (var (first, end) in ranges.Take(Math.Max(1, DiscardedRangesMax / _partition.Address.Subscriptions.Length)).TakeWhile(_ => room > 0))
+        var rangesMax = Math.Max(1, DiscardedRangesMax / SubscriptionCount);
+        foreach (var (first, end) in ranges.Take(rangesMax).TakeWhile(_ => room > 0))
         {
             // A new record is sorted first if it may be filtered or aborted, or lies behind one that stays.
             var isUnsorted = end > queue.Next && (IsSorted(subscription) || first > head);

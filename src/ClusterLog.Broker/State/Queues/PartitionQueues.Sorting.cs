@@ -127,7 +127,7 @@ internal sealed partial class PartitionQueues
     private long SortableEnd(PartitionQueue queue)
     {
         // New records wait where too many are aside for the partition's state, which has to fit into one frame.
-        var bytesMax = Replica.Services.AsideBytesMax / Math.Max(1, _partition.Address.Subscriptions.Length);
+        var bytesMax = Replica.Services.AsideBytesMax / SubscriptionCount;
         var hasRoom = queue.Aside.SizeBytes < bytesMax && queue.Aside.Count < _share.AsideMax;
         return hasRoom && queue.AsideRoom >= BacklogGap.RecordsMax ? _partition.StableOffset : queue.Next;
     }

@@ -60,6 +60,9 @@ internal sealed partial class PartitionQueues
 
     private Replica Replica => _partition.Replica;
 
+    // At least 1: a request can arrive before the partition has heard of its subscription.
+    private int SubscriptionCount => Math.Max(1, _partition.Address.Subscriptions.Length);
+
     /// <summary>The queues of a partition, where a shard's replica leads it and serves; else null.</summary>
     public static PartitionQueues? LedOn(Shard shard, GroupId group) =>
         shard.Find(group) is { IsReadyToServe: true, Machine: IQueueHost partition } ? partition.Queues : null;
@@ -239,17 +242,31 @@ internal sealed partial class PartitionQueues
 
     private void ProposeNext()
     {
+        List<QueueWork> works = [];
+        try
+        {
+            ProposeNext(works);
+        }
+        catch (Exception)
+        {
+            // The replica stops, and these requests are in none of the queues that it then fails.
+            works.ForEach(static work => work.Abandon());
+            throw;
+        }
+    }
+
+    /// <param name="works">Gets the requests that are taken for the entry.</param>
+    private void ProposeNext(List<QueueWork> works)
+    {
         var now = UnixNow;
         List<QueueChange> changes = [];
-        List<QueueWork> works = [];
         List<int> ends = [];
         var deadline = 0L;
         var isFull = false;
         while (!isFull && _requests.TryPeek(out var work) && (changes.Count == 0 || !work.NeedsOwnEntry))
         {
-            _requests.Dequeue();
+            works.Add(_requests.Dequeue());
             work.AddChanges(this, now, changes);
-            works.Add(work);
             ends.Add(changes.Count);
             deadline = Math.Max(deadline, work.DeadlineMilliseconds);
             isFull = work.NeedsOwnEntry || changes.Count >= ChangesMax;
