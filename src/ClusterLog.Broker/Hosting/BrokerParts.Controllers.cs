@@ -241,7 +241,7 @@ internal sealed partial class BrokerParts
         ColdReads = ColdReads,
         Applied = Keys,
         FeatureLevel = () => Metadata.Snapshot.FeatureLevel,
-        HasSessionEnded = id => Sessions.Live.HasEnded(id),
+        HasSessionEnded = id => Sessions.HasEnded(id),
         IsAmqpQueue = queue => Metadata.Snapshot.Catalog.Find(AmqpValues.QueueKeyOf(queue)) is not null,
         CatchUp = CatchUp,
         OnAssignmentReached = OnAssignmentReached,

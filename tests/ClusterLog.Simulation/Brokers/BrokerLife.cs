@@ -272,7 +272,7 @@ internal sealed partial class BrokerLife : IShardSet, IColdReads
         Pacing = _world.Settings.Pacing,
         Checkpoints = _world.Settings.Checkpoints,
         FeatureLevel = () => Metadata.Snapshot.FeatureLevel,
-        HasSessionEnded = id => Sessions.Keeper.Live.HasEnded(id),
+        HasSessionEnded = id => Sessions.Keeper.HasEnded(id),
         Logger = loggers.Logger,
         OnStorageFailed = _broker.OnStorageFailed,
         OnDamaged = OnDamaged,

@@ -23,7 +23,8 @@ internal sealed class SessionKeeper(
 
     private readonly Lock _gate = new();
     private volatile LiveSessions _live = LiveSessions.None;
-    private LiveSessions _announced = LiveSessions.None;
+    private volatile LiveSessions _announced = LiveSessions.None;
+    private bool _isUnannouncedInUse;
     private Task<long> _opening = Task.FromResult(0L);
     private long _own;
 
@@ -43,6 +44,19 @@ internal sealed class SessionKeeper(
             var (snapshot, live) = (metadata.Snapshot, _live);
             return live.Version == (long)snapshot.Version.Value ? live : _live = LiveSessions.Of(snapshot);
         }
+    }
+
+    /// <summary>Whether a session has ended. If it has not, the local queues are told when it does.</summary>
+    public bool HasEnded(long id)
+    {
+        // A session that no round has seen may end before one does, as when the metadata catches up after an outage.
+        // This comes before the read of Live, so that a round cannot pass between the two unnoticed.
+        if (id > _announced.Version)
+        {
+            Interlocked.Exchange(ref _isUnannouncedInUse, true);
+        }
+
+        return Live.HasEnded(id);
     }
 
     /// <summary>Returns the id of this broker's session, or 0 if none can be opened now. Does not fail.</summary>
@@ -100,8 +114,14 @@ internal sealed class SessionKeeper(
     private void Announce(LiveSessions live)
     {
         var before = _announced;
+        if (live.Version == before.Version)
+        {
+            return;
+        }
+
         _announced = live;
-        if (before.Open.Any(session => live.HasEnded(session.Id)))
+        var mayHaveMissedOne = Interlocked.Exchange(ref _isUnannouncedInUse, false);
+        if (mayHaveMissedOne || before.Open.Any(session => live.HasEnded(session.Id)))
         {
             var partitions = metadata.Snapshot.ByGroup.Values;
             foreach (var partition in partitions.Where(static partition => partition.Subscriptions.Length > 0))

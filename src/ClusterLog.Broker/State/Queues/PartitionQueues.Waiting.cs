@@ -159,6 +159,7 @@ internal sealed partial class PartitionQueues
             if (SessionLeases.HasAbandoned(queue))
             {
                 LookSoon();
+                return;
             }
         }
     }
