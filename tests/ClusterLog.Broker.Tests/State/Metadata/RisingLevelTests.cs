@@ -59,6 +59,29 @@ public sealed class RisingLevelTests
         Assert.Equal((ErrorCode.None, false, 2), (result.Error, mayBeRepeated, peers.Requests));
     }
 
+    [Fact]
+    public async Task Propose_RefusedWhenAppliedAndMetadataMovesOn_IsFinal()
+    {
+        Raise(FeatureLevel.Settings, FeatureLevel.Settings);
+        (_group.IsLeader, _group.Leader) = (false, new ReplicaId(2));
+        var peers = new FakePeers
+        {
+            OnRequest = (_, _, _) =>
+            {
+                var refusal = new MetadataResult(ErrorCode.FeatureLevelTooLow, "Refused", _group.Snapshot.Version.Next);
+                _group.Register(3);
+                return new(MetadataForward.EncodeResponse(refusal));
+            },
+        };
+        var options = new MetadataOptions { BrokerCount = 1 };
+        var proposer = new MetadataProposer(options, _group, peers, TimeProvider.System, NullLogger.Instance);
+
+        var (result, _) = await proposer.ProposeAsync(
+            new CreateTopicCommand("t", 1, 1, 9, []), TimeSpan.FromSeconds(5), TestContext.Current.CancellationToken);
+
+        Assert.Equal((ErrorCode.FeatureLevelTooLow, 1), (result.Error, peers.Requests));
+    }
+
     private void Raise(int level, int supported)
     {
         _group.Apply(new RegisterBrokerCommand(new(1, "h", 1, "h:2", "", new FeatureLevels(FeatureLevel.First, supported).Announce("1"), 1)));

@@ -171,6 +171,7 @@ internal sealed class MetadataProposer
     private async Task<MetadataAttempt> ForwardAsync(
         ReplicaId leader, MetadataCommand command, TimeSpan timeout, CancellationToken cancellationToken)
     {
+        var knownVersion = _group.Snapshot.Version;
         try
         {
             var response = await _peers.RequestAsync(
@@ -178,7 +179,8 @@ internal sealed class MetadataProposer
             var result = MetadataForward.DecodeResponse(response, out var error);
 
             // This broker has seen the level, and levels never fall: a new leader has yet to apply that entry.
-            if (result is { Error: ErrorCode.FeatureLevelTooLow } && result.Index < _group.Snapshot.Version)
+            // A refusal at a later version comes from applying the command, and is final.
+            if (result is { Error: ErrorCode.FeatureLevelTooLow } && result.Index < knownVersion)
             {
                 return MetadataAttempt.Failed(
                     ErrorCode.MetadataNotAvailable, ControllerIsLoading, outcomeUnknown: false);
