@@ -14,6 +14,9 @@ namespace ClusterLog.Broker.Services;
 /// </summary>
 internal readonly struct Authorizer(ServiceRequest request)
 {
+    /// <summary>Stands in the audit log for the resource of a request that any topic or channel would allow.</summary>
+    private const string AnyName = "(any)";
+
     private const int StartRetryMs = 100;
 
     public AuthorizationMode Mode => request.Services.Options.Authorization.Mode;
@@ -100,11 +103,11 @@ internal readonly struct Authorizer(ServiceRequest request)
         Allows(AclResourceType.Cluster, SecurityNames.Any, AclOperation.IdempotentWrite)
             || AllowsAny(AclResourceType.Topic, AclOperation.Write),
         AclResourceType.Topic,
-        "(any)",
+        AnyName,
         AclOperation.Write));
 
     public void AnyChannel() => Throw(Decide(
-        AllowsAny(AclResourceType.Channel, AclOperation.Read), AclResourceType.Channel, "(any)", AclOperation.Read));
+        AllowsAny(AclResourceType.Channel, AclOperation.Read), AclResourceType.Channel, AnyName, AclOperation.Read));
 
     /// <summary>As <see cref="Refuse"/>, for every name with a prefix.</summary>
     public BrokerException? RefusePrefix(AclResourceType type, string prefix, AclOperation operation) =>
@@ -208,9 +211,13 @@ internal readonly struct Authorizer(ServiceRequest request)
         }
 
         var kind = type.ToString().ToLowerInvariant();
-        return type == AclResourceType.Cluster
-            ? Deny(kind, $"needs {operation} on the cluster")
-            : Deny($"{kind}:{name}", $"needs {operation} on {kind} '{PrintableText.Shorten(name)}'");
+        if (type == AclResourceType.Cluster)
+        {
+            return Deny(kind, $"needs {operation} on the cluster");
+        }
+
+        var resource = name == AnyName ? $"at least one {kind}" : $"{kind} '{PrintableText.Shorten(name)}'";
+        return Deny($"{kind}:{name}", $"needs {operation} on {resource}");
     }
 
     private static void Throw(BrokerException? refusal)

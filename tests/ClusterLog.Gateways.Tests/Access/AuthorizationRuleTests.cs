@@ -31,11 +31,14 @@ public sealed class AuthorizationRuleTests
         var named = await Assert.ThrowsAsync<ClusterLogException>(() => user.Admin.DeleteTopicAsync("other", Token));
         var stored = await Assert.ThrowsAsync<ClusterLogException>(
             () => user.Admin.AlterSubscriptionAsync("work", lease, Token));
+        var unnamed = await Assert.ThrowsAsync<ClusterLogException>(
+            () => user.Access.CallAnyOnceAsync<InitProducerRequest, InitProducerResponse>(new("p"), Token));
         cluster.Brokers[0].Options.Authorization.Mode = AuthorizationMode.Audit;
         await user.Admin.CreateTopicAsync("served", 1, cancellationToken: Token);
 
         Assert.Contains("needs Delete on topic 'other'", named.Message, StringComparison.Ordinal);
         Assert.Contains("needs Read on the topics of subscription 'work'", stored.Message, StringComparison.Ordinal);
+        Assert.Contains("needs Write on at least one topic", unnamed.Message, StringComparison.Ordinal);
         await GatewayCluster.UntilAsync(async () =>
         {
             var events = await ReadAuditAsync(cluster);
