@@ -1,13 +1,19 @@
 using System.Diagnostics;
+using System.Text;
 
 namespace ClusterLog.Simulation.Mutants;
 
 /// <summary>Runs a program to its end and keeps what it printed.</summary>
 internal static class Command
 {
-    /// <summary>Returns the exit code and all output; -1 when the program was ended because its time was up.</summary>
+    /// <summary>Returns the exit code and all output; -1 when the program was ended early.</summary>
+    /// <param name="isLast">Whether a line of the output makes the rest of the run needless.</param>
     public static async Task<(int ExitCode, string Output)> RunAsync(
-        string folder, TimeSpan durationMax, string program, params IReadOnlyList<string> arguments)
+        string folder,
+        TimeSpan durationMax,
+        string program,
+        IReadOnlyList<string> arguments,
+        Func<string, bool>? isLast = null)
     {
         var start = new ProcessStartInfo(program, arguments)
         {
@@ -24,13 +30,13 @@ internal static class Command
         start.Environment["GIT_CEILING_DIRECTORIES"] = Path.GetDirectoryName(folder);
         using var process = Process.Start(start) ?? throw new InvalidOperationException($"{program} did not start.");
         process.StandardInput.Close();
-        var output = process.StandardOutput.ReadToEndAsync();
+        using var stop = new CancellationTokenSource(durationMax);
+        var output = ReadAsync(process.StandardOutput, isLast, stop);
         var errors = process.StandardError.ReadToEndAsync();
-        using var timeout = new CancellationTokenSource(durationMax);
         var isInTime = true;
         try
         {
-            await process.WaitForExitAsync(timeout.Token);
+            await process.WaitForExitAsync(stop.Token);
         }
         catch (OperationCanceledException)
         {
@@ -40,5 +46,21 @@ internal static class Command
         }
 
         return (isInTime ? process.ExitCode : -1, await output + await errors);
+    }
+
+    private static async Task<string> ReadAsync(
+        StreamReader reader, Func<string, bool>? isLast, CancellationTokenSource stop)
+    {
+        var text = new StringBuilder();
+        while (await reader.ReadLineAsync() is { } line)
+        {
+            text.AppendLine(line);
+            if (isLast?.Invoke(line) == true)
+            {
+                await stop.CancelAsync();
+            }
+        }
+
+        return text.ToString();
     }
 }

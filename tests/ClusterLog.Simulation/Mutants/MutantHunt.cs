@@ -15,21 +15,22 @@ internal sealed record MutantResult(Mutant Mutant, ulong? Seed, string Text, dou
 /// <param name="jobs">How many run side by side.</param>
 internal sealed partial class MutantHunt(ulong seedsMax, int jobs)
 {
-    private const ulong FirstBatch = 1;
+    /// <summary>Each batch is a process, which spends as long in the JIT as on several seeds.</summary>
+    private const ulong BatchSeeds = 100;
 
     /// <summary>A mutant that makes the simulator hang is not caught: nobody would wait for it.</summary>
     private static readonly TimeSpan BatchDurationMax = TimeSpan.FromMinutes(20);
 
-    /// <summary>Runs seeds, in batches that grow, until one breaks a promise.</summary>
+    /// <summary>Runs seeds until one breaks a promise.</summary>
     public async Task<MutantResult> RunAsync(Mutant mutant, string program)
     {
         var clock = Stopwatch.StartNew();
-        for (ulong first = 1, size = FirstBatch; first <= seedsMax; first += size, size *= 2)
+        for (ulong first = 1; first <= seedsMax; first += BatchSeeds)
         {
-            var last = Math.Min(first + size - 1, seedsMax);
+            var last = Math.Min(first + BatchSeeds - 1, seedsMax);
             var (exitCode, output) = await RunSeedsAsync(program, mutant.World, first, last);
             var found = Violation().Match(output);
-            if (exitCode == 1 && found.Success)
+            if (found.Success)
             {
                 var seed = ulong.Parse(found.Groups["seed"].Value, CultureInfo.InvariantCulture);
                 return new MutantResult(mutant, seed, found.Groups["invariant"].Value, clock.Elapsed.TotalSeconds);
@@ -49,8 +50,16 @@ internal sealed partial class MutantHunt(ulong seedsMax, int jobs)
     /// <summary>Runs seeds without a patch, which must be clean: else a mutant caught by them proves nothing.</summary>
     public async Task<bool> IsCleanAsync(string program, string? world, ulong last)
     {
-        var (exitCode, _) = await RunSeedsAsync(program, world, 1, last);
-        return exitCode == 0;
+        for (ulong first = 1; first <= last; first += BatchSeeds)
+        {
+            var (exitCode, _) = await RunSeedsAsync(program, world, first, Math.Min(first + BatchSeeds - 1, last));
+            if (exitCode != 0)
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     private Task<(int ExitCode, string Output)> RunSeedsAsync(
@@ -66,7 +75,8 @@ internal sealed partial class MutantHunt(ulong seedsMax, int jobs)
             "--jobs",
             jobs.ToString(CultureInfo.InvariantCulture),
             .. world is null ? [] : new[] { "--world", world },
-        ]);
+        ],
+        isLast: Violation().IsMatch);
 
     [GeneratedRegex(@"^seed (?<seed>\d+): (?<invariant>.+?) at step ", RegexOptions.Multiline)]
     private static partial Regex Violation();
