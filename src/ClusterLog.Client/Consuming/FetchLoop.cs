@@ -210,7 +210,7 @@ internal sealed partial class FetchLoop : IAsyncDisposable
         if (next != long.MaxValue)
         {
             var wait = TimeSpan.FromSeconds((next - now) / (double)_access.Time.TimestampFrequency);
-            _timer.Change(TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds)), Timeout.InfiniteTimeSpan);
+            _timer.Change(TimerDelay.RoundUp(wait), Timeout.InfiniteTimeSpan);
         }
     }
 }

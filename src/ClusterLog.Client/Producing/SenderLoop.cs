@@ -281,8 +281,6 @@ internal sealed class SenderLoop : IAsyncDisposable
         }
 
         var wait = TimeSpan.FromSeconds(Math.Max(0, Math.Min(next, _nextStallCheck) - now) / (double)_access.Time.TimestampFrequency);
-
-        // Timers count in milliseconds: one that is set to less would fire at once, again and again.
-        _timer.Change(TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds)), Timeout.InfiniteTimeSpan);
+        _timer.Change(TimerDelay.RoundUp(wait), Timeout.InfiniteTimeSpan);
     }
 }

@@ -6,6 +6,7 @@ using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Queues.Dispatch;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Broker.Services.Queues;
 

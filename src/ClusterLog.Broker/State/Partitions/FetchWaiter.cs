@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Broker.State.Partitions;
 

@@ -1,4 +1,4 @@
-namespace ClusterLog.Broker.Foundation;
+namespace ClusterLog.Protocol.Threads;
 
 /// <summary>Delays as timers take them.</summary>
 internal static class TimerDelay

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation;
+using ClusterLog.Protocol.Threads;
 
-namespace ClusterLog.Broker.Tests.Foundation;
+namespace ClusterLog.Protocol.Tests.Threads;
 
 public sealed class TimerDelayTests
 {
