@@ -7,7 +7,7 @@ using ClusterLog.Conventions.Tests.Sources;
 
 namespace ClusterLog.Conventions.Tests.Documents;
 
-/// <summary>The seek of docs/guides/queues/inspecting.md, as it stands there, does to a real broker what the page says.</summary>
+/// <summary>The seek of docs/guides/queues/inspecting.md does to a real broker what the page says.</summary>
 public class SeekCommandTests
 {
     private const string Seek = "clusterlog subscription seek send-mails --to -1h";

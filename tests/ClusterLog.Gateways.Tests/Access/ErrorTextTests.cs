@@ -9,7 +9,9 @@ using static ClusterLog.Gateways.Tests.Access.AccessCluster;
 
 namespace ClusterLog.Gateways.Tests.Access;
 
-/// <summary>No protocol repeats unbounded input or control characters in an error. The Web folder covers HTTP.</summary>
+/// <summary>
+/// No protocol repeats unbounded input or control characters in an error. The Web folder covers HTTP.
+/// </summary>
 public sealed class ErrorTextTests(AccessCluster cluster) : IClassFixture<AccessCluster>
 {
     private static readonly string Huge = "a\e\n\u009b" + new string('h', 4000);

@@ -11,7 +11,7 @@ internal sealed class StorageSettings
 
     private const long PayloadBytesFreeMin = 9L << 20;
 
-    // Test programs set this switch, so that a payload that is read after its release shows as garbage.
+    // Tests and the Debug server set this switch, so that a payload that is read after its release shows as garbage.
     private static readonly bool PayloadsArePoisoned =
         AppContext.TryGetSwitch("ClusterLog.PoisonPayloads", out var isOn) && isOn;
 

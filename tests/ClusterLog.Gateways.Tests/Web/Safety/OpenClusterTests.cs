@@ -38,7 +38,8 @@ public sealed class OpenClusterTests
         var link = cluster.Connect().With("Sec-Fetch-Site", "cross-site").With("Sec-Fetch-Dest", "document");
         Assert.Contains("script-src 'self';", Assert.Single((await link.OkAsync("GET /")).Headers.GetValues("Content-Security-Policy")));
         (await link.SendAsync("GET topics")).IsProblem(403, "Forbidden");
-        Assert.IsType<ClusterLog.Web.Safety.MemoryKeyRepository>(cluster.Services.GetRequiredService<IOptions<KeyManagementOptions>>().Value.XmlRepository);
+        var keys = cluster.Services.GetRequiredService<IOptions<KeyManagementOptions>>().Value;
+        Assert.IsType<ClusterLog.Web.Safety.MemoryKeyRepository>(keys.XmlRepository);
     }
 
     [Fact]
