@@ -95,9 +95,9 @@ internal sealed class ClusterState
     public bool IsDeadLetterTopic(string topic) =>
         _deadLetterTopics.Contains(topic) || topic.EndsWith(DeadLetterSuffix, StringComparison.Ordinal);
 
-    /// <summary>Whether a topic belongs to the brokers, to request/reply, to SNS or to a queue.</summary>
+    /// <summary>Whether a topic belongs to request/reply, to SNS or to a queue. Brokers do not list their own.</summary>
     public bool IsAutomatic(TopicSummary topic) =>
-        topic.Name is ['_', '_', ..] or ReplyNames.SharedTopic
+        topic.Name == ReplyNames.SharedTopic
         || (topic.Name.StartsWith("sns.", StringComparison.Ordinal) && IsDeadLetterTopic(topic.Name))
         || RetiredTopics.IsName(topic.Name)
         || OwnsTopic(topic.Name);

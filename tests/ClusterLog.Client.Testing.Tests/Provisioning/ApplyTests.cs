@@ -150,6 +150,16 @@ public sealed class ApplyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Export_TopicThatStartsWithTwoUnderscores_HasItAndPruneKeepsIt()
+    {
+        const string Heartbeats = "topics: [__debezium-heartbeat.shop]";
+        await ApplyAsync(Heartbeats);
+
+        Assert.Contains("__debezium-heartbeat.shop", await AssertRoundTripAsync(Heartbeats), StringComparison.Ordinal);
+        Assert.Empty(await ApplyAsync("topics: []", prune: ""));
+    }
+
+    [Fact]
     public async Task Export_AfterADeadLetterQueueWasDeleted_CanBeApplied()
     {
         await ApplyAsync(Everything);
