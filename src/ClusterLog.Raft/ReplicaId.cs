@@ -8,7 +8,7 @@ namespace ClusterLog.Raft;
 /// stranger until a membership change takes it in; an identity is never used twice (raft-notes rule 9).
 /// </summary>
 /// <param name="Value">The broker's id; 0 names nobody.</param>
-/// <param name="Incarnation">Counts the identities that the broker has had in the group before this one.</param>
+/// <param name="Incarnation">Tells this identity from the broker's earlier ones in the group, which are lower.</param>
 internal readonly record struct ReplicaId(int Value, uint Incarnation = 0) : IComparable<ReplicaId>
 {
     public static readonly ReplicaId None;

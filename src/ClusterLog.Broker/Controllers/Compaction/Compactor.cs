@@ -19,9 +19,9 @@ using Microsoft.Extensions.Logging;
 namespace ClusterLog.Broker.Controllers.Compaction;
 
 /// <summary>
-/// Compacts this broker's replicas in the background, one partition at a time, those first of which the largest part was
-/// never compacted. Each broker does so for itself; how far it has come is asked for by the partitions' leaders, who find
-/// out what may go for good (<see cref="HorizonKeeper"/>).
+/// Compacts this broker's replicas in the background, one partition at a time: first the overdue ones, and then those
+/// with the most uncompacted bytes. Each broker does so for itself. The partitions' leaders ask for its progress, and
+/// find out what may go for good (<see cref="HorizonKeeper"/>).
 /// </summary>
 internal sealed partial class Compactor : IAsyncDisposable
 {
