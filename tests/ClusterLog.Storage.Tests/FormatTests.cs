@@ -235,6 +235,18 @@ public sealed class FormatTests
     }
 
     [Fact]
+    public void Checkpoint_OfALaterVersion_IsNotReadAndItsVersionIsTold()
+    {
+        var snapshot = new RaftSnapshot(new LogIndex(2), new Term(3), 4, null, new byte[] { 0xAA });
+        var bytes = CheckpointCodec.Encode(new GroupId(1), snapshot);
+        BitConverter.TryWriteBytes(bytes.AsSpan(8), 5u);
+        BitConverter.TryWriteBytes(bytes.AsSpan(12), FormatVersion.Checksum(bytes));
+
+        Assert.Null(CheckpointCodec.TryDecode(bytes, new GroupId(1), new LogIndex(2), out _));
+        Assert.Equal(5u, FormatVersion.OtherVersion(bytes, CheckpointCodec.Magic, CheckpointCodec.Version));
+    }
+
+    [Fact]
     public void Checkpoint_AnyBitFlippedOrByteMissing_IsNotRead()
     {
         var bytes = CheckpointCodec.Encode(

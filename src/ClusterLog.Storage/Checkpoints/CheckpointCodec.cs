@@ -117,7 +117,13 @@ internal static class CheckpointCodec
 
         var stored = BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]);
         var computed = FormatVersion.Checksum(bytes);
-        return stored == computed ? "" : $"checksum {stored:x8} instead of {computed:x8}";
+        if (stored != computed)
+        {
+            return $"checksum {stored:x8} instead of {computed:x8}";
+        }
+
+        var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]);
+        return version is Version or EncryptedVersion ? "" : $"format version {version}";
     }
 
     private static ulong ReadUInt64(ReadOnlySpan<byte> bytes, int position) =>
