@@ -45,6 +45,8 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// 27     bundles of Raft messages between peers; paused subscriptions and groups
 /// 28     the schema registry, ACLs on subjects, and schema validation on topics
 /// 29     links and mirror topics
+/// 30     record ids; hidden records; pending records with named consumers; channels
+/// 31     backoff after an expired lease; further state of the stream gateways
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
