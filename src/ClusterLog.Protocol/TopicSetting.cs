@@ -39,8 +39,8 @@ public static class TopicSetting
 
     /// <summary>
     /// Maximum encoded record size; <c>-1</c> uses the broker's <c>Limits.RecordBytesMax</c>. It can exceed that limit,
-    /// up to 17 MiB, from feature level 24 on. A larger record fails its batch with <c>RecordTooLarge</c>, and the .NET
-    /// producer resends the rest. The limit does not apply to dead letters or to records that are already stored.
+    /// up to 17 MiB. A larger record fails its batch with <c>RecordTooLarge</c>, and the .NET producer resends the
+    /// rest. The limit does not apply to dead letters or to records that are already stored.
     /// </summary>
     public const string MaxRecordBytes = "max.record.bytes";
 

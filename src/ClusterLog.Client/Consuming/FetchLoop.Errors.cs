@@ -18,11 +18,16 @@ internal sealed partial class FetchLoop
 
     private void TakeError(PartitionCursor cursor, PartitionLeader leader, FetchedPartition fetched)
     {
+        var detail = fetched.Error switch
+        {
+            ErrorCode.AccessDenied => $". Consuming needs Read on topic '{cursor.Id.Topic}'",
+            _ when fetched.HighWatermark < 0 => string.Empty,
+            _ => $" (log start offset {fetched.LogStart}, high watermark {fetched.HighWatermark})",
+        };
         var error = new ClusterLogException(
             fetched.Error,
             $"Cannot fetch {cursor.Id} at offset {cursor.NextOffset} from broker {leader.Address}: "
-            + $"{ErrorCodes.Describe(fetched.Error)} (log start offset {fetched.LogStart}, high watermark "
-            + $"{fetched.HighWatermark}).");
+            + $"{ErrorCodes.Describe(fetched.Error)}{detail}.");
         switch (fetched.Error)
         {
             case ErrorCode.OffsetOutOfRange when IsLeaderBehind(cursor, fetched):

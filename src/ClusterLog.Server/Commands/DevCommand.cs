@@ -83,7 +83,7 @@ internal sealed class DevCommand
 
     private readonly Option<string> _links = new("--link-allow")
     {
-        Description = "Addresses that links may copy from, such as localhost. Default: none.",
+        Description = "Addresses that links may copy from, such as 127.0.0.1. Default: none.",
         HelpName = "LIST",
     };
 

@@ -33,12 +33,16 @@ public sealed class AuthorizationRuleTests
             () => user.Admin.AlterSubscriptionAsync("work", lease, Token));
         var unnamed = await Assert.ThrowsAsync<ClusterLogException>(
             () => user.Access.CallAnyOnceAsync<InitProducerRequest, InitProducerResponse>(new("p"), Token));
+        await admin.Security.AddAclsAsync([Acl(AclResourceType.Topic, "payroll", AclOperation.Describe)], Token);
+        var unread = await Assert.ThrowsAsync<ClusterLogException>(
+            () => user.ConsumeAsync(new ConsumeOptions { Topic = "payroll" }, Token).FirstAsync(Token).AsTask());
         cluster.Brokers[0].Options.Authorization.Mode = AuthorizationMode.Audit;
         await user.Admin.CreateTopicAsync("served", 1, cancellationToken: Token);
 
         Assert.Contains("needs Delete on topic 'other'", named.Message, StringComparison.Ordinal);
         Assert.Contains("needs Read on the topics of subscription 'work'", stored.Message, StringComparison.Ordinal);
         Assert.Contains("needs Write on at least one topic", unnamed.Message, StringComparison.Ordinal);
+        Assert.EndsWith("needs Read on topic 'payroll'.", unread.Message, StringComparison.Ordinal);
         await GatewayCluster.UntilAsync(async () =>
         {
             var events = await ReadAuditAsync(cluster);
