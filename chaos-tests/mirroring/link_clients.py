@@ -12,6 +12,7 @@ from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewPartitions, NewTopic
 
 PARTITIONS = 3
+BACKLOG_MIN = 200
 COMPACTED = {
     "cleanup.policy": "compact", "segment.ms": "1000", "max.compaction.lag.ms": "2000", "min.cleanable.dirty.ratio": "0"
 }
@@ -113,9 +114,11 @@ class Workload:
         producer.flush()
 
     def bill(self) -> None:
-        """Takes at most 100 records per second, so that much is left when the link ends."""
+        """Stays behind the producer, however slow that is, so that work is left when the link ends."""
         consumer = self.join(self.brokers)
         while not self.stopping.wait(0.2):
+            if len(self.committed) - len(self.processed) < BACKLOG_MIN:
+                continue
             if records := [one for one in consumer.consume(20, 0.1) if not one.error()]:
                 self.processed += [(one.partition(), one.offset()) for one in records]
                 consumer.commit(asynchronous=True)
