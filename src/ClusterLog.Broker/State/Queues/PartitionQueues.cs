@@ -242,38 +242,21 @@ internal sealed partial class PartitionQueues
 
     private void ProposeNext()
     {
-        List<QueueWork> works = [];
+        var proposal = new QueueProposal(this);
         try
         {
-            ProposeNext(works);
+            ProposeOrRefuse(proposal, proposal.Collect(_requests));
         }
         catch (Exception)
         {
             // The replica stops, and these requests are in none of the queues that it then fails.
-            works.ForEach(static work => work.Abandon());
+            proposal.Abandon();
             throw;
         }
     }
 
-    /// <param name="works">Gets the requests that are taken for the entry.</param>
-    private void ProposeNext(List<QueueWork> works)
+    private void ProposeOrRefuse(QueueProposal proposal, List<QueueChange> changes)
     {
-        var now = UnixNow;
-        List<QueueChange> changes = [];
-        List<int> ends = [];
-        var deadline = 0L;
-        var isFull = false;
-        while (!isFull && _requests.TryPeek(out var work) && (changes.Count == 0 || !work.NeedsOwnEntry))
-        {
-            works.Add(_requests.Dequeue());
-            work.AddChanges(this, now, changes);
-            ends.Add(changes.Count);
-            deadline = Math.Max(deadline, work.DeadlineMilliseconds);
-            isFull = work.NeedsOwnEntry || changes.Count >= ChangesMax;
-        }
-
-        // Who has less patience than the others of the entry has to share theirs.
-        var proposal = new QueueProposal(this, [.. works], [.. ends]) { DeadlineMilliseconds = deadline };
         if (changes.Count == 0 && _notes.Count == 0)
         {
             // All of it was refused.
