@@ -95,7 +95,7 @@ internal sealed class ClusterState
     public bool IsDeadLetterTopic(string topic) =>
         _deadLetterTopics.Contains(topic) || topic.EndsWith(DeadLetterSuffix, StringComparison.Ordinal);
 
-    /// <summary>Whether a topic belongs to request/reply, to SNS or to a queue. Brokers do not list their own.</summary>
+    /// <summary>Whether a topic belongs to request/reply, SNS or a queue. Internal ones are not listed.</summary>
     public bool IsAutomatic(TopicSummary topic) =>
         topic.Name == ReplyNames.SharedTopic
         || (topic.Name.StartsWith("sns.", StringComparison.Ordinal) && IsDeadLetterTopic(topic.Name))
