@@ -20,6 +20,7 @@ internal sealed class KafkaMember(RunContext run, KafkaClients clients, string g
     };
 
     private readonly Dictionary<int, (long AssignedAt, List<LogRecord> Records)> _partitions = [];
+    private readonly RebalanceRepeats _repeats = new();
     private readonly string _name = $"kafka-{group}-{number}";
 
     public static IEnumerable<IWorkload> StartGroups(RunContext run, KafkaClients clients) => Groups.Keys.Select(group => new GroupWork(
@@ -46,8 +47,8 @@ internal sealed class KafkaMember(RunContext run, KafkaClients clients, string g
         using var consumer = new ConsumerBuilder<Ignore, byte[]>(config.Concat(Groups[group]))
             .SetLogHandler((_, line) => clients.Log(run, _name, line.Message))
             .SetErrorHandler((_, error) => clients.OnError(run, _name, error))
-            .SetPartitionsAssignedHandler((_, assigned) => assigned.ForEach(one => _partitions[one.Partition] = (run.History.Now(), [])))
-            .SetPartitionsRevokedHandler((self, _) => Commit(self))
+            .SetPartitionsAssignedHandler((_, assigned) => OnAssigned(assigned))
+            .SetPartitionsRevokedHandler((self, _) => OnRevoked(self))
             .SetPartitionsLostHandler((_, _) => { WriteHandled(); })
             .Build();
         consumer.Subscribe(run.RecordsTopic);
@@ -68,13 +69,36 @@ internal sealed class KafkaMember(RunContext run, KafkaClients clients, string g
         WriteHandled();
     }
 
+    private void OnAssigned(List<TopicPartition> assigned)
+    {
+        _repeats.OnRebalance(assigned.Select(static one => one.Partition.Value));
+        assigned.ForEach(one => _partitions[one.Partition] = (run.History.Now(), []));
+    }
+
+    private void OnRevoked(IConsumer<Ignore, byte[]> consumer)
+    {
+        _repeats.OnRebalance(assigned: []);
+        Commit(consumer);
+    }
+
+    private void Take(int partition, LogRecord record)
+    {
+        if (_repeats.IsRepeat(partition, record))
+        {
+            clients.Log(run, _name, $"a rebalance repeated offset {record.Offset} of partition {partition}");
+            return;
+        }
+
+        _partitions[partition].Records.Add(record);
+    }
+
     private void Consume(IConsumer<Ignore, byte[]> consumer)
     {
         try
         {
             if (consumer.Consume(100) is { } record)
             {
-                _partitions[record.Partition].Records.Add(new(record.Offset, Payload.Read(record.Message.Value)));
+                Take(record.Partition, new(record.Offset, Payload.Read(record.Message.Value)));
             }
         }
         catch (KafkaException error)
