@@ -1,5 +1,6 @@
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Client.Logs;
 
@@ -47,7 +48,7 @@ internal sealed class LogWatcher(ClusterAccess access)
     private async Task WaitForAnyAsync(Task[] polls, TimeSpan left, CancellationToken cancellationToken)
     {
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var timeout = TimeSpan.FromMilliseconds(Math.Ceiling(Math.Min(left.TotalMilliseconds, PollMsMax)));
+        var timeout = TimerDelay.RoundUp(TimeSpan.FromMilliseconds(Math.Min(left.TotalMilliseconds, PollMsMax)));
         await Task.WhenAny([.. polls, Task.Delay(timeout, access.Time, done.Token)]).ConfigureAwait(false);
         await done.CancelAsync().ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
