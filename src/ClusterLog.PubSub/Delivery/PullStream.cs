@@ -26,6 +26,7 @@ internal sealed class PullStream(
     private volatile StreamingPullResponse.Types.SubscriptionProperties? _properties;
     private volatile int _deadlineSeconds;
     private ResourceName _name;
+    private CancellationToken _callAborted;
     private TimeSpan _checkPause = CheckPauseMin;
     private long _checkedAt = time.GetTimestamp();
 
@@ -38,6 +39,7 @@ internal sealed class PullStream(
         }
 
         var first = requests.Current;
+        _callAborted = call.Aborted;
         _name = ResourceName.Parse(first.Subscription, ResourceName.Subscriptions);
         SetDeadline(first.StreamAckDeadlineSeconds);
         var stored = await call.ReadAsync(_name, Task.FromResult);
@@ -203,7 +205,8 @@ internal sealed class PullStream(
         await _writing.WaitAsync(cancellationToken);
         try
         {
-            await responses.WriteAsync(response, cancellationToken);
+            // Cancelling a write resets the stream, so the client would see CANCELLED instead of the call's status.
+            await responses.WriteAsync(response, _callAborted);
         }
         finally
         {
