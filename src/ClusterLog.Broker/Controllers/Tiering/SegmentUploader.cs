@@ -202,6 +202,7 @@ internal sealed class SegmentUploader(
 
             // The mount may have gone during the upload.
             await guard.RequireAsync(cancellationToken);
+            await guard.RequireOlderReplicasAsync(plan.Address, cancellationToken);
             await quorum.RequireAsync(plan.Address, segment, cancellationToken);
             isVerified = info.NextOffset > info.BaseOffset;
         }

@@ -111,11 +111,19 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
         {
             if (MarkerOf(broker) is var key && !_seen.ContainsKey(key))
             {
-                _ = await ReadAsync(key, cancellationToken) ?? throw new IOException(
-                    $"broker {broker} has not written {key}; "
-                    + "TieredStorage.Location must be one store shared by all brokers");
+                await RequireMarkerAsync(broker, cancellationToken);
                 _seen[key] = true;
             }
+        }
+    }
+
+    /// <summary>Reads again the markers of the replicas that <see cref="UploadQuorum"/> cannot ask.</summary>
+    /// <exception cref="IOException">One is not in the store.</exception>
+    public async Task RequireOlderReplicasAsync(PartitionInfo partition, CancellationToken cancellationToken)
+    {
+        foreach (var replica in partition.Replicas.Where(one => UploadQuorum.IsOlder(metadata(), one.Value)))
+        {
+            await RequireMarkerAsync(replica.Value, cancellationToken);
         }
     }
 
@@ -128,6 +136,13 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
                 "a cluster started from a copy of the same data directories uses this store, so nothing is deleted; "
                 + $"stop it or give it its own copy of the store, then delete {Shared}");
         }
+    }
+
+    private async Task RequireMarkerAsync(int broker, CancellationToken cancellationToken)
+    {
+        var key = MarkerOf(broker);
+        _ = await ReadAsync(key, cancellationToken) ?? throw new IOException(
+            $"broker {broker} has not written {key}; TieredStorage.Location must be one store shared by all brokers");
     }
 
     /// <summary>True if the store has a listed object or is adopted; false if this broker knows of no object.</summary>

@@ -39,6 +39,10 @@ internal sealed class UploadQuorum(
         Missing,
     }
 
+    /// <summary>Whether a broker is of a version that cannot be asked for an object.</summary>
+    public static bool IsOlder(MetadataSnapshot snapshot, int broker) =>
+        snapshot.Brokers.GetValueOrDefault(broker)?.Levels.Contains(FeatureLevel.Resilience) == false;
+
     /// <exception cref="IOException">Too few brokers have found the object.</exception>
     public async Task RequireAsync(PartitionInfo partition, RemoteSegment segment, CancellationToken cancellationToken)
     {
@@ -49,7 +53,11 @@ internal sealed class UploadQuorum(
         List<int> found = [], missing = [];
         foreach (var broker in voters.TakeWhile(_ => found.Count <= VotersMin / 2 || !HasMajority()))
         {
-            var vote = await AskAsync(broker, request, cancellationToken);
+            // An older broker's marker shows that it sees what this broker sees, which votes first.
+            var ownVote = found.Contains(brokerId) ? Vote.Found : Vote.Unknown;
+            var vote = broker != brokerId && IsOlder(metadata(), broker)
+                ? ownVote
+                : await AskAsync(broker, request, cancellationToken);
             (vote == Vote.Found ? found : vote == Vote.Missing ? missing : null)?.Add(broker);
         }
 
@@ -86,12 +94,6 @@ internal sealed class UploadQuorum(
         if (broker == brokerId)
         {
             return await LookAsync(request, cancellationToken);
-        }
-
-        // An older broker cannot be asked. Its marker is the only evidence.
-        if (metadata().Brokers.GetValueOrDefault(broker)?.Levels.Contains(FeatureLevel.Resilience) == false)
-        {
-            return Vote.Found;
         }
 
         try
