@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using ClusterLog.Server.Tests.Docs;
 
 namespace ClusterLog.Server.Tests;
@@ -60,6 +61,8 @@ public sealed class DevTests : IDisposable
                 $"Redis: redis://127.0.0.1:{ports + 7}",
                 $"Google Pub/Sub: PUBSUB_EMULATOR_HOST=127.0.0.1:{ports + 8}",
                 $"RabbitMQ management API: http://127.0.0.1:{ports + 9}",
+                "CLI: if clusterlog is not installed, run it from a clone: "
+                    + "dotnet run -c Release --project src/ClusterLog.Cli -- --help",
             ],
             dev.Output);
     }
@@ -78,13 +81,52 @@ public sealed class DevTests : IDisposable
         Assert.StartsWith("clusterlog-server: broker 1 cannot start: ", data, StringComparison.Ordinal);
         Assert.Contains(Path.Combine(_data, "broker-1"), data);
 
-        await using var samePorts = StartDev(ports, Path.Combine(_data, "other"));
+        var used = Path.Combine(_data, "other");
+        Directory.CreateDirectory(Path.Combine(used, "broker-1"));
+        await using var samePorts = StartDev(ports, used);
         Assert.Equal(1, await samePorts.ExitCodeAsync(Cancellation));
         var address = Assert.Single(samePorts.Error);
         Assert.StartsWith("clusterlog-server: broker 1 cannot start: ", address, StringComparison.Ordinal);
         Assert.EndsWith(
             $"clients on 127.0.0.1:{ports}: the address is already in use", address, StringComparison.Ordinal);
         Assert.Empty(samePorts.Output);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(11)]
+    [InlineData(22)]
+    [Trait("Category", "Sweep")]
+    public async Task Dev_FirstStartWithAPortInUse_NamesTheOptionAndWritesNothing(int offset)
+    {
+        var ports = FreePorts.FindBase();
+        using var taken = new TcpListener(IPAddress.Loopback, ports + offset);
+        taken.Start();
+
+        await using var dev = ServerProcess.Start("dev", "--secure", "--port-base", $"{ports}", "--data-dir", _data);
+
+        Assert.Equal(1, await dev.ExitCodeAsync(Cancellation));
+        Assert.Equal(
+            $"clusterlog-server: cannot listen on 127.0.0.1:{ports + offset}: the address is already in use or not "
+                + "permitted. Choose other ports with --port-base.",
+            Assert.Single(dev.Error));
+        Assert.Empty(Directory.GetFileSystemEntries(_data));
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Dev_LowOpenFileLimit_NamesTheLimitBeforeAnyOtherError()
+    {
+        var ports = FreePorts.FindBase();
+        using var taken = new TcpListener(IPAddress.Loopback, ports);
+        taken.Start();
+
+        await using var dev = ServerProcess.Start([], ["dev", "--port-base", $"{ports}", "--data-dir", _data], 512);
+
+        Assert.Equal(1, await dev.ExitCodeAsync(Cancellation));
+        Assert.Equal(
+            "clusterlog-server: the open-file limit is 512, and dev needs 1024. Raise it with ulimit -n.",
+            dev.Error.First());
     }
 
     [Theory]

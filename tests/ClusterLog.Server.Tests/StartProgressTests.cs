@@ -24,4 +24,17 @@ public sealed class StartProgressTests
             + "Still starting after 20 s: broker 2: 1 of 1 replicas have no leader.\n",
             writer.ToString());
     }
+
+    [Fact]
+    public async Task ReportStop_DuringTheStart_SaysSoAndEndsTheReports()
+    {
+        var time = new ManualTimeProvider();
+        using var writer = new StringWriter { NewLine = "\n" };
+        await using var progress = new StartProgress(writer, time);
+
+        await progress.ReportStopAsync();
+        time.Advance(StartProgress.Interval);
+
+        Assert.Equal("Stopping as soon as the data directories are open.\n", writer.ToString());
+    }
 }

@@ -8,6 +8,7 @@ using ClusterLog.Server.Demo;
 using ClusterLog.Server.Hosting;
 using ClusterLog.Server.Logging;
 using ClusterLog.Server.Telemetry;
+using ClusterLog.Storage.Disk;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Server.Commands;
@@ -34,6 +35,7 @@ internal sealed class DevCommand
         """;
 
     private const string PeersCategory = "ClusterLog.Broker.Peers";
+    private const int OpenFilesMin = 1024;
 
     private readonly Option<string> _data = new("--data-dir")
     {
@@ -150,6 +152,15 @@ internal sealed class DevCommand
             return ExitCode.Usage;
         }
 
+        WarnOfFewFiles();
+        if (DevCluster.FindTakenAddress(brokers) is { } taken)
+        {
+            await _console.Error.WriteLineAsync(
+                $"clusterlog-server: cannot listen on {taken}: the address is already in use or not permitted. "
+                + "Choose other ports with --port-base.");
+            return ExitCode.Failed;
+        }
+
         DevListener.All.ForEach(listener => listener.Enable(brokers, takesUsualPort: parsed.GetResult(_port) is not { Implicit: false }));
         var security = new DevSecurity(data, brokers);
         var isSecure = parsed.GetValue(_secure);
@@ -172,9 +183,21 @@ internal sealed class DevCommand
             Prepare = seed is null ? null : seed.ApplyAsync,
             ReportsProgress = true,
         };
+        var runsDemo = parsed.GetValue(_demo);
         return await runner.RunAsync(
-            () => _console.Output.WriteLine(DevCluster.Welcome(brokers, isSecure ? security.LoginCommand : null)),
-            parsed.GetValue(_demo) ? stopping => DemoWorkload.RunAsync(brokers, runner.Logger, stopping) : null);
+            () => _console.Output.WriteLine(DevCluster.Welcome(brokers, isSecure ? security : null, runsDemo)),
+            runsDemo ? stopping => DemoWorkload.RunAsync(brokers, runner.Logger, stopping) : null);
+    }
+
+    // The runtime reports a lack of descriptors as a missing assembly or an unusable address.
+    private void WarnOfFewFiles()
+    {
+        if (OpenFileLimit.Current < OpenFilesMin)
+        {
+            _console.Error.WriteLine(
+                $"clusterlog-server: the open-file limit is {OpenFileLimit.Current}, and dev needs {OpenFilesMin}. "
+                + "Raise it with ulimit -n.");
+        }
     }
 
     private static string? Prepare(DevSecurity security, bool isSecure)

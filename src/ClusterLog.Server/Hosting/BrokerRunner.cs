@@ -48,7 +48,13 @@ internal sealed class BrokerRunner
     {
         Logger.Starting(BrokerVersion.Text, Environment.ProcessId);
         await using var progress = new StartProgress(ReportsProgress ? _console.Error : TextWriter.Null, _time);
-        if (!await StartAsync())
+        var starting = StartAsync();
+        if (await Task.WhenAny(starting, _signals.Asked) != starting)
+        {
+            await progress.ReportStopAsync();
+        }
+
+        if (!await starting)
         {
             await progress.DisposeAsync();
             await StopAsync();

@@ -24,18 +24,47 @@ internal static class DevCluster
         return [.. members.Select(member => Create(member, members, dataDirectory))];
     }
 
+    /// <summary>An address that a new cluster cannot bind; null if there is none, or the cluster has data.</summary>
+    /// <remarks>A failed start would leave data directories that accept no other ports.</remarks>
+    public static ListenAddress? FindTakenAddress(IReadOnlyList<BrokerOptions> brokers) => HasData(brokers)
+        ? null
+        : brokers.SelectMany(static broker => new[] { broker.ClientListen, broker.PeerListen, broker.HttpListen })
+            .FirstOrDefault(static address => !DevListener.IsFree(address));
+
+    public static bool HasData(IReadOnlyList<BrokerOptions> brokers) =>
+        brokers.Any(static broker => Directory.Exists(broker.DataDirectory));
+
     /// <summary>What is said once every group has a leader.</summary>
-    public static string Welcome(IReadOnlyList<BrokerOptions> brokers, string? loginCommand)
+    /// <param name="security">Null without <c>--secure</c>.</param>
+    public static string Welcome(IReadOnlyList<BrokerOptions> brokers, DevSecurity? security, bool runsDemo)
     {
         var clients = string.Join(",", brokers.Select(broker => broker.ClientListen));
         var data = Path.GetDirectoryName(brokers[0].DataDirectory);
         var isDefault = brokers[0].ClientListen.Port == PortBaseDefault;
         var bootstrap = isDefault ? "" : $" --bootstrap {brokers[0].ClientListen}";
-        var login = loginCommand is null ? "" : $"{loginCommand} && ";
-        return $"ClusterLog is ready: 3 brokers at {clients}, data in {data}. "
-            + $"Try: {login}clusterlog topic create hello{bootstrap} (Ctrl-C stops the brokers)"
-            + $"{Environment.NewLine}Console: {WebHosting.UrlOf(brokers[0])}/ (HTTP API at /api/v1/topics)"
-            + string.Concat(DevListener.All.Select(listener => Environment.NewLine + listener.Describe(brokers)));
+        var login = security is null ? "" : $"{security.LoginCommand} && ";
+        List<string> lines =
+        [
+            $"ClusterLog is ready: 3 brokers at {clients}, data in {data}. "
+                + $"Try: {login}clusterlog topic create hello{bootstrap} (Ctrl-C stops the brokers)",
+            $"Console: {WebHosting.UrlOf(brokers[0])}/ (HTTP API at /api/v1/topics)",
+            .. DevListener.All.Select(listener => listener.Describe(brokers)),
+            "CLI: if clusterlog is not installed, run it from a clone: "
+                + "dotnet run -c Release --project src/ClusterLog.Cli -- --help",
+        ];
+        if (security is not null)
+        {
+            lines.Add(
+                $"Login: {security.AdminFile} has the admin's password and the CA file. "
+                + "Kafka clients use SASL_SSL and SCRAM-SHA-256.");
+        }
+
+        if (runsDemo)
+        {
+            lines.Add("Demo: a workload is running on the topics demo.*. Watch it in the console.");
+        }
+
+        return string.Join(Environment.NewLine, lines);
     }
 
     /// <summary>The options of a client in this process. With <c>--secure</c> it logs in as the admin.</summary>

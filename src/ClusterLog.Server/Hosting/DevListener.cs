@@ -41,7 +41,7 @@ internal sealed record DevListener(string Name, int PortOffset, int UsualPort, (
 
     private ListenAddress AddressOf(BrokerOptions broker) => broker.ClientListen with { Port = broker.ClientListen.Port + PortOffset };
 
-    private static bool IsFree(ListenAddress address)
+    public static bool IsFree(ListenAddress address)
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         try

@@ -15,9 +15,9 @@ internal sealed class DevSecurity(string dataDirectory, IReadOnlyList<BrokerOpti
     /// <summary>The shell command that makes the CLI log in as the admin.</summary>
     public string LoginCommand => $". {Quote(AdminFile)}";
 
-    private string AdminFile => Path.GetFullPath(Path.Combine(dataDirectory, "admin.env"));
+    public string AdminFile => Path.GetFullPath(Path.Combine(dataDirectory, "admin.env"));
 
-    private bool HasData => brokers.Any(static broker => Directory.Exists(broker.DataDirectory));
+    private bool HasData => DevCluster.HasData(brokers);
 
     /// <summary>Why the existing data cannot be used with this value of --secure, or null.</summary>
     public string? FindMismatch(bool isSecure) =>

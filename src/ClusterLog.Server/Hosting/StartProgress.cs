@@ -28,6 +28,13 @@ internal sealed class StartProgress : IAsyncDisposable
     /// <summary>Nothing is written after it completes. Safe to call twice.</summary>
     public ValueTask DisposeAsync() => _timer.DisposeAsync();
 
+    /// <summary>Ends the reports: a stop was asked for, and has to wait until the brokers have opened.</summary>
+    public async Task ReportStopAsync()
+    {
+        await DisposeAsync();
+        await _writer.WriteLineAsync("Stopping as soon as the data directories are open.");
+    }
+
     private void Report()
     {
         var seconds = (int)_time.GetElapsedTime(_startedAt).TotalSeconds;

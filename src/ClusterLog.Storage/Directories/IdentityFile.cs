@@ -39,7 +39,8 @@ internal static class IdentityFile
         if (!found.HasSameOwner(configured))
         {
             throw new DataDirectoryException(
-                $"The data directory {directory} belongs to {Describe(found)}, but this is {Describe(configured)}.");
+                $"The data directory {directory} belongs to {Describe(found)}, but this is {Describe(configured)}. "
+                + "Use the id, cluster name and addresses that it was created with, or another data directory.");
         }
 
         return found;
