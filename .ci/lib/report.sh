@@ -25,6 +25,15 @@ stage() {
   return $code
 }
 
+# check_stage_names "STAGE..." [NAME]...: fails unless every name is one of the stages.
+check_stage_names() {
+  local name
+  for name in "${@:2}"; do
+    [[ " $1 " == *" $name "* ]] || fail "$name" "is none of these stages: $1"
+  done
+  ((failed == 0))
+}
+
 # step NAME SECONDS COMMAND...: something that the checks need. Its failure counts, but its success is no test.
 step() {
   local name=$1
