@@ -6,6 +6,7 @@ using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Services;
 using ClusterLog.Client;
 using ClusterLog.Client.Testing.Brokers;
+using ClusterLog.Testing;
 using Confluent.Kafka;
 using Microsoft.Extensions.Logging;
 
@@ -73,7 +74,15 @@ public class KafkaCluster : IAsyncLifetime
             Storage = { TailBytesMax = 32L << 20, WalFileBytes = 20L << 20, WalSpareFilesMax = 1, SkipsSync = true },
         });
         var client = new ClusterLogClientOptions { Bootstrap = [.. _options.Select(one => $"{one.ClientListen}")] };
-        Array.ForEach(_options, options => Configure(options, client));
+        foreach (var options in _options)
+        {
+            Configure(options, client);
+            if (Size > 1)
+            {
+                options.Raft.ElectionTicks = SteadyLeaders.ElectionTicks(options.Raft.TickInterval);
+            }
+        }
+
         _ports.ForEach(port => port.AllowListener());
         (Native, Hosts) = (new(client), new BrokerHost[Size]);
         await Task.WhenAll(members.Select(member => StartAsync(member.BrokerId)));

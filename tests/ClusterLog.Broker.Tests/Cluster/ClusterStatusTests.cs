@@ -20,6 +20,7 @@ public sealed class ClusterStatusTests
 
         // A broker stays ready through a grace period, while its new replicas still have reasons not to be.
         var status = await UntilAsync(client, status => status is { Totals: { UnderReplicated: 0, EntriesBehind: 0 } }
+            && status.Groups.All(group => group.LedFor > TimeSpan.Zero)
             && status.Brokers.All(broker => broker is { IsReady: true, Reasons.Count: 0 }));
         Assert.Equal((5, 0, 0, 0, 0), Counts(status.Totals));
         Assert.Equal(["r1", "", ""], status.Brokers.Select(broker => broker.Rack));

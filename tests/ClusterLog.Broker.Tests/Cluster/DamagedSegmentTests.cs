@@ -22,7 +22,9 @@ public sealed class DamagedSegmentTests
         });
         await using var client = cluster.CreateClient();
         var topic = await client.Admin.CreateTopicAsync("t", partitions: 1, cancellationToken: Cancelled);
-        var leader = topic.Partitions[0].Leader!.Value.Value;
+
+        // The preferred leader: it leads again after any election.
+        var leader = topic.Partitions[0].Replicas[0].Value;
         await using (var producer = client.CreateProducer())
         {
             for (var i = 0; i < 100; i++)

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
 
 namespace ClusterLog.Broker.Tests.Cluster;
@@ -19,7 +20,7 @@ public sealed class FailedDiskTests
         await client.Admin.CreateTopicAsync("t", partitions: 1, replicas: 3, cancellationToken: Cancelled);
         var status = await client.Admin.GetClusterStatusAsync(Cancelled);
         var group = Assert.Single(status.Groups, group => group.Topic == "t");
-        var leader = cluster[group.Leader!.Value.Value];
+        var leader = await cluster.LeaderOfAsync("t", 0, Cancelled);
 
         // Where the partition's folder belongs, something else stands: what was acknowledged cannot go to its segment.
         var folder = Path.Combine(leader.Options.DataDirectory, "segments", $"{group.GroupId}");

@@ -54,7 +54,7 @@ public sealed class LargeRecordTests
     [Fact]
     public async Task Reject_LargeRecord_IsDeadLetteredAndRedrivenWhole()
     {
-        await using var cluster = await StartAsync(3);
+        await using var cluster = await StartAsync(3, TestCluster.KeepLeaders);
         await using var client = await ConnectAsync(cluster);
         await SubscribeAsync(client, failuresMax: 5);
         await using var producer = client.CreateTransactionalProducer("tx");

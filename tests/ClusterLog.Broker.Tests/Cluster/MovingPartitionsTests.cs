@@ -101,7 +101,11 @@ public sealed class MovingPartitionsTests
     [Fact]
     public async Task Cancel_OfAMoveToABrokerThatIsDown_GoesBackAndLeavesNothingToCancel()
     {
-        await using var cluster = await TestCluster.StartAsync(5, Cancelled, Configure);
+        await using var cluster = await TestCluster.StartAsync(5, Cancelled, static options =>
+        {
+            Configure(options);
+            TestCluster.KeepLeaders(options);
+        });
         await using var client = cluster.CreateClient();
         await using var load = await Load.StartAsync(client, partitions: 1);
         var before = await ReplicasAsync(client);

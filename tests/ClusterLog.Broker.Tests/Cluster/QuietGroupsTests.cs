@@ -83,14 +83,21 @@ public sealed class QuietGroupsTests
     {
         await using var cluster = await StartQuietAsync();
         await using var client = cluster.CreateClient();
-        var status = await client.Admin.GetClusterStatusAsync(Cancelled);
-        var group = status.Groups.First(group => group.Topic == "t" && group.Partition == 0);
-        var leader = cluster[group.Leader!.Value.Value];
+        GroupStatus group;
+        do
+        {
+            var status = await client.Admin.GetClusterStatusAsync(Cancelled);
+            group = status.Groups.First(one => one.Topic == "t" && one.Partition == 0);
+        }
+        while (group.Leader is null);
+
+        var leader = cluster[group.Leader.Value.Value];
         var groupId = new GroupId((ulong)group.GroupId);
         leader.Shards.Post(groupId, new DamageWork(groupId, new CorruptLogException(groupId, "a segment", 0, "an entry", "damage made on purpose")));
         await using var producer = client.CreateProducer();
         Assert.Equal(0, (await producer.ProduceAsync(Record(partition: 0), Cancelled)).Offset.Value);
         Assert.False(leader.Failure.IsCompleted);
+        await WaitUntilAsync(() => leader.DamageFound > 0);
         Assert.Equal(1, leader.DamageFound);
         await cluster.WaitUntilReadyAsync(Cancelled).WaitAsync(Patience, Cancelled);
         await WaitUntilQuietAsync(cluster);

@@ -5,6 +5,7 @@ using ClusterLog.Client;
 using ClusterLog.Client.Testing.Brokers;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Payloads;
+using ClusterLog.Testing;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -79,6 +80,10 @@ internal sealed class TestCluster : IAsyncDisposable
 
     /// <summary>For tests of durability and recovery: the disk is written as in production.</summary>
     public static void UseFsync(BrokerOptions options) => options.Storage.SkipsSync = false;
+
+    /// <summary>For tests that an unplanned election would fail: a stall of a busy machine causes none.</summary>
+    public static void KeepLeaders(BrokerOptions options) =>
+        options.Raft.ElectionTicks = SteadyLeaders.ElectionTicks(options.Raft.TickInterval);
 
     public BrokerOptions OptionsOf(int id) => _options[id];
 

@@ -14,7 +14,7 @@ public sealed class WatchMetadataTests
     [Fact]
     public async Task Watch_WhileTopicsAndLeadersComeAndGo_TellsOfThoseThatAreFollowed()
     {
-        await using var cluster = await TestCluster.StartAsync(3, Cancelled);
+        await using var cluster = await TestCluster.StartAsync(3, Cancelled, TestCluster.KeepLeaders);
         await cluster.CreateTopicAsync("t", partitions: 3, replicas: 3, Cancelled);
         await using var client = await cluster.OpenRawAsync(1, Cancelled);
         var watch = new RawWatch(client, "t", "later");

@@ -45,7 +45,8 @@ public sealed class GarbageTests
     [Fact(Timeout = HangsAfterMs)]
     public async Task Produce_OfAnIdempotentProducerToThreeReplicas_AllocatesWhatTheLogsKeepOnly()
     {
-        await using var cluster = await TestCluster.StartAsync(3, Cancelled, payloadBlockBytes: 1 << 20);
+        await using var cluster = await TestCluster.StartAsync(
+            3, Cancelled, TestCluster.KeepLeaders, payloadBlockBytes: 1 << 20);
         await cluster.CreateTopicAsync("t", partitions: 1, replicas: 3, Cancelled);
         var leader = await cluster.LeaderOfAsync("t", 0, Cancelled);
         using var connection = new BlockingConnection(leader.ClientEndPoint);

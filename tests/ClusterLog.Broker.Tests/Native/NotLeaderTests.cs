@@ -12,7 +12,7 @@ public sealed class NotLeaderTests
     [Fact]
     public async Task Requests_ToBrokersThatDoNotLead_AreRefusedAndChangeNothing()
     {
-        await using var cluster = await TestCluster.StartAsync(3, Cancelled);
+        await using var cluster = await TestCluster.StartAsync(3, Cancelled, TestCluster.KeepLeaders);
         await cluster.CreateTopicAsync("t", partitions: 1, replicas: 3, Cancelled);
         await cluster.CreateTopicAsync("single", partitions: 1, replicas: 1, Cancelled);
         foreach (var topic in new[] { "t", "single" })

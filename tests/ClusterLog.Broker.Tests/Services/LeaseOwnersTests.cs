@@ -72,8 +72,11 @@ public sealed class LeaseOwnersTests
     /// <summary>Everybody may use the topic. Only ann and bob are workers of its subscription.</summary>
     private static async Task<TestCluster> StartAsync()
     {
-        var cluster = await TestCluster.StartAsync(
-            3, Token, static options => options.Authentication.Mode = AuthenticationMode.Optional);
+        var cluster = await TestCluster.StartAsync(3, Token, static options =>
+        {
+            TestCluster.KeepLeaders(options);
+            options.Authentication.Mode = AuthenticationMode.Optional;
+        });
         await cluster.WaitUntilLevelAsync(FeatureLevel.Tenants, Token);
         await cluster.CreateTopicAsync("jobs", partitions: 1, replicas: 3, Token);
         await using var client = cluster.CreateClient();

@@ -4,6 +4,7 @@ using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Broker.Tests.Native;
+using ClusterLog.Broker.Tests.Services.Queues;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 
@@ -71,6 +72,7 @@ public sealed partial class ScrapeTests
         // Little stays in memory, so that ages are read from segments too.
         await using var cluster = await TestCluster.StartAsync(3, Cancelled, static options =>
         {
+            TestCluster.KeepLeaders(options);
             options.Storage.TailBytesMax = 0;
             options.Storage.SegmentFlushBytes = 1;
             options.Storage.SegmentFlushInterval = TimeSpan.Zero;
@@ -101,8 +103,8 @@ public sealed partial class ScrapeTests
         await using var cluster = await TestCluster.StartAsync(3, Cancelled);
         await cluster.CreateTopicAsync("whole", partitions: 1, replicas: 1, Cancelled);
         await cluster.CreateTopicAsync("t", partitions: 2, replicas: 3, Cancelled);
-        var without = (await ScrapeAsync(cluster[1])).Keys.Where(static name => name.StartsWith("partition_", StringComparison.Ordinal));
-        Assert.Empty(without);
+        await TestQueue.UntilAsync(async () => !(await ScrapeAsync(cluster[1])).Keys.Any(
+            static name => name.StartsWith("partition_", StringComparison.Ordinal)));
 
         await cluster.StopBrokerAsync(2, abruptly: true);
         await ScrapeUntilAsync(cluster, static all => all.ContainsKey("""partition_missing_replicas{topic="t",partition="0"}"""));

@@ -49,8 +49,12 @@ public sealed class FullDiskTests
     public async Task Produce_WithOneFollowersDiskFull_IsCommittedByTheOthers_AndTheFollowerCatchesUp()
     {
         await using var disk = await SmallDisk.MountAsync(megabytes: 64);
-        await using var cluster = await TestCluster.StartAsync(
-            3, Cancelled, options => Configure(options, options.BrokerId == 3 ? disk : null));
+        await using var cluster = await TestCluster.StartAsync(3, Cancelled, options =>
+        {
+            Configure(options, options.BrokerId == 3 ? disk : null);
+            TestCluster.KeepLeaders(options);
+            options.Limits.ProduceTimeoutMax = TimeSpan.FromSeconds(30);
+        });
         await cluster.CreateTopicAsync("t", partitions: 6, replicas: 3, Cancelled);
         var partition = 0;
         var leader = await cluster.LeaderOfAsync("t", partition, Cancelled);

@@ -96,7 +96,9 @@ public sealed class QueueLifetimeTests(DefaultBroker broker) : IClassFixture<Def
             Assert.All([1, 2, 3], each => Assert.Equal(id, cluster[each].Metadata.Snapshot.Catalog.OwnerOf("lost")));
         }
 
-        await cluster.StopBrokerAsync(cluster[1].Metadata.Leader.Value, abruptly: true);
+        var controller = 0;
+        await UntilAsync(() => Task.FromResult((controller = cluster[1].Metadata.Leader.Value) != 0));
+        await cluster.StopBrokerAsync(controller, abruptly: true);
 
         await UntilAsync(async () => (await kept.Admin.ListTopicsAsync(Cancelled)).All(static topic => topic.Name != "lost"));
         await kept.Admin.Queues.DeleteAsync("kept", Cancelled);

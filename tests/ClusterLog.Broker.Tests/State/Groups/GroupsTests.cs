@@ -15,7 +15,7 @@ public sealed class GroupsTests
     [Fact]
     public async Task Heartbeat_OfTwoMembers_SharesPartitionsOnceTheFirstHasLetGo()
     {
-        await using var cluster = await TestCluster.StartAsync(3, Cancelled);
+        await using var cluster = await TestCluster.StartAsync(3, Cancelled, TestCluster.KeepLeaders);
         await cluster.CreateTopicAsync("t", partitions: 4, replicas: 3, Cancelled);
         await using var first = new RawMember(cluster, "g", "a", Cancelled);
         await using var second = new RawMember(cluster, "g", "b", Cancelled);
@@ -111,7 +111,11 @@ public sealed class GroupsTests
     [Fact]
     public async Task FindCoordinator_AtAllBrokersAtOnce_MakesOneSetOfThem()
     {
-        await using var cluster = await TestCluster.StartAsync(3, Cancelled, static options => options.Groups.Coordinators = options.BrokerId);
+        await using var cluster = await TestCluster.StartAsync(3, Cancelled, static options =>
+        {
+            TestCluster.KeepLeaders(options);
+            options.Groups.Coordinators = options.BrokerId;
+        });
         var found = await Task.WhenAll(cluster.Running.Select(async broker =>
         {
             await using var client = await RawClient.OpenAsync(broker.ClientEndPoint, Cancelled);

@@ -17,7 +17,7 @@ public sealed class MessageIdClusterTests
     [Trait("Category", "Sweep")]
     public async Task Record_WhoseIdIsThere_IsNotStored_AlsoAfterARestartOfAllBrokers()
     {
-        await using var cluster = await TestCluster.StartAsync(3, Cancelled);
+        await using var cluster = await TestCluster.StartAsync(3, Cancelled, TestCluster.KeepLeaders);
         await cluster.WaitUntilLevelAsync(FeatureLevel.QueueControl, Cancelled);
         await using var client = cluster.CreateClient();
         await CreateAsync(client, ("deduplication.window", "7d"));

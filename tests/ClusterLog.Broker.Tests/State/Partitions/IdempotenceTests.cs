@@ -138,7 +138,7 @@ public sealed class IdempotenceTests
 
     private static async Task<TestCluster> StartAsync(int brokers = 3)
     {
-        var cluster = await TestCluster.StartAsync(brokers, Cancelled);
+        var cluster = await TestCluster.StartAsync(brokers, Cancelled, TestCluster.KeepLeaders);
         await cluster.CreateTopicAsync("t", partitions: 1, replicas: brokers, Cancelled);
         return cluster;
     }

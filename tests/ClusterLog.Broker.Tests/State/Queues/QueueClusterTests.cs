@@ -17,7 +17,7 @@ public sealed class QueueClusterTests
     [Fact]
     public async Task Work_AfterARestartOfAllBrokers_GoesOnWhereItWas()
     {
-        await using var cluster = await TestCluster.StartAsync(3, Cancelled);
+        await using var cluster = await TestCluster.StartAsync(3, Cancelled, TestCluster.KeepLeaders);
         await cluster.CreateTopicAsync("jobs", partitions: 1, replicas: 3, Cancelled);
         ulong held;
         await using (var worker = await cluster.OpenLeaderAsync("jobs", 0, Cancelled))

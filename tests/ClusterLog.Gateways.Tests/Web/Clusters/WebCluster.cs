@@ -7,6 +7,7 @@ using ClusterLog.Broker.Hosting;
 using ClusterLog.Client.Testing.Brokers;
 using ClusterLog.Server.Configuration;
 using ClusterLog.Server.Hosting;
+using ClusterLog.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Gateways.Tests.Web.Clusters;
@@ -30,6 +31,7 @@ internal sealed class WebCluster : IAsyncDisposable
     {
         var cluster = new WebCluster();
         var members = Enumerable.Range(1, count).Select(id => new PeerAddress(id, Host, cluster.ReservePort())).ToList();
+        var tick = TimeSpan.FromMilliseconds(count == 1 ? 10 : 100);
         var brokers = members.ConvertAll(member => new BrokerOptions
         {
             BrokerId = member.BrokerId,
@@ -41,7 +43,7 @@ internal sealed class WebCluster : IAsyncDisposable
             DataDirectory = Path.Combine(cluster._folder.FullName, $"broker-{member.BrokerId}"),
             Shards = 1,
             Topics = { PartitionsDefault = 1 },
-            Raft = { TickInterval = TimeSpan.FromMilliseconds(count == 1 ? 10 : 100) },
+            Raft = { TickInterval = tick, ElectionTicks = count == 1 ? 10 : SteadyLeaders.ElectionTicks(tick) },
             Storage = { WalFileBytes = 20L << 20, WalSpareFilesMax = 1, SkipsSync = true },
             Web = { Mode = WebMode.Console, RequestTimeout = TimeSpan.FromSeconds(45) },
         });

@@ -102,7 +102,7 @@ public sealed class SortedQueuesTests(DefaultBroker broker) : IClassFixture<Defa
         {
             if (done > Records / 3 && Interlocked.Exchange(ref restarted, 1) == 0)
             {
-                var leader = (await client.Admin.DescribeTopicAsync("keys", Cancelled)).Partitions[0].Leader!.Value.Value;
+                var leader = (await cluster.LeaderOfAsync("keys", 0, Cancelled)).Options.BrokerId;
                 await cluster.StopBrokerAsync(leader, abruptly: true);
                 await cluster.StartBrokerAsync(leader, Cancelled);
             }
