@@ -27,6 +27,9 @@ public class KafkaCluster : IAsyncLifetime
 
     public int Size { get; init; } = 3;
 
+    /// <summary>False for a test that waits for an election timeout. See <see cref="SteadyLeaders"/>.</summary>
+    public bool KeepsLeaders { get; init; } = true;
+
     public string Folder { get; } = Directory.CreateTempSubdirectory("clusterlog-kafka-").FullName;
 
     public ClusterLogClient Native { get; private set; } = null!;
@@ -77,7 +80,7 @@ public class KafkaCluster : IAsyncLifetime
         foreach (var options in _options)
         {
             Configure(options, client);
-            if (Size > 1)
+            if (Size > 1 && KeepsLeaders)
             {
                 options.Raft.ElectionTicks = SteadyLeaders.ElectionTicks(options.Raft.TickInterval);
             }

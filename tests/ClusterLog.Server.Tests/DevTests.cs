@@ -126,7 +126,7 @@ public sealed class DevTests : IDisposable
         Assert.Equal(1, await dev.ExitCodeAsync(Cancellation));
         Assert.Equal(
             "clusterlog-server: the open-file limit is 512, and dev needs 1024. Raise it with ulimit -n.",
-            dev.Error.First());
+            dev.Error[0]);
     }
 
     [Theory]

@@ -170,6 +170,12 @@ internal sealed class DevCommand
             return ExitCode.Usage;
         }
 
+        return await RunBrokersAsync(brokers, level, seed, isSecure ? security : null, parsed.GetValue(_demo));
+    }
+
+    private async Task<int> RunBrokersAsync(
+        IReadOnlyList<BrokerOptions> brokers, LogLevel level, DevSeed? seed, DevSecurity? security, bool runsDemo)
+    {
         // That the second broker is not there while the first one starts is no news, and neither is it at the end.
         using var logs = new ServerLogging(
             level, LogFormat.Text, quietCategory: level == LogLevel.Warning ? PeersCategory : null);
@@ -183,9 +189,8 @@ internal sealed class DevCommand
             Prepare = seed is null ? null : seed.ApplyAsync,
             ReportsProgress = true,
         };
-        var runsDemo = parsed.GetValue(_demo);
         return await runner.RunAsync(
-            () => _console.Output.WriteLine(DevCluster.Welcome(brokers, isSecure ? security : null, runsDemo)),
+            () => _console.Output.WriteLine(DevCluster.Welcome(brokers, security, runsDemo)),
             runsDemo ? stopping => DemoWorkload.RunAsync(brokers, runner.Logger, stopping) : null);
     }
 

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Foundation;
@@ -83,15 +84,9 @@ public sealed class QuietGroupsTests
     {
         await using var cluster = await StartQuietAsync();
         await using var client = cluster.CreateClient();
-        GroupStatus group;
-        do
-        {
-            var status = await client.Admin.GetClusterStatusAsync(Cancelled);
-            group = status.Groups.First(one => one.Topic == "t" && one.Partition == 0);
-        }
-        while (group.Leader is null);
-
-        var leader = cluster[group.Leader.Value.Value];
+        var status = await client.Admin.GetClusterStatusAsync(Cancelled);
+        var group = status.Groups.First(group => group.Topic == "t" && group.Partition == 0);
+        var leader = await cluster.LeaderOfAsync("t", 0, Cancelled);
         var groupId = new GroupId((ulong)group.GroupId);
         leader.Shards.Post(groupId, new DamageWork(groupId, new CorruptLogException(groupId, "a segment", 0, "an entry", "damage made on purpose")));
         await using var producer = client.CreateProducer();

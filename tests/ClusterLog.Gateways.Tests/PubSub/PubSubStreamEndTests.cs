@@ -1,5 +1,4 @@
 using ClusterLog.Gateways.Tests.Clusters;
-using Google.Cloud.PubSub.V1;
 using Grpc.Core;
 
 namespace ClusterLog.Gateways.Tests.PubSub;

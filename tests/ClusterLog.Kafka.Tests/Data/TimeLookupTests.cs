@@ -62,7 +62,7 @@ public sealed class TimeLookupTests(SingleBroker cluster)
     [Fact]
     public async Task Reads_OnABrokerWithoutAMajority_FailInsteadOfAnsweringFromItsOwnState()
     {
-        await using var own = new KafkaCluster { Size = 2 };
+        await using var own = new KafkaCluster { Size = 2, KeepsLeaders = false };
         await own.InitializeAsync();
         var topic = await own.CreateTopicAsync();
         await own.Native.Admin.SetGroupOffsetsAsync(

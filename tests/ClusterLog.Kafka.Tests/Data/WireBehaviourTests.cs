@@ -170,7 +170,7 @@ public sealed class WireBehaviourTests(SingleBroker cluster) : IDisposable
     [Fact]
     public async Task Fetch_BeyondTheEndOfALeaderWithoutAMajority_IsNotOutOfRange()
     {
-        await using var own = new KafkaCluster { Size = 2 };
+        await using var own = new KafkaCluster { Size = 2, KeepsLeaders = false };
         await own.InitializeAsync();
         var (topic, leader) = (await own.CreateTopicAsync(), 1);
         await UntilAsync(async () => await FetchAsync(leader = 3 - leader) == KafkaError.OffsetOutOfRange);
