@@ -37,6 +37,19 @@ public sealed class ConsumerPrioritiesTests
     }
 
     [Fact]
+    public void FirstLowerPriority_ArrivingBetweenTwoDefaultReceives_WaitsAsForAReservation()
+    {
+        Assert.False(_priorities.Leave(_priorities.Enter(High, 0), isAnswered: true));
+        _time.Advance(TimeSpan.FromMilliseconds(ConsumerPriorities.ReservationMs - 1));
+
+        var low = _priorities.Enter(Low, -5);
+
+        Assert.True(_priorities.IsOutranked(low, new()));
+        _time.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.False(_priorities.IsOutranked(low, new()));
+    }
+
+    [Fact]
     public void HigherPriority_OnArrival_TakesLowerWaitersOffThePartitions()
     {
         var (low, waiter) = (_priorities.Enter(Low, 0), new ReceiveWaiter());

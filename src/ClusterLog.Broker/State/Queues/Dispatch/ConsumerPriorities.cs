@@ -12,6 +12,9 @@ internal sealed class ConsumerPriorities(TimeProvider time)
     /// <summary>How long a reservation lasts if its consumer neither asks again nor releases it.</summary>
     public const int ReservationMs = 1_000;
 
+    // Stands for all consumers that left without a reservation. No client draws an even id.
+    private const long Unreserved = long.MinValue;
+
     private readonly Lock _gate = new();
     private readonly HashSet<Ticket> _open = [];
     private readonly Dictionary<long, (int Priority, long EndsAt)> _reservations = [];
@@ -21,6 +24,9 @@ internal sealed class ConsumerPriorities(TimeProvider time)
 
     // The lowest so far. Such consumers hold back nobody, so they need no reservations.
     private int _lowest;
+
+    // When the reservation of the last of them would have ended.
+    private long _unreservedUntil = long.MinValue;
 
     private int? Highest => _counts.Count == 0 ? null : _counts.GetKeyAtIndex(_counts.Count - 1);
 
@@ -32,7 +38,13 @@ internal sealed class ConsumerPriorities(TimeProvider time)
         var ticket = new Ticket(consumer, priority);
         lock (_gate)
         {
-            _lowest = Math.Min(_lowest, priority);
+            if (priority < _lowest)
+            {
+                // Consumers that were the lowest until now may be between two receives.
+                Reserve(Unreserved, _lowest, _unreservedUntil);
+                _lowest = priority;
+            }
+
             Count(priority, 1);
             _open.Add(ticket);
             RemoveReservation(consumer);
@@ -62,16 +74,21 @@ internal sealed class ConsumerPriorities(TimeProvider time)
         lock (_gate)
         {
             _open.Remove(ticket);
-            if (!isAnswered || ticket.Consumer == 0 || ticket.Priority == _lowest)
+            var endsAt = time.GetMilliseconds() + ReservationMs;
+            var returns = isAnswered && ticket.Consumer != 0;
+            var isReserved = returns && ticket.Priority != _lowest;
+            if (isReserved)
             {
-                Count(ticket.Priority, -1);
-                return false;
+                RemoveOverdue();
+                Reserve(ticket.Consumer, ticket.Priority, endsAt);
+            }
+            else if (returns)
+            {
+                _unreservedUntil = endsAt;
             }
 
-            RemoveOverdue();
-            RemoveReservation(ticket.Consumer);
-            _reservations.Add(ticket.Consumer, (ticket.Priority, time.GetMilliseconds() + ReservationMs));
-            return true;
+            Count(ticket.Priority, -1);
+            return isReserved;
         }
     }
 
@@ -81,6 +98,16 @@ internal sealed class ConsumerPriorities(TimeProvider time)
         lock (_gate)
         {
             RemoveReservation(consumer);
+        }
+    }
+
+    private void Reserve(long consumer, int priority, long endsAt)
+    {
+        if (endsAt > time.GetMilliseconds())
+        {
+            Count(priority, 1);
+            RemoveReservation(consumer);
+            _reservations.Add(consumer, (priority, endsAt));
         }
     }
 
