@@ -58,6 +58,7 @@ internal sealed class TransactionCalls(World world, SimulatedRandom random, int 
 
         async void Serve(SimulatedBroker broker, ClientCall call)
         {
+            var life = broker.Life;
             try
             {
                 (ErrorCode, T?) result = Find(broker.Life, topic, index) is { } partition && broker.Find(partition.Group) is { Leads: true }
@@ -68,6 +69,11 @@ internal sealed class TransactionCalls(World world, SimulatedRandom random, int 
             catch (BrokerException error)
             {
                 call.Answer(() => answer.SetResult((error.Code, default)));
+            }
+            catch (OperationCanceledException) when (life is { IsDead: true })
+            {
+                // A broker that stops cancels the questions to its shards, and its services answer like this.
+                call.Answer(() => answer.SetResult((ErrorCode.ShuttingDown, default)));
             }
         }
     }
