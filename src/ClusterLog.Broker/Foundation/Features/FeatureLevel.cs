@@ -47,6 +47,7 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// 29     links and mirror topics
 /// 30     record ids; hidden records; pending records with named consumers; channels
 /// 31     backoff after an expired lease; further state of the stream gateways
+/// 32     demoted topics; what a link stores about failovers and deleted topics
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -154,6 +155,9 @@ internal static class FeatureLevel
     /// <summary>Enables backoff after an expired lease, and further replicated state for the stream gateways.</summary>
     public const int StreamLifecycle = 31;
 
+    /// <summary>Enables demoted topics, and the replicated state for failovers and the way back.</summary>
+    public const int Failover = 32;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, StreamLifecycle);
+    public static FeatureLevels Spoken { get; } = new(First, Failover);
 }
