@@ -25,7 +25,7 @@ internal sealed class LinkEngine : ILinkEngine
     {
         _environment = new(services, loggers, timings ?? new());
         _status = new(services, Answer);
-        _following = Task.Run(() => FollowAsync(_stopping.Token));
+        _following = LinkTasks.RunAsync(() => FollowAsync(_stopping.Token));
     }
 
     public async Task<LinkDescription> DescribeAsync(LinkInfo link, CancellationToken cancellationToken)
@@ -91,7 +91,7 @@ internal sealed class LinkEngine : ILinkEngine
 
             foreach (var link in links.Where(link => !runs.ContainsKey(link.Id) && !RunningLink.HasEnded(link)))
             {
-                runs[link.Id] = Task.Run(() => RunAsync(link, cancellationToken), CancellationToken.None);
+                runs[link.Id] = LinkTasks.RunAsync(() => RunAsync(link, cancellationToken));
             }
 
             await _environment.WaitForChangeAsync(snapshot, cancellationToken);

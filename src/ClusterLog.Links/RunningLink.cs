@@ -57,7 +57,7 @@ internal sealed class RunningLink : IAsyncDisposable
         Task[] work = [_copier.RunAsync(token), ControlAsync(token), WaitWhileAsync(IsCurrent, token)];
         work = _progress is null ? work : [.. work, _progress.RunAsync(token)];
         var first = await Task.WhenAny(work);
-        await ending.CancelAsync();
+        ending.Cancel();
         await _environment.JoinAsync(Task.WhenAll(work));
         await first;
     }
@@ -116,7 +116,7 @@ internal sealed class RunningLink : IAsyncDisposable
         var running = controller.RunAsync(deposed.Token);
         await WaitWhileAsync(() => _environment.Services.Metadata.IsLeader && !running.IsCompleted, cancellationToken);
         _controller = null;
-        await deposed.CancelAsync();
+        deposed.Cancel();
         await running;
     }
 

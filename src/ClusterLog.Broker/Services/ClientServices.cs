@@ -48,7 +48,7 @@ internal sealed class ClientServices
     /// <summary>Clients that wait for changes of the metadata and of leaders.</summary>
     public required MetadataWatches Watches { get; init; }
 
-    public required PeerMesh Peers { get; init; }
+    public required IPeerRequests Peers { get; init; }
 
     public required StorageSet Storage { get; init; }
 
@@ -110,6 +110,9 @@ internal sealed class ClientServices
 
     /// <summary>Set while the broker is built.</summary>
     public LinkHost Links { get; set; } = null!;
+
+    /// <summary>Replaces the sockets of links to a ClusterLog source. Only the simulator sets it.</summary>
+    public Func<string, int, ISourceTransport>? OpenSourceTransport { get; set; }
 
     /// <summary>Null without tiered storage.</summary>
     public OrphanCollector? Collector { get; init; }

@@ -72,7 +72,7 @@ internal sealed class LinkHost(ClientServices services, ILoggerFactory loggers, 
         {
             lock (_startLock)
             {
-                _starting ??= Task.Run(StartAsync);
+                _starting ??= StartAsync();
             }
         }
     }
@@ -99,6 +99,8 @@ internal sealed class LinkHost(ClientServices services, ILoggerFactory loggers, 
 
     private async Task StartAsync()
     {
+        await Task.Yield();
+
         // A restarted broker replays old metadata, whose links may since have been altered or paused.
         while (!services.Metadata.HasCaughtUp && !_isDisposed)
         {

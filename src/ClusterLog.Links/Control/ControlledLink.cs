@@ -33,7 +33,7 @@ internal sealed class ControlledLink(LinkInfo first, LinkEnvironment environment
     public static Task ForEachAsync<T>(IEnumerable<T> items, Func<T, Task> step, CancellationToken cancellationToken) =>
         Parallel.ForEachAsync(
             items,
-            new ParallelOptions { MaxDegreeOfParallelism = ProposalsMax, CancellationToken = cancellationToken },
+            LinkTasks.AtMost(ProposalsMax, cancellationToken),
             async (item, token) => await step(item).WaitAsync(token));
 
     public static TopicPartition[] PartitionsOf(IEnumerable<TopicInfo> topics) =>

@@ -11,7 +11,7 @@ internal sealed class Discovery(ControlledLink link, Action onCreated) : IDispos
     /// <summary>A source broker with stale metadata can miss a topic, so one round proves nothing.</summary>
     private const int SuspiciousRoundsMin = 3;
 
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly AsyncMutex _turn = new();
     private readonly SourceListing _listing = new(link);
     private readonly MirrorTopics _mirrors = new(link);
     private readonly OldCopies _oldCopies = new(link);

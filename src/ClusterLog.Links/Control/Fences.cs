@@ -94,7 +94,7 @@ internal sealed class Fences(ControlledLink link, LinkProgress progress, StateRo
         }
         finally
         {
-            await offsets.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await offsets.ConfigureAwait(LinkTasks.Quietly);
         }
     }
 

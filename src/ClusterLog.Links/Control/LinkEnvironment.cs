@@ -11,8 +11,6 @@ namespace ClusterLog.Links.Control;
 /// <summary>What the links of one broker share. Thread safe.</summary>
 internal sealed class LinkEnvironment(ClientServices services, ILoggerFactory loggers, LinkTimings timings)
 {
-    private const ConfigureAwaitOptions Quietly = ConfigureAwaitOptions.SuppressThrowing;
-
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
 
     public ClientServices Services => services;
@@ -42,15 +40,15 @@ internal sealed class LinkEnvironment(ClientServices services, ILoggerFactory lo
         using var timeout = new CancellationTokenSource(timings.Poll, Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         await services.Metadata.WaitForVersionAsync(seen.Version.Next, either.Token)
-            .ConfigureAwait(Quietly | ConfigureAwaitOptions.ForceYielding);
+            .ConfigureAwait(LinkTasks.Quietly | ConfigureAwaitOptions.ForceYielding);
     }
 
     /// <summary>Returns after the delay, or when it is cancelled.</summary>
     public async Task PauseAsync(TimeSpan delay, CancellationToken cancellationToken) =>
-        await Task.Delay(delay, Time, cancellationToken).ConfigureAwait(Quietly);
+        await Task.Delay(delay, Time, cancellationToken).ConfigureAwait(LinkTasks.Quietly);
 
     /// <summary>Waits for cancelled work, but not for a source that hangs.</summary>
-    public async Task JoinAsync(Task work) => await work.WaitAsync(StopTimeout, Time).ConfigureAwait(Quietly);
+    public async Task JoinAsync(Task work) => await work.WaitAsync(StopTimeout, Time).ConfigureAwait(LinkTasks.Quietly);
 
     /// <summary>The text of a failure for the operator. Logs it if it is a defect.</summary>
     public string Explain(LinkInfo link, Exception error)

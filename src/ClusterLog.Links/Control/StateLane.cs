@@ -12,7 +12,7 @@ internal sealed class StateLane(ControlledLink link, StateKind kind) : IDisposab
 {
     public const int FindingsPerSeverityMax = 100;
 
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly AsyncMutex _turn = new();
     private volatile IReadOnlyList<LinkFinding> _findings = [];
     private volatile string? _error;
     private volatile bool _isDue = true;

@@ -50,7 +50,7 @@ internal sealed class CopyContext(LinkInfo link, ClientServices services, ILogge
     {
         lock (Gate)
         {
-            _tasks.Add(Task.Run(RunAsync, CancellationToken.None));
+            _tasks.Add(LinkTasks.RunAsync(RunAsync));
             return _tasks[^1];
         }
 

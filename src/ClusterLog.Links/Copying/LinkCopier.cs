@@ -70,7 +70,7 @@ internal sealed class LinkCopier
         finally
         {
             _context.Services.Metrics.Links.Remove(Measure);
-            await stopping.CancelAsync();
+            stopping.Cancel();
             await _context.DrainAsync();
             lock (_context.Gate)
             {
@@ -143,7 +143,7 @@ internal sealed class LinkCopier
     {
         if (!_context.Wakers.ContainsKey(copy.Broker))
         {
-            var ready = _context.Wakers[copy.Broker] = new AsyncSignal();
+            var ready = _context.Wakers[copy.Broker] = new AsyncSignal { KeepsContext = true };
             var loop = new FetchLoop(_context, copy.Broker, ready, results);
             _context.Start(() => loop.RunAsync(_source!, cancellationToken), cancellationToken);
         }

@@ -229,7 +229,7 @@ internal sealed class PartitionWrites(
     private async Task<bool> StallsAsync(PartitionCopy copy, Task appending, CancellationToken cancellationToken)
     {
         await appending.WaitAsync(copy.IsStalled ? TimeSpan.Zero : StallTime, context.Services.Time, cancellationToken)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            .ConfigureAwait(LinkTasks.Quietly);
         if (appending.IsCompleted)
         {
             return false;

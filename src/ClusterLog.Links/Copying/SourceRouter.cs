@@ -16,7 +16,7 @@ internal sealed class SourceRouter(CopyContext context, ILinkSource source, Topi
     /// <summary>Other ids must last this long to stop a topic: a source broker may have outdated metadata.</summary>
     private const long MismatchMs = 1_500;
 
-    private readonly AsyncSignal _asked = new();
+    private readonly AsyncSignal _asked = new() { KeepsContext = true };
     private readonly RetryState _retry = new();
     private HashSet<string> _topics = [];
     private TaskCompletionSource<SourceRoutes?> _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -47,13 +47,16 @@ internal sealed class SourceRouter(CopyContext context, ILinkSource source, Topi
         lock (context.Gate)
         {
             _topics.Add(copy.Info.Topic);
-            located = _next.Task;
+            located = NextRoutesAsync();
         }
 
         _asked.Set();
         return await located.WaitAsync(cancellationToken) is { } routes
             && routes.Topics.ContainsKey(copy.Info.Topic)
             && SourceIdentity.FindOtherIds(context.Link, copy.Mirror, routes) is null;
+
+        // WaitAsync on _next.Task itself would leave the simulator's thread.
+        async Task<SourceRoutes?> NextRoutesAsync() => await _next.Task;
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Services;
 using ClusterLog.Client;
 using ClusterLog.Client.Connections;
 using ClusterLog.Links.Sources;
@@ -20,6 +21,7 @@ internal sealed class SourceChannel : IAsyncDisposable
     private static readonly TimeSpan ThrottledTimeMax = TimeSpan.FromSeconds(5);
 
     private readonly ConnectionPool _pool;
+    private readonly ISourceTransport? _transport;
     private long _receivedAt;
     private long _receivedBytes;
 
@@ -28,16 +30,17 @@ internal sealed class SourceChannel : IAsyncDisposable
     {
         (Address, Time) = (address, context.Services.Time);
         _pool = new(OptionsOf(context, dialer, OnReceived), NullLogger.Instance);
+        _transport = context.Services.OpenSourceTransport?.Invoke(address.Host, address.Port);
     }
 
     public BrokerAddress Address { get; }
 
     public TimeProvider Time { get; init; }
 
-    public long ReceivedBytes => Interlocked.Read(ref _receivedBytes);
+    public long ReceivedBytes => _transport?.ReceivedBytes ?? Interlocked.Read(ref _receivedBytes);
 
     /// <summary>The connection of the last call. A new one may lead to a restarted broker.</summary>
-    public object? Connection { get; private set; }
+    public object? Connection { get => _transport?.Connection ?? field; private set; }
 
     /// <summary>The options of a client that connects and logs in as the link.</summary>
     /// <exception cref="SourceException">The link's settings are invalid.</exception>
@@ -80,6 +83,12 @@ internal sealed class SourceChannel : IAsyncDisposable
         where TRequest : IRequest<TRequest, TResponse>
         where TResponse : IWireFields<TResponse>
     {
+        var silenceMax = wait + SourceDialer.SilenceMax;
+        if (_transport is not null)
+        {
+            return await _transport.CallAsync<TRequest, TResponse>(request, silenceMax, cancellationToken);
+        }
+
         var startedAt = Time.GetTimestamp();
         while (true)
         {
@@ -88,7 +97,7 @@ internal sealed class SourceChannel : IAsyncDisposable
             {
                 var connection = await ConnectAsync(cancellationToken);
                 var response = connection.SendAsync<TRequest, TResponse>(request, ResponseTimeMax, cancellationToken);
-                await WatchAsync(connection, response, wait + SourceDialer.SilenceMax);
+                await WatchAsync(connection, response, silenceMax);
                 return await response;
             }
             catch (ClusterLogException error)

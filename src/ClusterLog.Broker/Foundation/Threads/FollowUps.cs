@@ -40,13 +40,18 @@ internal static class FollowUps
     /// <summary>Wakes a loop that writes to a socket. It goes on after all other follow-ups, so that what they add leaves in one write.</summary>
     public static void AddWriter(LoopSignal writer)
     {
-        if (!_hasBegun)
+        if (!writer.TryWake())
         {
-            writer.Give();
+            return;
         }
-        else if (writer.TryWake())
+
+        if (_hasBegun)
         {
             _writers!.Enqueue(writer);
+        }
+        else
+        {
+            QueueToPool(writer);
         }
     }
 

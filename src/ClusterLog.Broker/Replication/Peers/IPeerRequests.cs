@@ -14,4 +14,7 @@ internal interface IPeerRequests
 
     /// <summary>Whether the link to this broker is up.</summary>
     bool IsConnected(ReplicaId peer) => false;
+
+    /// <summary>The time since this broker last sent anything; null if it is not connected.</summary>
+    TimeSpan? SilenceOf(ReplicaId peer) => null;
 }

@@ -13,7 +13,7 @@ internal static class LeaderContact
     private static readonly TimeSpan SilenceMax = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Whether another replica may have been elected without this leader's knowledge.</summary>
-    public static bool IsInDoubt(Replica replica, PeerMesh peers)
+    public static bool IsInDoubt(Replica replica, IPeerRequests peers)
     {
         var voters = replica.Configuration.Voters;
         var heard = 0;

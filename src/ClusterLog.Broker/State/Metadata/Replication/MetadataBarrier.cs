@@ -49,7 +49,8 @@ internal sealed class MetadataBarrier(IShards shards, TimeProvider time)
     /// <summary>Retries until a read is confirmed or the broker stops.</summary>
     private async Task<bool> ReadAfterAsync(Task previous)
     {
-        await previous.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await previous.ConfigureAwait(
+            ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext);
         lock (_gate)
         {
             (_next, _readingSince) = (null, time.GetTimestamp());
