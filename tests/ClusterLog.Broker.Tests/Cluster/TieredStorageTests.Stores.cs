@@ -138,6 +138,34 @@ public sealed partial class TieredStorageTests
     }
 
     [Fact]
+    public async Task Guard_WhenAnOlderBrokersMarkerIsLost_PutsItBackOnlyInTheClustersStore()
+    {
+        await StartMountedAsync(brokers: 1);
+        await OffloadAsync(0);
+        var cluster = _cluster[1].Metadata.Snapshot;
+        await _cluster.StopBrokerAsync(1);
+        var older = cluster.Brokers[1] with { DirectoryId = 2, Version = "0.2.0" };
+        cluster = cluster with { Brokers = cluster.Brokers.Add(2, older) };
+        var partition = cluster.Topics["t"].Partitions[0] with { Replicas = [new(1), new(2)] };
+        var marker = Path.Combine(ClusterFolder, "brokers", $"2-{2:x16}");
+        await File.WriteAllTextAsync(marker, "", Token);
+        var guard = NewGuard(cluster);
+        await guard.RequireReplicasAsync(partition, Token);
+        File.Delete(marker);
+
+        // This guard knows of no object, so the location could be a bare mount point.
+        var refusal = await Assert.ThrowsAsync<IOException>(() => guard.RequireOlderReplicasAsync(partition, Token));
+        Assert.Contains("restart or upgrade broker 2", refusal.Message, StringComparison.Ordinal);
+        await File.WriteAllTextAsync(Path.Combine(ClusterFolder, "adopted"), "", Token);
+
+        // To a guard that never saw the marker, broker 2 could have another store.
+        var nextLeader = NewGuard(cluster);
+        await Assert.ThrowsAsync<IOException>(() => nextLeader.RequireReplicasAsync(partition, Token));
+        await guard.RequireOlderReplicasAsync(partition, Token);
+        await nextLeader.RequireReplicasAsync(partition, Token);
+    }
+
+    [Fact]
     public async Task Collector_WhileACopyOfTheClusterUsesTheStore_DeletesNothing()
     {
         await StartMountedAsync(brokers: 1);

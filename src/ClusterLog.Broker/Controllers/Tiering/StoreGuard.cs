@@ -118,7 +118,7 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
     }
 
     /// <summary>Reads again the markers of the replicas that <see cref="UploadQuorum"/> cannot ask.</summary>
-    /// <exception cref="IOException">One is not in the store.</exception>
+    /// <exception cref="IOException">One is not in the store, and cannot be put back.</exception>
     public async Task RequireOlderReplicasAsync(PartitionInfo partition, CancellationToken cancellationToken)
     {
         foreach (var replica in partition.Replicas.Where(one => UploadQuorum.IsOlder(metadata(), one.Value)))
@@ -141,8 +141,23 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
     private async Task RequireMarkerAsync(int broker, CancellationToken cancellationToken)
     {
         var key = MarkerOf(broker);
-        _ = await ReadAsync(key, cancellationToken) ?? throw new IOException(
-            $"broker {broker} has not written {key}; TieredStorage.Location must be one store shared by all brokers");
+        if (await ReadAsync(key, cancellationToken) is not null)
+        {
+            return;
+        }
+
+        // An older broker writes its marker only at its start. The objects show that this is no bare mount point.
+        if (_seen.ContainsKey(key) && await RequireObjectsAsync(cancellationToken))
+        {
+            await WriteAsync(key, string.Empty, cancellationToken);
+            return;
+        }
+
+        var problem = UploadQuorum.IsOlder(metadata(), broker)
+            ? $"{key} is missing; if the store has lost it, restart or upgrade broker {broker}, whose release writes "
+                + "it only at startup"
+            : $"broker {broker} has not written {key}";
+        throw new IOException($"{problem}; TieredStorage.Location must be one store shared by all brokers");
     }
 
     /// <summary>True if the store has a listed object or is adopted; false if this broker knows of no object.</summary>
