@@ -160,8 +160,14 @@ internal sealed partial class MetadataService
         MetadataCommand command, string done, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var started = _time.GetTimestamp();
-        var (result, _) = await _proposer.ProposeAsync(command, timeout, cancellationToken);
-        ThrowUnlessOk(result);
+        var (result, mayBeRepeated) = await _proposer.ProposeAsync(command, timeout, cancellationToken);
+
+        // A try whose answer was lost may have cancelled the move.
+        if (result.Error != ErrorCode.NotMoving || !mayBeRepeated)
+        {
+            ThrowUnlessOk(result);
+        }
+
         await WaitUntilKnownAsync(result, done, Left(timeout, started), cancellationToken);
         return _group.Snapshot;
     }

@@ -277,6 +277,28 @@ public sealed class MetadataServiceTests
         Assert.Equal(ErrorCode.RequestTimedOut, error.Code);
     }
 
+    [Fact]
+    public async Task CancelMove_WhoseAnswerWasLost_SucceedsAlthoughThePartitionIsBack()
+    {
+        Lead(3);
+        var partition = (await Service().CreateTopicAsync("a", 1, 1, TopicConfig.Default, Long, Token)).Partitions[0];
+        var group = partition.Group;
+        Assert.True(_group.Apply(new AssignReplicasCommand(group, [(partition.Replicas[0].Value % 3) + 1])).IsOk);
+        _group.AfterApply = _ =>
+        {
+            _group.AfterApply = null;
+            _group.Apply(new ReachAssignmentCommand(group, _group.Snapshot.ByGroup[group].AssignedAt));
+            throw new BrokerException(ErrorCode.RequestTimedOut, "lost leadership while committing");
+        };
+
+        var after = await Service().ChangeAsync(new CancelMoveCommand(group), "Cancelled", Long, Token);
+
+        Assert.Equal(partition.Replicas[0], Assert.Single(after.ByGroup[group].Replicas));
+        var error = await Assert.ThrowsAsync<BrokerException>(
+            () => Service().ChangeAsync(new CancelMoveCommand(group), "Cancelled", Long, Token));
+        Assert.Equal(ErrorCode.NotMoving, error.Code);
+    }
+
     private void Lead(int brokers)
     {
         _group.IsLeader = true;
