@@ -129,6 +129,18 @@ internal sealed class HandCluster : IDisposable
         }
     }
 
+    /// <summary>Puts the messages that are under way into their brokers' inboxes.</summary>
+    public void Deliver()
+    {
+        while (_network.TryDequeue(out var frame))
+        {
+            if (IsConnected(frame.From, frame.To))
+            {
+                _brokers[frame.To].Shard.Inbox.Post(new MessageWork(frame.Group, frame.Message));
+            }
+        }
+    }
+
     /// <summary>Lets everything happen that does not need time.</summary>
     public void Settle()
     {
@@ -141,15 +153,8 @@ internal sealed class HandCluster : IDisposable
                 any |= broker.Turn();
             }
 
-            while (_network.TryDequeue(out var frame))
-            {
-                any = true;
-                if (IsConnected(frame.From, frame.To))
-                {
-                    _brokers[frame.To].Shard.Inbox.Post(new MessageWork(frame.Group, frame.Message));
-                }
-            }
-
+            any |= _network.Count > 0;
+            Deliver();
             if (!any)
             {
                 return;

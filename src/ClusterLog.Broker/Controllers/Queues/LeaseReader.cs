@@ -31,7 +31,7 @@ internal sealed class LeaseReader(
     public ReadBuffers NewBuffers() => new(pool);
 
     /// <summary>Reads as many of the leased records as have room, and at least the first.</summary>
-    /// <param name="partition">It must be led here.</param>
+    /// <param name="partition">It must be led here, or have been when the records were leased.</param>
     /// <param name="leases">By offset.</param>
     /// <param name="bytesMax">Of batches, about.</param>
     /// <param name="memory">Gets the memory that the batches lie in.</param>
@@ -46,6 +46,8 @@ internal sealed class LeaseReader(
         BatchExcerpts? ahead = null,
         bool needsNativeBatches = false)
     {
+        // A named consumer retries at the next leader, which can also take back the records that do not fit.
+        var isLeased = leases.Count > 0 && leases[0].Consumer is null;
         var cursor = new LeaseCursor(leases, bytesMax) { NeedsNativeBatches = needsNativeBatches };
         while (cursor.Offset is { } offset)
         {
@@ -57,7 +59,7 @@ internal sealed class LeaseReader(
             var bytes = (int)Math.Min(cursor.BytesLeft, cursor.Count * BytesPerRecord);
             var part = NewBuffers();
             memory.Keep(part);
-            var (start, entries) = await ReadFromAsync(partition, offset, bytes, part);
+            var (start, entries) = await ReadFromAsync(partition, offset, bytes, part, isLeased);
 
             // Retention goes before work.
             cursor.PassTo(start);
@@ -78,9 +80,9 @@ internal sealed class LeaseReader(
     /// <inheritdoc cref="ReadAsync"/>
     /// <param name="offset">The offset, below the high watermark.</param>
     public async Task<(long Start, IReadOnlyList<LogEntry> Entries)> ReadFromAsync(
-        PartitionInfo partition, long offset, int bytesMax, ReadBuffers memory)
+        PartitionInfo partition, long offset, int bytesMax, ReadBuffers memory, bool isLeased = false)
     {
-        var work = new FetchWork(partition, offset, bytesMax, isForWork: true);
+        var work = new FetchWork(partition, offset, bytesMax, isForWork: true) { IsLeased = isLeased };
         if (!shards.Post(partition.Group, work))
         {
             work.Abandon();

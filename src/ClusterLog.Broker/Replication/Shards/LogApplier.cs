@@ -74,7 +74,7 @@ internal sealed class LogApplier(Replica replica, Shard shard, RaftCore core, Re
         _installs++;
         _isReadingCold = false;
         Checkpoints.OnSnapshotInstalled();
-        requests.Proposals.OnSnapshotInstalled(Applied);
+        requests.Proposals.OnSnapshotInstalled(Applied, snapshot.Term);
         requests.CompleteReads(Applied);
         replica.Machine.OnApplied();
         if (!hadCaughtUp && HasCaughtUp)

@@ -27,6 +27,9 @@ internal abstract class Proposal : Waiting
         Term = entry.Term;
     }
 
+    /// <summary>The replica no longer leads. A proposal that stays unanswered waits for its entry's outcome.</summary>
+    public virtual void OnLeadershipLost(string message) => Fail(CodeWhenOutcomeUnknown, message);
+
     /// <summary>To be called by whoever keeps it once it is proposed.</summary>
     public void Keep() => _keepers++;
 

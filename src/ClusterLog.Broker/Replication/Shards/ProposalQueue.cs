@@ -5,7 +5,7 @@ namespace ClusterLog.Broker.Replication.Shards;
 
 /// <summary>
 /// A leader's proposals that are not yet committed, in log order. Bounded by the core's window of uncommitted bytes.
-/// Owned by the group's shard.
+/// A former leader keeps those that wait for their outcome. Owned by the group's shard.
 /// </summary>
 internal sealed class ProposalQueue
 {
@@ -39,7 +39,7 @@ internal sealed class ProposalQueue
     /// <summary>An entry was applied: answers whoever proposed it, and those whose place another leader's entry took.</summary>
     public void OnApplied(LogEntry entry)
     {
-        while (_committing.TryPeek(out var proposal) && proposal.Index <= entry.Index)
+        while (_committing.TryPeek(out var proposal) && IsDecided(proposal, entry.Index, entry.Term))
         {
             _committing.Dequeue();
             if (proposal.Index == entry.Index && proposal.Term == entry.Term)
@@ -61,9 +61,9 @@ internal sealed class ProposalQueue
     /// A snapshot has taken the place of all entries up to an index: which of them were those proposed here cannot be
     /// told any more.
     /// </summary>
-    public void OnSnapshotInstalled(LogIndex index)
+    public void OnSnapshotInstalled(LogIndex index, Term term)
     {
-        while (_committing.TryPeek(out var proposal) && proposal.Index <= index)
+        while (_committing.TryPeek(out var proposal) && IsDecided(proposal, index, term))
         {
             _committing.Dequeue();
             FailWithUnknownOutcome(proposal, "A snapshot replaced the log");
@@ -76,7 +76,19 @@ internal sealed class ProposalQueue
     }
 
     /// <summary>Leadership is lost: whether the waiting entries will be committed is for the next leader to say.</summary>
-    public void OnLeadershipLost(Term term) => FailWithUnknownOutcome($"Leadership moved (now term {term})");
+    public void OnLeadershipLost(Term term)
+    {
+        _syncing.Clear();
+        for (var left = _committing.Count; left > 0; left--)
+        {
+            var proposal = _committing.Dequeue();
+            proposal.OnLeadershipLost(DescribeUnknownOutcome(proposal, $"Leadership moved (now term {term})"));
+            if (!proposal.IsAnswered)
+            {
+                _committing.Enqueue(proposal);
+            }
+        }
+    }
 
     /// <summary>Whether the waiting entries will be committed is not known here any more.</summary>
     /// <param name="why">What has happened, as the beginning of a sentence.</param>
@@ -114,10 +126,15 @@ internal sealed class ProposalQueue
         }
     }
 
+    // Terms never fall along a log, so no entry of an earlier term can follow the committed one.
+    private static bool IsDecided(Proposal proposal, LogIndex committed, Term term) =>
+        proposal.Index <= committed || proposal.Term < term;
+
     private static void FailWithUnknownOutcome(Proposal proposal, string why) =>
-        proposal.Fail(
-            proposal.CodeWhenOutcomeUnknown,
-            $"{why} before entry {proposal.Index} was known to be committed.");
+        proposal.Fail(proposal.CodeWhenOutcomeUnknown, DescribeUnknownOutcome(proposal, why));
+
+    private static string DescribeUnknownOutcome(Proposal proposal, string why) =>
+        $"{why} before entry {proposal.Index} was known to be committed.";
 
     /// <summary>Lets go of the room that a burst has left, once it is over.</summary>
     public void TrimExcess()

@@ -12,7 +12,10 @@ internal sealed class FetchWork(PartitionInfo address, long offset, int bytesMax
 
     public Task<PartitionRead> Read => _read.Task;
 
-    private PartitionQuestion Question => new(address, offset, bytesMax) { IsForWork = isForWork };
+    /// <inheritdoc cref="PartitionQuestion.IsLeased"/>
+    public bool IsLeased { get; init; }
+
+    private PartitionQuestion Question => new(address, offset, bytesMax) { IsForWork = isForWork, IsLeased = IsLeased };
 
     public void Run(Shard shard)
     {

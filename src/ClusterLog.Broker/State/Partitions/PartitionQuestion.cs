@@ -16,6 +16,9 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
     /// <summary>Whether it may read the records below <see cref="Partition.ExpiredTo"/> that are kept for workers.</summary>
     public bool IsForWork { get; init; }
 
+    /// <summary>Whether the records were chosen while this replica led. It need not lead to read them.</summary>
+    public bool IsLeased { get; init; }
+
     /// <summary>Whether it also reads open and aborted transactions.</summary>
     public bool IsUncommitted { get; init; }
 
@@ -41,7 +44,8 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
 
         // A follower may be behind, so only the leader reports an offset as out of range.
         var isFollowerRead = Rack.CanReadFrom(replica) && offset >= partition.FirstOffset && offset <= replica.Log.NextOffset;
-        if (!replica.IsReadyToServe && !isFollowerRead)
+        var hasLeased = IsLeased && !replica.IsStopped && offset < partition.StableOffset;
+        if (!replica.IsReadyToServe && !isFollowerRead && !hasLeased)
         {
             return PartitionRead.Failed(
                 replica.Leads ? ErrorCode.LeaderNotAvailable : ErrorCode.NotLeader,

@@ -36,6 +36,16 @@ internal sealed class QueueProposal(PartitionQueues queues) : Proposal
     /// <summary>Answers the requests that were taken, with an unknown outcome.</summary>
     public void Abandon() => _works.ForEach(static work => work.Abandon());
 
+    /// <inheritdoc/>
+    public override void OnLeadershipLost(string message)
+    {
+        _works.ForEach(work => work.OnLeadershipLost(message));
+        if (_works.TrueForAll(static work => work.IsAnswered))
+        {
+            base.OnLeadershipLost(message);
+        }
+    }
+
     protected override void OnCompleted()
     {
         // A replica answers each proposal right after it has applied its entry: these are the outcomes of this very one.
@@ -43,8 +53,12 @@ internal sealed class QueueProposal(PartitionQueues queues) : Proposal
         var start = 0;
         for (var i = 0; i < _works.Count; i++)
         {
-            _works[i].Take(outcomes[start.._ends[i]]);
-            _works[i].Complete();
+            if (!_works[i].IsAnswered)
+            {
+                _works[i].Take(outcomes[start.._ends[i]]);
+                _works[i].Complete();
+            }
+
             start = _ends[i];
         }
     }

@@ -47,6 +47,9 @@ internal abstract class QueueWork(PartitionInfo address) : Waiting, IShardWork
     /// <inheritdoc/>
     public void Abandon() => Fail(ErrorCode.RequestTimedOut, $"{Address} has stopped on this broker.");
 
+    /// <inheritdoc cref="Proposal.OnLeadershipLost"/>
+    public virtual void OnLeadershipLost(string message) => Fail(ErrorCode.RequestTimedOut, message);
+
     /// <summary>Another replica leads: whoever waits is sent there. Nothing was changed.</summary>
     public void Redirect(ReplicaId leader, Term term)
     {

@@ -4,41 +4,8 @@ using ClusterLog.Broker.State.Queues.Dispatch;
 using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Protocol;
-using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Queues;
-
-/// <summary>What a partition says to a receive.</summary>
-/// <param name="Code">Why nothing could be leased; else none.</param>
-/// <param name="Message">The same in words.</param>
-/// <param name="Leases">What was leased, by offset; empty where nothing was ready.</param>
-/// <param name="NextDueAt">
-/// Where nothing was: when to look again, in Unix milliseconds, unless the waiter is woken before; <see cref="long.MaxValue"/> for
-/// never, and the past for at once.
-/// </param>
-internal sealed record Received(ErrorCode Code, string Message, IReadOnlyList<QueueLease> Leases, long NextDueAt)
-{
-    /// <summary>
-    /// Where there may be something all the same, since the log is being read for it: from where on, and one past its last record.
-    /// </summary>
-    public (long First, long HighWatermark)? Unsorted { get; init; }
-
-    /// <summary>Nothing was leased, but see <see cref="PartitionQueues.HasUndelivered"/>.</summary>
-    public bool HasUndelivered { get; init; }
-
-    /// <summary>The picked records were discarded before they could be leased, and others are ready.</summary>
-    public bool LostPicks { get; init; }
-
-    /// <summary>
-    /// Set if nothing was leased because more urgent records may come: the partition's high watermark.
-    /// </summary>
-    public long? AwaitedEnd { get; init; }
-
-    /// <summary>Who leads the partition, where another replica does and that is known.</summary>
-    public (ReplicaId Replica, Term Term) Leader { get; init; }
-
-    public LeaseExpiry Expiry { get; init; }
-}
 
 /// <summary>
 /// Leases records of a subscription in one partition. Where nothing is ready it writes nothing to the log, and leaves a waiter behind.
@@ -61,6 +28,7 @@ internal sealed class ReceiveWork(
     private bool _sawUndelivered;
     private bool _isOverLimit;
     private bool _awaitsMore;
+    private bool _hasLostLeadership;
 
     /// <summary>Set if the records are to become pending instead of leased.</summary>
     public NamedReceive? Named { get; init; }
@@ -221,8 +189,29 @@ internal sealed class ReceiveWork(
         _isOverLimit = outcomes is [.., { Error: ErrorCode.TooManyPending }];
     }
 
+    /// <summary>Keeps waiting: if the next leader commits the lease, only this request can deliver it.</summary>
+    public override void OnLeadershipLost(string message)
+    {
+        if (Named is not null)
+        {
+            // Its retry gets the same records from the next leader.
+            base.OnLeadershipLost(message);
+            return;
+        }
+
+        _hasLostLeadership = true;
+        SettlePicks();
+        _picks = null;
+    }
+
     protected override void OnCompleted()
     {
+        if (_hasLostLeadership && _leases.Count == 0)
+        {
+            OnFailed(ErrorCode.NotLeader, $"The leader of {Address} has changed.");
+            return;
+        }
+
         if (_isOverLimit)
         {
             OnFailed(ErrorCode.TooManyPending, NamedReceive.DescribeLimit(_queues!, subscription, Address));

@@ -52,11 +52,20 @@ public sealed class ProposalQueueTests
     public void OnSnapshotInstalled_TellsThoseItCoversThatTheirOutcomeIsUnknown_AndLeavesTheRest()
     {
         var (covered, byLeader, later) = (Add(1, 3), Add(2, 3, byLeader: true), Add(3, 3, byLeader: true));
-        _queue.OnSnapshotInstalled(new LogIndex(2));
+        _queue.OnSnapshotInstalled(new LogIndex(2), new Term(3));
         Assert.Equal(("RequestTimedOut", "RequestTimedOut", null), (covered.Outcome, byLeader.Outcome, later.Outcome));
         _queue.OnApplied(Entry(3, 3));
         _queue.OnDurable(new LogIndex(3));
         Assert.Equal(("done", 1, 1), (later.Outcome, later.Times, byLeader.Times));
+    }
+
+    [Fact]
+    public void OnSnapshotInstalled_OfALaterTerm_EndsTheProposalsBeyondIt()
+    {
+        var proposal = Add(5, 3);
+        _queue.OnSnapshotInstalled(new LogIndex(2), new Term(4));
+        Assert.Equal("RequestTimedOut", proposal.Outcome);
+        Assert.True(_queue.IsEmpty);
     }
 
     [Fact]
