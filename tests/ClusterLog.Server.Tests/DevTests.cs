@@ -125,7 +125,8 @@ public sealed class DevTests : IDisposable
 
         Assert.Equal(1, await dev.ExitCodeAsync(Cancellation));
         Assert.Equal(
-            "clusterlog-server: the open-file limit is 512, and dev needs 1024. Raise it with ulimit -n.",
+            "clusterlog-server: the open-file limit is 512, so dev may run out of files. "
+                + "Raise it to 1024 or more with ulimit -n.",
             dev.Error[0]);
     }
 

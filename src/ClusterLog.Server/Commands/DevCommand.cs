@@ -200,8 +200,8 @@ internal sealed class DevCommand
         if (OpenFileLimit.Current < OpenFilesMin)
         {
             _console.Error.WriteLine(
-                $"clusterlog-server: the open-file limit is {OpenFileLimit.Current}, and dev needs {OpenFilesMin}. "
-                + "Raise it with ulimit -n.");
+                $"clusterlog-server: the open-file limit is {OpenFileLimit.Current}, so dev may run out of files. "
+                + $"Raise it to {OpenFilesMin} or more with ulimit -n.");
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Client;
@@ -29,7 +30,21 @@ internal static class DevCluster
     public static ListenAddress? FindTakenAddress(IReadOnlyList<BrokerOptions> brokers) => HasData(brokers)
         ? null
         : brokers.SelectMany(static broker => new[] { broker.ClientListen, broker.PeerListen, broker.HttpListen })
-            .FirstOrDefault(static address => !DevListener.IsFree(address));
+            .FirstOrDefault(static address => !IsFree(address));
+
+    public static bool IsFree(ListenAddress address)
+    {
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            socket.Bind(address.ToEndPoint());
+            return true;
+        }
+        catch (Exception error) when (error is SocketException or ArgumentOutOfRangeException)
+        {
+            return false;
+        }
+    }
 
     public static bool HasData(IReadOnlyList<BrokerOptions> brokers) =>
         brokers.Any(static broker => Directory.Exists(broker.DataDirectory));

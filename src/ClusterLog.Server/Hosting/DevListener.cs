@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 
@@ -21,7 +20,7 @@ internal sealed record DevListener(string Name, int PortOffset, int UsualPort, (
 
     public void Enable(IReadOnlyList<BrokerOptions> brokers, bool takesUsualPort)
     {
-        if (!brokers.Select(AddressOf).All(IsFree))
+        if (!brokers.Select(AddressOf).All(DevCluster.IsFree))
         {
             return;
         }
@@ -32,7 +31,7 @@ internal sealed record DevListener(string Name, int PortOffset, int UsualPort, (
         }
 
         var usual = brokers[0].ClientListen with { Port = UsualPort };
-        Of(brokers[0]).Alias = takesUsualPort && IsFree(usual) ? usual : null;
+        Of(brokers[0]).Alias = takesUsualPort && DevCluster.IsFree(usual) ? usual : null;
     }
 
     public string Describe(IReadOnlyList<BrokerOptions> brokers) => (Of(brokers[0]).Alias ?? Of(brokers[0]).Listen) is { } address
@@ -40,18 +39,4 @@ internal sealed record DevListener(string Name, int PortOffset, int UsualPort, (
         : $"{Name}: off, because one of {string.Join(", ", brokers.Select(AddressOf))} is unavailable";
 
     private ListenAddress AddressOf(BrokerOptions broker) => broker.ClientListen with { Port = broker.ClientListen.Port + PortOffset };
-
-    public static bool IsFree(ListenAddress address)
-    {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            socket.Bind(address.ToEndPoint());
-            return true;
-        }
-        catch (Exception error) when (error is SocketException or ArgumentOutOfRangeException)
-        {
-            return false;
-        }
-    }
 }
