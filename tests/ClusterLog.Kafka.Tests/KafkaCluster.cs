@@ -4,9 +4,9 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Services;
+using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client;
 using ClusterLog.Client.Testing.Brokers;
-using ClusterLog.Testing;
 using Confluent.Kafka;
 using Microsoft.Extensions.Logging;
 
@@ -80,9 +80,9 @@ public class KafkaCluster : IAsyncLifetime
         foreach (var options in _options)
         {
             Configure(options, client);
-            if (Size > 1 && KeepsLeaders)
+            if (KeepsLeaders)
             {
-                options.Raft.ElectionTicks = SteadyLeaders.ElectionTicks(options.Raft.TickInterval);
+                SteadyLeaders.Apply(options);
             }
         }
 

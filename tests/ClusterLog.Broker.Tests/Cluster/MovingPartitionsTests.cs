@@ -12,7 +12,7 @@ namespace ClusterLog.Broker.Tests.Cluster;
 [Trait("Category", "Sweep")]
 public sealed class MovingPartitionsTests
 {
-    private const string Topic = "t";
+    private const string Topic = SteadyLoad.Topic;
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
@@ -21,7 +21,7 @@ public sealed class MovingPartitionsTests
     {
         await using var cluster = await TestCluster.StartAsync(5, Cancelled, Configure);
         await using var client = cluster.CreateClient();
-        await using var load = await Load.StartAsync(client, partitions: 1);
+        await using var load = await SteadyLoad.StartAsync(client, partitions: 1);
         var before = await ReplicasAsync(client);
         int[] away = [before[0], .. cluster.Ids.Except(before)];
         for (var round = 0; round < 3; round++)
@@ -40,7 +40,7 @@ public sealed class MovingPartitionsTests
     {
         await using var cluster = await TestCluster.StartAsync(5, Cancelled, Configure);
         await using var client = cluster.CreateClient();
-        await using var load = await Load.StartAsync(client, partitions: 1);
+        await using var load = await SteadyLoad.StartAsync(client, partitions: 1);
         await load.GoOnAsync(500);
         var before = await ReplicasAsync(client);
         int[] to = [.. cluster.Ids.Except(before), before[2]];
@@ -58,7 +58,7 @@ public sealed class MovingPartitionsTests
     {
         await using var cluster = await TestCluster.StartAsync(5, Cancelled, Configure);
         await using var client = cluster.CreateClient();
-        await using var load = await Load.StartAsync(client, partitions: 1);
+        await using var load = await SteadyLoad.StartAsync(client, partitions: 1);
         await load.GoOnAsync(200);
         var before = await ReplicasAsync(client);
         int[] to = [before[0], .. cluster.Ids.Except(before)];
@@ -83,7 +83,7 @@ public sealed class MovingPartitionsTests
     {
         await using var cluster = await TestCluster.StartAsync(4, Cancelled, Configure);
         await using var client = cluster.CreateClient();
-        await using var load = await Load.StartAsync(client, partitions: 1);
+        await using var load = await SteadyLoad.StartAsync(client, partitions: 1);
         await load.GoOnAsync(200);
         var before = await ReplicasAsync(client);
         var down = before[2];
@@ -107,7 +107,7 @@ public sealed class MovingPartitionsTests
             TestCluster.KeepLeaders(options);
         });
         await using var client = cluster.CreateClient();
-        await using var load = await Load.StartAsync(client, partitions: 1);
+        await using var load = await SteadyLoad.StartAsync(client, partitions: 1);
         var before = await ReplicasAsync(client);
         var down = cluster.Ids.Except(before).First();
         await cluster.StopBrokerAsync(down, abruptly: true);
@@ -135,7 +135,7 @@ public sealed class MovingPartitionsTests
             options.Replication.MovesMax = 2;
         });
         await using var client = cluster.CreateClient();
-        await using var load = await Load.StartAsync(client, partitions: 6);
+        await using var load = await SteadyLoad.StartAsync(client, partitions: 6);
         await load.GoOnAsync(300);
         await cluster.StopBrokerAsync(4, abruptly: true);
         await AwaitAsync(async () => !(await PlacesAsync(client)).Any(replicas => replicas.Contains(4)));
@@ -150,7 +150,7 @@ public sealed class MovingPartitionsTests
     {
         await using var cluster = await TestCluster.StartAsync(5, Cancelled, Configure);
         await using var client = cluster.CreateClient();
-        await using var load = await Load.StartAsync(client, partitions: 2);
+        await using var load = await SteadyLoad.StartAsync(client, partitions: 2);
         await client.Admin.ResizeTopicAsync(Topic, partitions: 4, replicas: 5, Cancelled);
 
         // Queued moves are listed too, so an empty list means that all are done.
@@ -173,7 +173,7 @@ public sealed class MovingPartitionsTests
     {
         await using var cluster = await TestCluster.StartAsync(5, Cancelled, Configure);
         await using var client = cluster.CreateClient();
-        await using var load = await Load.StartAsync(client, partitions: 5);
+        await using var load = await SteadyLoad.StartAsync(client, partitions: 5);
         for (var partition = 0; partition < 5; partition++)
         {
             await MoveAsync(client, partition, [1, 2, 3]);
@@ -224,94 +224,6 @@ public sealed class MovingPartitionsTests
         while (!await isSo())
         {
             await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, Cancelled);
-        }
-    }
-
-    /// <summary>One producer and one consumer of the topic.</summary>
-    private sealed class Load : IAsyncDisposable
-    {
-        private readonly DeliveryHistory _history = new();
-        private readonly CancellationTokenSource _producing = CancellationTokenSource.CreateLinkedTokenSource(Cancelled);
-        private readonly CancellationTokenSource _consuming = CancellationTokenSource.CreateLinkedTokenSource(Cancelled);
-        private readonly ClusterLogClient _client;
-        private readonly int _partitions;
-        private Task _producer = Task.CompletedTask;
-        private Task _consumer = Task.CompletedTask;
-
-        private Load(ClusterLogClient client, int partitions) => (_client, _partitions) = (client, partitions);
-
-        public static async Task<Load> StartAsync(ClusterLogClient client, int partitions)
-        {
-            await client.Admin.CreateTopicAsync(Topic, partitions, replicas: 3, cancellationToken: Cancelled);
-            var load = new Load(client, partitions);
-            load._producer = load.ProduceAsync(load._producing.Token);
-            load._consumer = load.ConsumeAsync(load._consuming.Token);
-            return load;
-        }
-
-        /// <summary>Until so many more are acknowledged.</summary>
-        public async Task GoOnAsync(int records)
-        {
-            for (var target = _history.Acknowledged + records; _history.Acknowledged < target;)
-            {
-                Assert.False(_producer.IsFaulted, $"{_producer.Exception}");
-                await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, Cancelled);
-            }
-        }
-
-        public async Task CheckAsync()
-        {
-            await _producing.CancelAsync();
-            await _producer;
-            while (_history.Found < _history.Acknowledged && !_consumer.IsCompleted)
-            {
-                await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, Cancelled);
-            }
-
-            await _consuming.CancelAsync();
-            await _consumer;
-            _history.Check();
-        }
-
-        public async ValueTask DisposeAsync()
-        {
-            await _producing.CancelAsync();
-            await _consuming.CancelAsync();
-            await Task.WhenAny(Task.WhenAll(_producer, _consumer));
-            _producing.Dispose();
-            _consuming.Dispose();
-        }
-
-        private async Task ProduceAsync(CancellationToken cancellationToken)
-        {
-            await using var producer = _client.CreateProducer();
-            for (var number = 0; !cancellationToken.IsCancellationRequested; number++)
-            {
-                var value = DeliveryHistory.ValueOf(0, number);
-                await producer.EnqueueAsync(
-                    new ProducerRecord { Topic = Topic, Partition = number % _partitions, Value = value },
-                    report => _history.OnDelivery(value, report),
-                    Cancelled);
-                await Task.Delay(TimeSpan.FromMilliseconds(2), TimeProvider.System, Cancelled);
-            }
-
-            await producer.FlushAsync(Cancelled);
-        }
-
-        private async Task ConsumeAsync(CancellationToken cancellationToken)
-        {
-            try
-            {
-                var options = new ConsumeOptions { Topic = Topic };
-                await foreach (var record in _client.ConsumeAsync(options, cancellationToken))
-                {
-                    _history.OnConsumed(record);
-                }
-            }
-            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-            {
-                // All was found.
-            }
         }
     }
 }

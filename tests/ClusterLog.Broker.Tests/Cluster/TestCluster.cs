@@ -5,7 +5,6 @@ using ClusterLog.Client;
 using ClusterLog.Client.Testing.Brokers;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Payloads;
-using ClusterLog.Testing;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -82,8 +81,7 @@ internal sealed class TestCluster : IAsyncDisposable
     public static void UseFsync(BrokerOptions options) => options.Storage.SkipsSync = false;
 
     /// <summary>For tests that an unplanned election would fail: a stall of a busy machine causes none.</summary>
-    public static void KeepLeaders(BrokerOptions options) =>
-        options.Raft.ElectionTicks = SteadyLeaders.ElectionTicks(options.Raft.TickInterval);
+    public static void KeepLeaders(BrokerOptions options) => SteadyLeaders.Apply(options);
 
     public BrokerOptions OptionsOf(int id) => _options[id];
 

@@ -6,10 +6,10 @@ using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client;
 using ClusterLog.Client.Testing.Brokers;
 using ClusterLog.Server.Hosting;
-using ClusterLog.Testing;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -58,7 +58,6 @@ internal sealed class GatewayCluster : IAsyncDisposable
     {
         var cluster = new GatewayCluster { CaFile = caFile };
         var members = Enumerable.Range(1, count).Select(id => new PeerAddress(id, Host, cluster.ReservePort())).ToList();
-        var tick = TimeSpan.FromMilliseconds(count == 1 ? 10 : 100);
         var brokers = members.ConvertAll(member => new BrokerOptions
         {
             BrokerId = member.BrokerId,
@@ -70,7 +69,7 @@ internal sealed class GatewayCluster : IAsyncDisposable
             DataDirectory = Path.Combine(cluster._folder.FullName, $"broker-{member.BrokerId}"),
             Shards = 1,
             Topics = { PartitionsDefault = 1 },
-            Raft = { TickInterval = tick, ElectionTicks = count == 1 ? 10 : SteadyLeaders.ElectionTicks(tick) },
+            Raft = { TickInterval = TimeSpan.FromMilliseconds(count == 1 ? 10 : 100) },
             Storage = { WalFileBytes = 20L << 20, WalSpareFilesMax = 1, SkipsSync = true },
             Amqp =
             {
@@ -89,6 +88,7 @@ internal sealed class GatewayCluster : IAsyncDisposable
 
         foreach (var options in brokers)
         {
+            SteadyLeaders.Apply(options);
             configure?.Invoke(options);
             WebHosting.AddTo(options);
             RedriveHosting.AddTo(options);

@@ -214,9 +214,7 @@ public sealed class LostMajorityTests
         await cluster.WriteAsync("tasks", text);
         await using var client = cluster.CreateClient();
         await using var worker = client.OpenWorker("work");
-
-        // Longer than a lease, since an election can leave one unanswered.
-        await worker.RejectAsync(await worker.ReceiveAsync(1, TimeSpan.FromMinutes(1), Cancel), "test", Cancel);
+        await worker.RejectAsync(await worker.ReceiveAsync(1, TimeSpan.FromSeconds(30), Cancel), "test", Cancel);
         while (!(await cluster.ReadAsync("work.dead")).EndsWith(text, StringComparison.Ordinal))
         {
             await PauseAsync();

@@ -100,11 +100,14 @@ public sealed partial class ScrapeTests
     [Fact]
     public async Task Scrape_WithoutAMajority_NamesThePartitionsAndNoOthers()
     {
-        await using var cluster = await TestCluster.StartAsync(3, Cancelled);
+        await using var cluster = await TestCluster.StartAsync(3, Cancelled, TestCluster.KeepLeaders);
         await cluster.CreateTopicAsync("whole", partitions: 1, replicas: 1, Cancelled);
         await cluster.CreateTopicAsync("t", partitions: 2, replicas: 3, Cancelled);
-        await TestQueue.UntilAsync(async () => !(await ScrapeAsync(cluster[1])).Keys.Any(
-            static name => name.StartsWith("partition_", StringComparison.Ordinal)));
+        await using var client = cluster.CreateClient();
+        await TestQueue.UntilAsync(async () =>
+            (await client.Admin.GetClusterStatusAsync(Cancelled)).Totals is { UnderReplicated: 0, EntriesBehind: 0 });
+        var healthy = await ScrapeAsync(cluster[1]);
+        Assert.DoesNotContain(healthy.Keys, static name => name.StartsWith("partition_", StringComparison.Ordinal));
 
         await cluster.StopBrokerAsync(2, abruptly: true);
         await ScrapeUntilAsync(cluster, static all => all.ContainsKey("""partition_missing_replicas{topic="t",partition="0"}"""));

@@ -53,7 +53,6 @@ public sealed class FullDiskTests
         {
             Configure(options, options.BrokerId == 3 ? disk : null);
             TestCluster.KeepLeaders(options);
-            options.Limits.ProduceTimeoutMax = TimeSpan.FromSeconds(30);
         });
         await cluster.CreateTopicAsync("t", partitions: 6, replicas: 3, Cancelled);
         var partition = 0;

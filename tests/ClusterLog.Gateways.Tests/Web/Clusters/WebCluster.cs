@@ -4,10 +4,10 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client.Testing.Brokers;
 using ClusterLog.Server.Configuration;
 using ClusterLog.Server.Hosting;
-using ClusterLog.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Gateways.Tests.Web.Clusters;
@@ -31,7 +31,6 @@ internal sealed class WebCluster : IAsyncDisposable
     {
         var cluster = new WebCluster();
         var members = Enumerable.Range(1, count).Select(id => new PeerAddress(id, Host, cluster.ReservePort())).ToList();
-        var tick = TimeSpan.FromMilliseconds(count == 1 ? 10 : 100);
         var brokers = members.ConvertAll(member => new BrokerOptions
         {
             BrokerId = member.BrokerId,
@@ -43,7 +42,7 @@ internal sealed class WebCluster : IAsyncDisposable
             DataDirectory = Path.Combine(cluster._folder.FullName, $"broker-{member.BrokerId}"),
             Shards = 1,
             Topics = { PartitionsDefault = 1 },
-            Raft = { TickInterval = tick, ElectionTicks = count == 1 ? 10 : SteadyLeaders.ElectionTicks(tick) },
+            Raft = { TickInterval = TimeSpan.FromMilliseconds(count == 1 ? 10 : 100) },
             Storage = { WalFileBytes = 20L << 20, WalSpareFilesMax = 1, SkipsSync = true },
             Web = { Mode = WebMode.Console, RequestTimeout = TimeSpan.FromSeconds(45) },
         });
@@ -54,6 +53,7 @@ internal sealed class WebCluster : IAsyncDisposable
 
         foreach (var options in brokers)
         {
+            SteadyLeaders.Apply(options);
             configure(options);
             EffectiveSettings.Publish(new() { Broker = options });
             WebHosting.AddTo(options);
