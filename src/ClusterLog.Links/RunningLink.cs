@@ -40,7 +40,7 @@ internal sealed class RunningLink : IAsyncDisposable
         if (_source is NativeSource native)
         {
             var (services, interval) = (environment.Services, environment.Timings.Progress);
-            _progress = new(link, native, services, () => _copier.LinkCaughtUpAtMs, interval, _progressErrors);
+            _progress = new(link, native, services, () => _copier.Times, interval, _progressErrors);
             _copier.BeforeFence = _progress.CopyFinalAsync;
         }
     }
@@ -66,12 +66,13 @@ internal sealed class RunningLink : IAsyncDisposable
     {
         if (!request.WantsController && request.Revision == _link.Revision)
         {
-            _copier.LinkCaughtUpAtMs = Math.Max(_copier.LinkCaughtUpAtMs, request.CaughtUpAtMs);
+            _copier.Times = _copier.Times.Merge(new(request.CaughtUpAtMs, request.ConnectedAtMs, request.WholeAtMs));
             _copier.BytesPerSecondShare = request.BytesPerSecond;
         }
 
         var controller = request.WantsController ? _controller?.Report() : null;
-        return StatusResponse.Of(_copier.Report(), controller, _progressErrors.Of);
+        var response = StatusResponse.Of(_copier.Report(), controller, _progressErrors.Of);
+        return _progress is null ? response : response with { QueuesReadAtMs = _progress.InstalledAtMs };
     }
 
     public async ValueTask DisposeAsync()

@@ -35,7 +35,7 @@ public class Site : KafkaCluster
     public override async ValueTask InitializeAsync()
     {
         await base.InitializeAsync();
-        await Task.WhenAll(Hosts.Select(static host => host.WaitForFeatureLevelAsync(FeatureLevel.Links, Cancelled)));
+        await Task.WhenAll(Hosts.Select(static one => one.WaitForFeatureLevelAsync(FeatureLevel.Failover, Cancelled)));
     }
 
     /// <summary>A link from this site, for the topics and for the groups whose names start with the prefix.</summary>

@@ -100,7 +100,7 @@ internal sealed class StateRig(Site site) : ILinkSource
     {
         var failover = new ControlLinkCommand(Link.Id, LinkAction.Failover, [], GapAcceptedAtMs: 0);
         await Services.MetadataService.CommitAsync(failover, KafkaCluster.Patience, Cancelled);
-        await new LinkStore(Services).FinishPromotionAsync(Link, Topic, [new(0, 0, 0, 0, 0)], Cancelled);
+        await new LinkStore(Services).FinishPromotionAsync(Link, Topic, [new(0, 0, 0, 0, 0)], [], Cancelled);
     }
 
     /// <summary>Deletes the link and its mirror, so that they cost the other tests nothing.</summary>

@@ -35,7 +35,10 @@ internal static class LinkSourceRoutes
             one.History,
             one.Mark,
             one.TombstoneHorizon,
-            one.Batches)),
+            one.Batches)
+        {
+            Transactions = one.Transactions,
+        }),
     ]);
 
     private static FetchPartition[] PartitionsOf(FetchSourceRequest body)

@@ -25,6 +25,9 @@ internal static partial class ControlLog
     public static partial void MirrorStopped(
         this ILogger logger, string link, string topic, MirrorStopReason reason, string detail);
 
+    [LoggerMessage(9520, LogLevel.Warning, "Link {Link} deleted the old copy {Topic} to make room for live topics")]
+    public static partial void OldCopyEvicted(this ILogger logger, string link, string topic);
+
     [LoggerMessage(9506, LogLevel.Information, "Link {Link} promoted {Topic}")]
     public static partial void Promoted(this ILogger logger, string link, string topic);
 

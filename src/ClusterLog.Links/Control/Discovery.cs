@@ -19,6 +19,9 @@ internal sealed class Discovery(ControlledLink link, Action onCreated) : IDispos
     private volatile Discovered? _latest;
     private volatile string _error = "";
 
+    /// <summary>Whether this cluster's disks refuse copied records.</summary>
+    public required Func<bool> IsStorageFull { get; init; }
+
     /// <summary>The last successful round; null before it, and once the source is another cluster.</summary>
     public Discovered? Latest => _latest;
 
@@ -77,8 +80,10 @@ internal sealed class Discovery(ControlledLink link, Action onCreated) : IDispos
         var topics = cluster.Topics.ToDictionary(static topic => topic.Name);
         await LocateUnlistedAsync(cluster.Id, topics, cancellationToken);
         await StopChangedAsync(topics, cancellationToken);
-        var kept = await _oldCopies.FollowAsync(topics, cancellationToken);
-        var findings = await _mirrors.FollowAsync(topics.Values, isFinal, cancellationToken);
+        var kept = await _oldCopies.FollowAsync(topics, isFinal, cancellationToken);
+        var hasRoom = await _oldCopies.MakeRoomAsync(
+            topics, _mirrors.CountWithoutRoom(), IsStorageFull(), cancellationToken);
+        var findings = await _mirrors.FollowAsync(topics.Values, isFinal || hasRoom, cancellationToken);
 
         var view = link.Read();
         var mirrored = view.Link.Unpromoted
@@ -88,11 +93,15 @@ internal sealed class Discovery(ControlledLink link, Action onCreated) : IDispos
         var unreadable = cluster.Findings
             .Where(static finding => finding is { Severity: FindingSeverity.Error, Kind: "topic", Name.Length: > 0 })
             .Select(static finding => finding.Name);
-        var leftOut = topics.Values.Where(topic => MirrorPlan.IsWanted(topic, view.Snapshot))
+        var wanted = topics.Values
+            .Where(topic => view.Link.Mirrors.ContainsKey(topic.Name) || MirrorPlan.IsWanted(topic, view.Snapshot))
             .Select(static topic => topic.Name)
             .Concat(unreadable)
-            .FirstOrDefault(name => !view.Link.Mirrors.ContainsKey(name));
-        return new(cluster, startedAtMs, mirrored, leftOut, [.. findings, .. kept]);
+            .ToList();
+
+        // A topic that was only hidden from the link for a time must not drop out of a promotion as deleted.
+        var leftOut = wanted.Find(name => view.Link.Mirrors.GetValueOrDefault(name)?.IsOfDeletedTopic ?? true);
+        return new(cluster, startedAtMs, mirrored, leftOut, [.. findings, .. kept]) { Wanted = wanted };
     }
 
     private async Task RequireSameClusterAsync(SourceCluster cluster, CancellationToken cancellationToken)
@@ -198,4 +207,23 @@ internal sealed record Discovered(
     long StartedAtMs,
     IReadOnlyDictionary<string, SourceTopic> Mirrored,
     string? LeftOut,
-    IReadOnlyList<LinkFinding> Findings);
+    IReadOnlyList<LinkFinding> Findings)
+{
+    /// <summary>The source's topics that have a mirror or should have one.</summary>
+    public required IReadOnlyList<string> Wanted { get; init; }
+
+    /// <summary>One of the wanted topics whose records are not all being copied; null if there is none.</summary>
+    public string? FindUncopied(LinkView view) => Wanted.FirstOrDefault(name => !IsCopied(name, view));
+
+    private bool IsCopied(string name, LinkView view)
+    {
+        if (!view.Link.Mirrors.TryGetValue(name, out var mirror) || mirror.State == MirrorState.Stopped)
+        {
+            return false;
+        }
+
+        return mirror.State == MirrorState.Promoted
+            || (Mirrored.TryGetValue(name, out var source)
+                && source.Partitions <= view.Snapshot.Topics[name].Partitions.Length);
+    }
+}

@@ -59,7 +59,7 @@ internal sealed class Fences(ControlledLink link, LinkProgress progress, StateRo
             await ControlledLink.ForEachAsync(
                 topics,
                 topic => PromoteAsync(
-                    info, topic, [.. PositionsOf(topic, status, ranges, isFailover)], cancellationToken),
+                    info, topic, [.. PositionsOf(topic, status, ranges, isFailover)], status, cancellationToken),
                 cancellationToken);
         }
         catch (Exception error)
@@ -104,7 +104,9 @@ internal sealed class Fences(ControlledLink link, LinkProgress progress, StateRo
         foreach (var partition in topic.Partitions)
         {
             var position = status.PositionOf(partition) with { Error = status.ProgressErrorOf(partition) };
-            if (ranges is null || !ranges.TryGetValue(new(topic.Name, position.Partition), out var range))
+            if (ranges is null
+                || !ranges.TryGetValue(new(topic.Name, position.Partition), out var range)
+                || range.End < position.EndOffset)
             {
                 // Without the source's last word, it is unknown whether a failover has missed records.
                 yield return isFailover && position.LagMs == 0 ? position with { LagMs = -1 } : position;
@@ -112,17 +114,26 @@ internal sealed class Fences(ControlledLink link, LinkProgress progress, StateRo
             }
 
             var sourceEnd = Math.Max(position.SourceEndOffset, range.End);
-            var lagMs = sourceEnd <= position.EndOffset ? 0 : position.LagMs;
+
+            // Equal ends prove nothing if the source may have been rolled back since its records were compared.
+            var isSameHistory = !isFailover || status.Find(partition.Group) is { IsHistoryInDoubt: false };
+            var lagMs = position.LagMs;
+            if (sourceEnd <= position.EndOffset)
+            {
+                lagMs = isSameHistory ? 0 : -1;
+            }
+
             yield return position with { SourceEndOffset = sourceEnd, LagMs = lagMs };
         }
     }
 
-    private async Task PromoteAsync(LinkInfo info, TopicInfo topic, MirrorPartition[] fenced, CancellationToken token)
+    private async Task PromoteAsync(
+        LinkInfo info, TopicInfo topic, MirrorPartition[] fenced, LinkStatus status, CancellationToken token)
     {
         try
         {
             await DeadLetterTopics.CreateMissingAsync(link.Environment.Services, info, topic.Name, link.Logger, token);
-            await link.Store.FinishPromotionAsync(info, topic.Name, fenced, token);
+            await link.Store.FinishPromotionAsync(info, topic.Name, fenced, status.TransactionsOf(topic), token);
         }
         catch (BrokerException)
         {

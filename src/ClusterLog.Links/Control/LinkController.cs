@@ -27,8 +27,11 @@ internal sealed class LinkController : IDisposable
     {
         _link = new(link, environment, source);
         _lanes = [.. kinds.Select(kind => new StateLane(_link, kind))];
-        _discovery = new(_link, onCreated: () => Array.ForEach(_lanes, static lane => lane.Hurry()));
-        _progress = new(_link, status, _discovery);
+        _discovery = new(_link, onCreated: () => Array.ForEach(_lanes, static lane => lane.Hurry()))
+        {
+            IsStorageFull = () => _progress!.Latest.IsStorageFull,
+        };
+        _progress = new(_link, status, _discovery, () => _rounds!.OffsetsReadAtMs);
         _rounds = new(_link, _lanes, _discovery, _progress);
         _promotions = new(_link, _discovery, _progress, _rounds);
     }
@@ -53,7 +56,7 @@ internal sealed class LinkController : IDisposable
         }
 
         return new(
-            [.. ofTopics.Complete(), .. _lanes.SelectMany(static lane => lane.Findings)],
+            [.. ofTopics.Complete(), .. _progress.Findings, .. _lanes.SelectMany(static lane => lane.Findings)],
             _promotions.Waits,
             _rounds.OffsetsReadAtMs,
             _discovery.Error,

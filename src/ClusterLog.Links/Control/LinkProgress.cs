@@ -1,28 +1,42 @@
-using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Copying;
+using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Status;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Links.Control;
 
 /// <summary>
-/// Collects the copiers' reports, and derives the link's CaughtUpAtMs and the brokers' bandwidth shares from them.
+/// Collects the copiers' reports, and derives the link's times and the brokers' bandwidth shares from them.
 /// Each request hands out the results of the one before. Thread safe.
 /// </summary>
-internal sealed class LinkProgress(ControlledLink link, StatusCollector collector, Discovery discovery)
+/// <param name="offsetsReadAtMs">Gives the time at which the installed group offsets were read.</param>
+internal sealed class LinkProgress(
+    ControlledLink link, StatusCollector collector, Discovery discovery, Func<long> offsetsReadAtMs)
 {
     /// <summary>Limits the size of the reports: 50,000 partitions are collected every two seconds.</summary>
     private const double PartitionsPerSecond = 25_000;
 
+    /// <summary>A commit reaches its offsets and acks at about the same time as its records, but not exactly.</summary>
+    private const long CommitSpreadMs = 1_000;
+
     private readonly Lock _gate = new();
-    private Dictionary<GroupId, (long FirstSeen, long CaughtUpAtMs)> _partitions = [];
+    private Dictionary<TopicPartition, (GroupId Group, long CaughtUpAtMs)> _partitions = [];
     private volatile Dictionary<int, long> _shares = [];
     private volatile LinkStatus _latest = new([]);
-    private long _caughtUpAtMs;
+    private volatile LinkTimes _times = new();
+    private volatile string? _heldBy;
 
-    /// <summary>The mirrors have every record that the source had at this time. It never falls.</summary>
-    public long CaughtUpAtMs => Volatile.Read(ref _caughtUpAtMs);
+    // Invariant: _partitions has every partition that the source had at this time.
+    private long _listedAtMs;
+
+    public LinkTimes Times => _times;
+
+    /// <summary>Names a topic that holds back the progress of all consumers.</summary>
+    public IEnumerable<LinkFinding> Findings => _heldBy is { } topic
+        ? [new(FindingSeverity.Warning, "group", "", DescribeWait(topic))]
+        : [];
 
     public LinkStatus Latest => _latest;
 
@@ -32,9 +46,15 @@ internal sealed class LinkProgress(ControlledLink link, StatusCollector collecto
     public async Task<LinkStatus> CollectAsync(CancellationToken cancellationToken)
     {
         // In this order, so that the view has all partitions that the discovery found.
-        var discoveredAtMs = discovery.Latest?.StartedAtMs ?? 0;
+        var found = discovery.Latest;
         var view = link.Read();
-        var request = new StatusRequest(view.Link.Id, view.Link.Revision) { CaughtUpAtMs = CaughtUpAtMs };
+        var times = _times;
+        var request = new StatusRequest(view.Link.Id, view.Link.Revision)
+        {
+            CaughtUpAtMs = times.CaughtUpAtMs,
+            ConnectedAtMs = times.ConnectedAtMs,
+            WholeAtMs = times.WholeAtMs,
+        };
         var status = await collector.CollectAsync(
             broker => request with { BytesPerSecond = _shares.GetValueOrDefault(broker) }, cancellationToken);
         lock (_gate)
@@ -42,9 +62,15 @@ internal sealed class LinkProgress(ControlledLink link, StatusCollector collecto
             // The ends are published first, so that they are never older than the time.
             _latest = status;
             _shares = Split(view.Link.Definition.BytesPerSecond, status);
-            var topics = view.TopicsIn(MirrorState.Copying, MirrorState.Promoting, MirrorState.Fencing);
-            var caughtUpAtMs = Math.Min(discoveredAtMs, FindOldest(topics, status));
-            Volatile.Write(ref _caughtUpAtMs, Math.Max(_caughtUpAtMs, caughtUpAtMs));
+            _times = _times.Merge(new(ConnectedAtMs: status.ConnectedAtMs));
+            _heldBy = found?.FindUncopied(view);
+
+            // The topics of a failover leave the link one by one, and the rest must not get ahead of them.
+            var isFailingOver = view.Link.Unpromoted.Any(static mirror => mirror.IsFailover);
+            if (found is not null && _heldBy is null && !isFailingOver)
+            {
+                Advance(view, status, found.StartedAtMs);
+            }
         }
 
         return status;
@@ -59,23 +85,31 @@ internal sealed class LinkProgress(ControlledLink link, StatusCollector collecto
                 .Zip(BandwidthShares.Split(limit, [.. demands])).ToDictionary();
     }
 
-    private long FindOldest(TopicInfo[] topics, LinkStatus status)
+    private static string DescribeWait(string topic) =>
+        $"Offsets and acks wait for topic '{topic}', which is not being copied and may hold the output of their work. "
+        + "Until then, a failover repeats that work. Fix the topic, fail it over, or exclude and delete it.";
+
+    private void Advance(LinkView view, LinkStatus status, long discoveredAtMs)
     {
-        var (before, now, oldest) = (_partitions, link.Time.GetTimestamp(), long.MaxValue);
-        Dictionary<GroupId, (long, long)> partitions = new(before.Count);
+        var topics = view.TopicsIn(MirrorState.Copying, MirrorState.Promoting, MirrorState.Fencing);
+        var oldestMs = discoveredAtMs;
+        var isComplete = true;
+        Dictionary<TopicPartition, (GroupId, long)> partitions = new(_partitions.Count);
         foreach (var partition in topics.SelectMany(static topic => topic.Partitions))
         {
-            // A partition without a report keeps its last time, and so holds the link back.
+            // A new partition had no records before it existed. One without a report keeps its last time.
+            var key = new TopicPartition(partition.Topic, partition.Partition);
+            var (group, knownMs) = _partitions.GetValueOrDefault(key, (partition.Group, _listedAtMs));
             var row = status.Find(partition.Group);
-            var (firstSeen, caughtUpAtMs) = before.GetValueOrDefault(partition.Group, (now, 0));
-            caughtUpAtMs = Math.Max(caughtUpAtMs, row?.CaughtUpAtMs ?? 0);
-            partitions[partition.Group] = (firstSeen, caughtUpAtMs);
-            var isLongFirstCopy =
-                row is not null && caughtUpAtMs == 0 && link.Time.GetElapsedTime(firstSeen) > link.Timings.FirstCopy;
-            oldest = isLongFirstCopy ? oldest : Math.Min(oldest, caughtUpAtMs);
+            var caughtUpAtMs = Math.Max(group == partition.Group ? knownMs : 0, row?.CaughtUpAtMs ?? 0);
+            partitions[key] = (partition.Group, caughtUpAtMs);
+            oldestMs = Math.Min(oldestMs, caughtUpAtMs);
+            isComplete &= row is not null;
         }
 
         _partitions = partitions;
-        return oldest;
+        _listedAtMs = discoveredAtMs;
+        var progressMs = Math.Min(offsetsReadAtMs(), status.QueuesReadAtMs) - CommitSpreadMs;
+        _times = _times.Merge(new(oldestMs, WholeAtMs: isComplete ? Math.Min(oldestMs, progressMs) : 0));
     }
 }

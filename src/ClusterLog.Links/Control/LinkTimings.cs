@@ -21,9 +21,6 @@ internal sealed record LinkTimings
     /// <summary>How long a fenced topic waits for a last read of the source.</summary>
     public TimeSpan LastRead { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a topic's first copy may hold back the consumer progress of the whole link.</summary>
-    public TimeSpan FirstCopy { get; init; } = TimeSpan.FromMinutes(1);
-
     /// <summary>The time between two reads of a partition's queue progress.</summary>
     public TimeSpan Progress { get; init; } = TimeSpan.FromSeconds(2);
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Sources;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 
 namespace ClusterLog.Links.Control;
@@ -13,6 +14,9 @@ internal sealed class MirrorTopics(ControlledLink link)
     private static readonly TimeSpan RefusalLifetime = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentDictionary<string, Refusal> _refusals = [];
+
+    /// <summary>The number of topics that this cluster's limits on topics or replicas have refused.</summary>
+    public int CountWithoutRoom() => _refusals.Values.Count(static one => one.Code == ErrorCode.TooManyTopics);
 
     /// <summary>Returns what could not be done. Throws a failure that a retry may cure.</summary>
     public async Task<IReadOnlyList<LinkFinding>> FollowAsync(
@@ -101,7 +105,7 @@ internal sealed class MirrorTopics(ControlledLink link)
         catch (BrokerException error) when (!error.IsTransient)
         {
             var finding = Describe(topic, error.Message);
-            _refusals[topic.Name] = new(topic, local?.Id, link.Time.GetTimestamp(), finding);
+            _refusals[topic.Name] = new(topic, local?.Id, link.Time.GetTimestamp(), finding, error.Code);
             findings.Enqueue(finding);
         }
         catch (BrokerException error) when (local is not null && !link.Read().Link.Mirrors.ContainsKey(topic.Name))
@@ -122,5 +126,5 @@ internal sealed class MirrorTopics(ControlledLink link)
     }
 
     /// <param name="Id">That of the local topic with this name, if there was one.</param>
-    private sealed record Refusal(SourceTopic Topic, Guid? Id, long At, LinkFinding Finding);
+    private sealed record Refusal(SourceTopic Topic, Guid? Id, long At, LinkFinding Finding, ErrorCode Code);
 }

@@ -71,8 +71,11 @@ internal sealed class StateRounds(
             .Where(topic => SourceIdentity.HasSameHistory(view.Link.Mirrors[topic.Name]))
             .ToList();
         var names = topics.Select(static topic => topic.Name).ToHashSet();
-        var caughtUpAtMs = progress.CaughtUpAtMs;
+        var times = progress.Times;
         var ends = progress.Latest.EndsOf(topics);
-        return new(view.Link, found.Cluster, names, ends, caughtUpAtMs, final.Where(names.Contains).ToHashSet());
+        return new(view.Link, found.Cluster, names, ends, times.CaughtUpAtMs, final.Where(names.Contains).ToHashSet())
+        {
+            ConnectedAtMs = times.ConnectedAtMs,
+        };
     }
 }

@@ -3,6 +3,7 @@ using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client.Connections;
+using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Sources;
 using Microsoft.Extensions.Logging;
 
@@ -13,7 +14,6 @@ internal sealed class CopyContext(LinkInfo link, ClientServices services, ILogge
 {
     private readonly LogThrottle<string> _warnings = new(services.Time);
     private readonly List<Task> _tasks = [];
-    private long _linkCaughtUpAtMs;
 
     /// <summary>Guards the partitions and their state. No I/O happens under it.</summary>
     public Lock Gate { get; } = new();
@@ -30,11 +30,11 @@ internal sealed class CopyContext(LinkInfo link, ClientServices services, ILogge
 
     public Bandwidth Bandwidth { get; } = new(services.Time);
 
-    public long LinkCaughtUpAtMs
-    {
-        get => Volatile.Read(ref _linkCaughtUpAtMs);
-        set => Volatile.Write(ref _linkCaughtUpAtMs, value);
-    }
+    /// <summary>From the controller.</summary>
+    public LinkTimes Times { get; set; } = new();
+
+    /// <summary>When this broker last opened a connection for records, or took over a copy. Needs the gate.</summary>
+    public long ConnectedAtMs { get; set; }
 
     /// <summary>The monotonic clock.</summary>
     public long NowMs => services.Time.GetMilliseconds();

@@ -20,7 +20,7 @@ internal static partial class CopyLog
     public static partial void StopFailed(this ILogger logger, string link, string topic, string error);
 
     [LoggerMessage(
-        9534, LogLevel.Warning, "Link {Link} skips the deleted offsets {First} to {Last} of {Partition}, as accepted")]
+        9534, LogLevel.Warning, "Link {Link} skips the deleted offsets {First} to {Last} of {Partition}")]
     public static partial void GapSkipped(
         this ILogger logger, string link, PartitionInfo partition, long first, long last);
 

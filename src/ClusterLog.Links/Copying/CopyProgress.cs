@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Links.Sources;
 
@@ -89,6 +90,16 @@ internal sealed class CopyProgress(MirrorPosition position)
     /// <summary>Moves past records that the source has deleted.</summary>
     public void Skip(SourceRange range) =>
         (Next, Mark, SourceEnd) = (range.Start, MirrorCheckpoint.NoMark, range.End);
+
+    /// <summary>Whether the log remembers a transaction that the link has copied whole by now.</summary>
+    public bool HasWholeTransactions(long wholeAtMs) =>
+        !Committed.Transactions.IsEmpty && Committed.Transactions[0].SeenAtMs < wholeAtMs;
+
+    /// <summary>Null if the next append has no transaction to add or to forget.</summary>
+    public MirrorTransactionsCommand? ChangeTransactions(IReadOnlyList<CopiedTransaction> added, long wholeAtMs) =>
+        added.Count > 0 || HasWholeTransactions(wholeAtMs)
+            ? new(wholeAtMs, CopiedTransaction.Limit(added, CopiedTransaction.PerPartitionMax))
+            : null;
 
     /// <summary>Whether an idle partition must store a checkpoint, for a later leader to start from.</summary>
     /// <param name="intervalMs">How old the stored CaughtUpAtMs may get.</param>

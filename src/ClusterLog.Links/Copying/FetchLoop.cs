@@ -1,4 +1,5 @@
 using ClusterLog.Client.Connections;
+using ClusterLog.Links.History;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
 
@@ -23,6 +24,8 @@ internal sealed class FetchLoop(CopyContext context, int broker, AsyncSignal rea
 
     private readonly List<PartitionCopy> _copies = [];
     private readonly List<int> _versions = [];
+    private readonly Dictionary<int, HistoryComparison> _comparisons = [];
+    private object? _connection;
     private long _usedAtMs = context.NowMs;
     private bool _hasBacklog;
 
@@ -87,10 +90,10 @@ internal sealed class FetchLoop(CopyContext context, int broker, AsyncSignal rea
         }
 
         context.Bandwidth.Spend(fetch.WireBytes);
-        var hasNews = Deliver(fetch, new(askedAtMs, clock.LatestMs), cancellationToken);
+        var hasNews = await DeliverAsync(fetch, new(askedAtMs, clock.LatestMs), cancellationToken);
 
         // The pause after an empty answer protects against a source that does not wait.
-        var intervalMs = hasNews ? positions.Count / PartitionsPerPauseMs : Math.Min(waitMs, PromotionWaitMs);
+        var intervalMs = hasNews ? positions.Count / PartitionsPerPauseMs : Math.Clamp(waitMs, WaitMsMin, PromotionWaitMs);
         if (!_hasBacklog && startMs + intervalMs - context.NowMs is > 0 and var pauseMs)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), time, cancellationToken);
@@ -110,7 +113,7 @@ internal sealed class FetchLoop(CopyContext context, int broker, AsyncSignal rea
                 if (copy.IsFetchable(mayPrefetch))
                 {
                     _copies.Add(copy);
-                    waitMs = !copy.Progress!.IsAnswered ? 0
+                    waitMs = !copy.Progress!.IsAnswered || copy.IsHistoryInDoubt ? 0
                         : copy.Mirror.State == MirrorState.Promoting ? Math.Min(waitMs, PromotionWaitMs)
                         : waitMs;
                 }
@@ -125,25 +128,57 @@ internal sealed class FetchLoop(CopyContext context, int broker, AsyncSignal rea
             var positions = _copies.ConvertAll(static copy => copy.BeginFetch());
             _versions.Clear();
             _versions.AddRange(_copies.Select(static copy => copy.Version));
+            _comparisons.Clear();
+            for (var i = 0; i < _copies.Count; i++)
+            {
+                if (_copies[i].Comparing is { } comparing)
+                {
+                    _comparisons[i] = comparing.History;
+                }
+            }
+
             return (positions, waitMs);
         }
     }
 
     /// <summary>Returns whether any partition had something new.</summary>
-    private bool Deliver(SourceFetch fetch, FetchTimes times, CancellationToken cancellationToken)
+    private async Task<bool> DeliverAsync(SourceFetch fetch, FetchTimes times, CancellationToken cancellationToken)
     {
         var (shared, hasNews) = (new SharedFetch(fetch, context.Memory), false);
         try
         {
             SetBacklog(shared.BatchBytes >= CopyMemory.FetchBytesMin / 4);
+            Dictionary<int, FetchedPartition?> verdicts = [];
+            foreach (var (i, comparison) in _comparisons)
+            {
+                verdicts[i] = await comparison.StepAsync(fetch.Partitions[i], cancellationToken);
+            }
+
             lock (context.Gate)
             {
+                if (_connection != fetch.Connection)
+                {
+                    _connection = fetch.Connection;
+                    context.ConnectedAtMs = times.AnsweredAtMs;
+                }
+
                 // A pause or a failover during the long poll makes its answer obsolete.
                 context.Partitions.FollowMetadata();
                 for (var i = 0; i < _copies.Count; i++)
                 {
-                    hasNews |= _copies[i].Version == _versions[i]
-                        && results.Take(_copies[i], fetch.Partitions[i], shared, times, cancellationToken);
+                    if (_copies[i].Version != _versions[i])
+                    {
+                        continue;
+                    }
+
+                    if (verdicts.TryGetValue(i, out var verdict))
+                    {
+                        results.TakeVerdict(_copies[i], verdict, shared, times, cancellationToken);
+                    }
+                    else
+                    {
+                        hasNews |= results.Take(_copies[i], fetch.Partitions[i], shared, times, cancellationToken);
+                    }
                 }
             }
 

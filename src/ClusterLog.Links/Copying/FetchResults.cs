@@ -1,4 +1,5 @@
 using System.Buffers;
+using ClusterLog.Links.History;
 using ClusterLog.Links.Sources;
 
 namespace ClusterLog.Links.Copying;
@@ -22,6 +23,11 @@ internal sealed class FetchResults(CopyContext context, PartitionWrites writes)
         {
             copy.FailAtSource(error, context.NowMs);
             context.Warn(copy, copy.SourceRetry);
+            return true;
+        }
+
+        if (fetched.Outcome != FetchOutcome.Truncated && !ContinuesHistory(copy, progress, fetch.Connection))
+        {
             return true;
         }
 
@@ -58,10 +64,64 @@ internal sealed class FetchResults(CopyContext context, PartitionWrites writes)
 
         var append = copy.Queued ??= new();
         append.Add(fetched.Outcome == FetchOutcome.Read ? fetched.Batches : [], fetch);
+        foreach (var span in fetched.Transactions ?? [])
+        {
+            append.Transactions.Add(new(span, times.AnsweredAtMs));
+        }
+
         append.NeedsIdentityCheck |= copy.Mirror.SourceTopicId != Guid.Empty && !fetch.ChecksTopicIds;
         copy.Turn = ++_turn;
         writes.Begin(copy, cancellationToken);
         return true;
+    }
+
+    /// <summary>Takes the result of a fetch that served a comparison. Needs the gate.</summary>
+    /// <param name="verdict">From <see cref="HistoryComparison.StepAsync"/>.</param>
+    public void TakeVerdict(
+        PartitionCopy copy,
+        FetchedPartition? verdict,
+        SharedFetch fetch,
+        FetchTimes times,
+        CancellationToken cancellationToken)
+    {
+        if (verdict is not { } result)
+        {
+            return;
+        }
+
+        // If the connection has changed since the comparison began, the next fetch starts another one.
+        var connection = copy.Comparing?.Connection;
+        copy.Comparing = null;
+        if (result.Outcome == FetchOutcome.Read)
+        {
+            copy.ComparedOn = connection;
+        }
+        else
+        {
+            Take(copy, result, fetch, times, cancellationToken);
+        }
+    }
+
+    /// <summary>Whether a connection's records may be appended. If not, starts to compare the histories.</summary>
+    private bool ContinuesHistory(PartitionCopy copy, CopyProgress progress, object? connection)
+    {
+        copy.IsHistoryInDoubt = progress.Next > 0 && copy.ComparedOn != connection;
+        if (!copy.IsHistoryInDoubt)
+        {
+            copy.ComparedOn = connection;
+        }
+        else if (copy.IsWriting)
+        {
+            // Only committed records can be read back.
+            copy.IsHeld = true;
+        }
+        else
+        {
+            var protocol = context.Link.Definition.Protocol;
+            copy.Comparing = (new(context.Services, copy.Info, progress.Committed, protocol), connection);
+        }
+
+        return !copy.IsHistoryInDoubt;
     }
 
     private static string? RetryReason(PartitionCopy copy, in FetchedPartition fetched, long from) => fetched switch
@@ -94,9 +154,14 @@ internal sealed class FetchResults(CopyContext context, PartitionWrites writes)
         if (!isRoutine && !progress.IsFresh)
         {
             context.Logger.GapSkipped(context.Link.Name, copy.Info, progress.Next, range.Start - 1);
+            if (progress.CaughtUpAtMs == 0 && copy.Mirror.FirstCopyLoss.Length == 0)
+            {
+                copy.Queued ??= new();
+                copy.Queued.Loss ??= $"offsets {progress.Next} to {range.Start - 1} of {copy.Info}";
+            }
         }
 
-        if (!isRoutine || progress.IsFresh)
+        if (progress.IsFresh || (!isRoutine && copy.AcceptsGap))
         {
             copy.Start.Follow(range.Start);
         }
@@ -110,7 +175,7 @@ internal sealed class FetchResults(CopyContext context, PartitionWrites writes)
     {
         if (StopRules.DeletesFinishedWork(copy.Info) || !copy.Info.Subscriptions.IsEmpty)
         {
-            copy.Start.FollowLater(sourceStart, times.AnsweredAtMs, context.LinkCaughtUpAtMs);
+            copy.Start.FollowLater(sourceStart, times.AnsweredAtMs, context.Times);
         }
         else
         {

@@ -4,6 +4,7 @@ using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client.Connections;
+using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
 using Microsoft.Extensions.Logging;
@@ -33,11 +34,11 @@ internal sealed class LinkCopier
     /// <summary>Commits an append. Tests replace it.</summary>
     public Func<PartitionInfo, MirrorAppend, Task<MirrorPosition>> Append { get; init; }
 
-    /// <summary>The link's CaughtUpAtMs, from the controller.</summary>
-    public long LinkCaughtUpAtMs
+    /// <inheritdoc cref="CopyContext.Times"/>
+    public LinkTimes Times
     {
-        get => _context.LinkCaughtUpAtMs;
-        set => _context.LinkCaughtUpAtMs = value;
+        get => _context.Times;
+        set => _context.Times = value;
     }
 
     /// <summary>From the controller's <see cref="BandwidthShares"/>. Lasts 10 s; 0 splits equally.</summary>
@@ -88,9 +89,13 @@ internal sealed class LinkCopier
             var isCut = copies.Any(static copy => copy.IsCopying)
                 && copies.All(static copy => !copy.IsCopying || copy.SourceRetry.Error.Length > 0);
             return new(
-                [.. copies.Select(copy => copy.Report(nowMs)).OfType<PartitionReport>()],
+                [.. copies.Select(copy => copy.Report(nowMs, Times.WholeAtMs)).OfType<PartitionReport>()],
                 _context.Bandwidth.Demand,
-                isCut ? copies.First(static copy => copy.IsCopying).SourceRetry.Error : "");
+                isCut ? copies.First(static copy => copy.IsCopying).SourceRetry.Error : "")
+            {
+                ConnectedAtMs = _context.ConnectedAtMs,
+                IsStorageFull = copies.Any(static copy => copy.IsCopying && copy.IsStorageFull),
+            };
         }
     }
 
@@ -98,7 +103,7 @@ internal sealed class LinkCopier
     {
         var (services, stopper) = (_context.Services, new TopicStopper(_context));
         var router = _source is null ? null : new SourceRouter(_context, _source, stopper);
-        var poller = _source is null ? null : new SourceEndPoller(_context, _source);
+        var poller = _source is null ? null : new SourceEndPoller(_context, _source, stopper);
         var writes = new PartitionWrites(_context, router, stopper, Append);
         if (router is not null)
         {

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Links.History;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
@@ -69,6 +70,18 @@ internal sealed class PartitionCopy(PartitionInfo info, MirrorInfo mirror)
     /// <summary>Whether an append took too long, and none has committed since. Set only by its writing task.</summary>
     public bool IsStalled { get; set; }
 
+    /// <summary>Whether full disks have refused its last append.</summary>
+    public bool IsStorageFull { get; set; }
+
+    /// <summary>The connection on which the source has shown the mirror's history.</summary>
+    public object? ComparedOn { get; set; }
+
+    /// <summary>The comparison that its fetches serve for now, and the connection on which that began.</summary>
+    public (HistoryComparison History, object? Connection)? Comparing { get; set; }
+
+    /// <summary>Whether the source may have been restored since it last showed the mirror's history.</summary>
+    public bool IsHistoryInDoubt { get; set; } = true;
+
     public bool IsFenceRunning { get; set; }
 
     /// <summary>The lag when the fencing began. It does not grow afterwards.</summary>
@@ -95,7 +108,9 @@ internal sealed class PartitionCopy(PartitionInfo info, MirrorInfo mirror)
     public SourcePosition BeginFetch()
     {
         Version++;
-        return new(Key, Mirror.SourceTopicId, Progress!.Next, Progress.Mark);
+        return Comparing is { } comparing
+            ? new(Key, Mirror.SourceTopicId, comparing.History.Offset, MirrorCheckpoint.NoMark)
+            : new(Key, Mirror.SourceTopicId, Progress!.Next, Progress.Mark);
     }
 
     public void Load(MirrorPosition position)
@@ -110,12 +125,14 @@ internal sealed class PartitionCopy(PartitionInfo info, MirrorInfo mirror)
     {
         Queued?.Release();
         (Queued, IsLoaded) = (null, false);
+        Comparing = null;
         Version++;
     }
 
     public void Route(int broker)
     {
         Version += broker == Broker ? 0 : 1;
+        Comparing = broker == Broker ? Comparing : null;
         Broker = broker;
     }
 
@@ -124,10 +141,12 @@ internal sealed class PartitionCopy(PartitionInfo info, MirrorInfo mirror)
     {
         Route(NoBroker);
         SourceRetry.Fail(error, nowMs);
+        IsHistoryInDoubt = true;
     }
 
     /// <summary>Null until its position is known.</summary>
-    public PartitionReport? Report(long nowMs)
+    /// <param name="wholeAtMs">See <see cref="Rounds.LinkTimes"/>.</param>
+    public PartitionReport? Report(long nowMs, long wholeAtMs)
     {
         if (Progress is not { Committed: var committed } progress)
         {
@@ -145,6 +164,15 @@ internal sealed class PartitionCopy(PartitionInfo info, MirrorInfo mirror)
                 : WriteRetry.Error.Length > 0 ? WriteRetry.Error
                 : SourceRetry.Error,
         };
-        return new(Info.Topic, Info.Group, position, committed.IsFenced);
+        return new(Info.Topic, Info.Group, position, committed.IsFenced)
+        {
+            IsHistoryInDoubt = IsHistoryInDoubt,
+            Transactions = committed.IsFenced && Mirror.IsFailover ? [.. FindInDoubt(committed, wholeAtMs)] : [],
+        };
     }
+
+    private static IEnumerable<CopiedTransaction> FindInDoubt(MirrorPosition fenced, long wholeAtMs) =>
+        from transaction in fenced.Transactions
+        where transaction.SeenAtMs >= wholeAtMs && transaction.Span.First < fenced.End
+        select transaction with { Span = transaction.Span with { End = Math.Min(transaction.Span.End, fenced.End) } };
 }

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
@@ -57,7 +58,7 @@ internal sealed class PartitionWrites(
         }
     }
 
-    private static bool IsCheckpointDue(PartitionCopy copy, CopyProgress progress, long nowMs, long unixMs)
+    private bool IsCheckpointDue(PartitionCopy copy, CopyProgress progress, long nowMs, long unixMs)
     {
         if (copy.Mirror.State == MirrorState.Fencing || progress.Committed.IsFenced
             || nowMs - copy.CheckpointAtMs < PartitionCopy.CheckpointMsMin)
@@ -66,6 +67,7 @@ internal sealed class PartitionWrites(
         }
 
         return progress.IsCheckpointDue(unixMs, copy.CheckpointIntervalMs, copy.Mirror.GapAcceptedAtMs)
+            || progress.HasWholeTransactions(context.Times.WholeAtMs)
             || (nowMs - copy.WroteAtMs >= SourceEndMs && progress.SourceEnd > progress.Committed.Checkpoint.SourceEnd);
     }
 
@@ -84,6 +86,7 @@ internal sealed class PartitionWrites(
             {
                 copy.Unload();
                 (copy.IsWriting, copy.IsHeld) = (false, false);
+                copy.IsStorageFull = exception is BrokerException { Code: ErrorCode.StorageFull };
                 copy.WriteRetry.Fail(exception.Message, context.NowMs);
                 context.Warn(copy, copy.WriteRetry);
             }
@@ -117,6 +120,7 @@ internal sealed class PartitionWrites(
                 progress.Committed.End, pending.Batches, progress.Next, copy.StartOffset, progress.Checkpoint)
             {
                 AgesFromCopy = !SourceIdentity.IsApacheKafka(context.Link),
+                Transactions = progress.ChangeTransactions(pending.Transactions, context.Times.WholeAtMs),
             };
             return () => WriteAsync(copy, pending, append, cancellationToken);
         }
@@ -130,6 +134,12 @@ internal sealed class PartitionWrites(
         {
             if (copy.Term == term)
             {
+                // The previous leader may have caught up on a connection that it never reported.
+                if (position.Checkpoint.CaughtUpAtMs > (copy.Progress?.CaughtUpAtMs ?? 0))
+                {
+                    context.ConnectedAtMs = Math.Max(context.ConnectedAtMs, position.Checkpoint.CaughtUpAtMs);
+                }
+
                 copy.Load(position);
             }
         }
@@ -145,6 +155,12 @@ internal sealed class PartitionWrites(
             {
                 Retry(copy, $"The source has not confirmed that {copy.Info.Topic} is still the same topic.");
                 return;
+            }
+
+            if (pending.Loss is not null && context.Services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Failover)
+            {
+                await new LinkStore(context.Services)
+                    .RecordFirstCopyLossAsync(context.Link, copy.Info.Topic, pending.Loss, cancellationToken);
             }
 
             await AppendAsync(copy, pending, append, cancellationToken);
@@ -215,6 +231,7 @@ internal sealed class PartitionWrites(
             progress.LastTimestampMs = pending.Bytes > 0 ? pending.LastTimestampMs : progress.LastTimestampMs;
             copy.WriteRetry.Succeed();
             copy.IsStalled = false;
+            copy.IsStorageFull = false;
             if (position.End != append.NextOffset || position.IsFenced)
             {
                 copy.Unload();

@@ -1,4 +1,5 @@
 using System.Buffers;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Batches;
 
 namespace ClusterLog.Links.Copying;
@@ -9,6 +10,11 @@ internal sealed class PendingAppend
     private readonly List<SharedFetch> _fetches = [];
 
     public List<ReadOnlySequence<byte>> Batches { get; } = [];
+
+    public List<CopiedTransaction> Transactions { get; } = [];
+
+    /// <summary>Offsets that the first copy skips, in words; null if there are none.</summary>
+    public string? Loss { get; set; }
 
     public long Bytes { get; private set; }
 

@@ -26,6 +26,8 @@ internal sealed class SharedFetch
 
     public bool ChecksTopicIds => _fetch.ChecksTopicIds;
 
+    public object? Connection => _fetch.Connection;
+
     public void Retain() => Interlocked.Increment(ref _references);
 
     public void Release()

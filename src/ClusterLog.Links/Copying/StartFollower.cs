@@ -1,3 +1,5 @@
+using ClusterLog.Links.Rounds;
+
 namespace ClusterLog.Links.Copying;
 
 /// <summary>
@@ -6,9 +8,6 @@ namespace ClusterLog.Links.Copying;
 /// </summary>
 internal sealed class StartFollower
 {
-    /// <summary>The longest wait, which bounds the disk space while another topic of the link lags.</summary>
-    public const long DelayMsMax = 3_600_000;
-
     private (long Start, long SeenAtMs)? _waiting;
 
     /// <summary>The mirror may delete the records below this offset.</summary>
@@ -16,9 +15,14 @@ internal sealed class StartFollower
 
     public void Follow(long sourceStart) => Start = Math.Max(Start, sourceStart);
 
-    public void FollowLater(long sourceStart, long nowMs, long linkCaughtUpAtMs)
+    public void FollowLater(long sourceStart, long nowMs, LinkTimes link)
     {
-        if (_waiting is var (start, seenAtMs) && (linkCaughtUpAtMs >= seenAtMs || nowMs - seenAtMs >= DelayMsMax))
+        if (_waiting?.SeenAtMs < link.ConnectedAtMs)
+        {
+            _waiting = null;
+        }
+
+        if (_waiting is var (start, seenAtMs) && link.CaughtUpAtMs >= seenAtMs)
         {
             Follow(start);
             _waiting = null;

@@ -27,14 +27,14 @@ internal static class StopRules
     {
         var (partition, next) = (copy.Info, progress.Next);
         var mayHaveGap = progress.IsFresh || copy.AcceptsGap;
+
+        // A first copy starts at the oldest records, which are the next that the source's retention deletes.
+        var maySkip = mayHaveGap || progress.CaughtUpAtMs == 0 || DeletesFinishedWork(partition);
         return fetched.Outcome switch
         {
-            FetchOutcome.Truncated => new(
-                MirrorStopReason.SourceTruncated,
-                $"The source has lost or replaced records of {partition} below offset {next}, which the mirror has"
-                + $"{Detail(fetched.Message)}. {CopyAgain}"),
+            FetchOutcome.Truncated => Truncated(partition, next, fetched.Message),
             FetchOutcome.Invalid => Invalid(partition, next, fetched.Message),
-            FetchOutcome.OutOfRange when !mayHaveGap && !DeletesFinishedWork(partition) => new(
+            FetchOutcome.OutOfRange when !maySkip => new(
                 MirrorStopReason.RecordsDeleted,
                 $"The source deleted offsets {next} to {fetched.Range.Start - 1} of {partition} before they were "
                 + $"copied. To continue without them, run {AcceptGap(partition)}."),
@@ -46,6 +46,11 @@ internal static class StopRules
             _ => null,
         };
     }
+
+    public static CopyStop Truncated(PartitionInfo partition, long end, string? detail) => new(
+        MirrorStopReason.SourceTruncated,
+        $"The source has lost or replaced records of {partition} below offset {end}, which the mirror has"
+        + $"{Detail(detail)}. {CopyAgain}");
 
     public static CopyStop Invalid(PartitionInfo partition, long offset, string? detail) => new(
         MirrorStopReason.InvalidRecord,

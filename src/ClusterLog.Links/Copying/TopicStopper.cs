@@ -16,7 +16,8 @@ internal sealed class TopicStopper(CopyContext context)
     public void Stop(PartitionCopy copy, CopyStop stop, CancellationToken cancellationToken)
     {
         var (name, snapshot) = (copy.Info.Topic, context.Services.Metadata.Snapshot);
-        if (copy.IsCopying && snapshot.ByGroup.ContainsKey(copy.Info.Group) && _stopping.Add(name))
+        var isPaused = context.Link.IsPaused && context.Partitions.Contains(copy);
+        if ((copy.IsCopying || isPaused) && snapshot.ByGroup.ContainsKey(copy.Info.Group) && _stopping.Add(name))
         {
             context.Start(() => StopAsync(name, snapshot.Topics[name].Id, stop, cancellationToken), cancellationToken);
         }

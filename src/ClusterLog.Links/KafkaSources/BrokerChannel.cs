@@ -28,6 +28,9 @@ internal sealed class BrokerChannel(BrokerConnector connector, ListenAddress add
 
     public ListenAddress Address => address;
 
+    /// <summary>The connection of the last call, if that succeeded.</summary>
+    public object? Connection => _connection;
+
     /// <summary>Whether an exception means that a connection is broken.</summary>
     public static bool IsFailure(Exception error) =>
         error is IOException or InvalidDataException or TimeoutException or SocketException or ObjectDisposedException;

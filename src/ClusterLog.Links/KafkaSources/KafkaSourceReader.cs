@@ -43,6 +43,7 @@ internal sealed class KafkaSourceReader(BrokerDirectory brokers, SourceLeaders l
             return new(Array.ConvertAll(slots, static slot => slot.Result!.Value), wireBytes, output)
             {
                 ChecksTopicIds = _usesIds,
+                Connection = channel.Connection,
             };
         }
         catch (Exception)

@@ -47,7 +47,11 @@ internal sealed class NativeReader(SourceBrokers brokers, int broker) : ISourceR
 
         var first = results.FirstOrDefault(static result => result.Batches.Count > 0).Batches;
         var wireBytes = int.CreateSaturating(channel.ReceivedBytes - before);
-        return new(partitions, wireBytes, first is null ? null : new FrameLease(first[0])) { ChecksTopicIds = true };
+        return new(partitions, wireBytes, first is null ? null : new FrameLease(first[0]))
+        {
+            ChecksTopicIds = true,
+            Connection = _checkedOn,
+        };
     }
 
     public ValueTask DisposeAsync() => _channel?.DisposeAsync() ?? ValueTask.CompletedTask;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client.Connections;
 using ClusterLog.Links.Sources;
@@ -19,6 +20,7 @@ internal static class NativeResults
         var empty = new FetchedPartition(FetchOutcome.Read, new(start, stable, end), [], offset, position.Mark)
         {
             TombstoneHorizon = Math.Max(0, result.TombstoneHorizon),
+            IsWithheld = error == ErrorCode.AccessDenied && end > 0,
         };
         var hasRange = error is ErrorCode.None or ErrorCode.OffsetOutOfRange;
         var (outcome, message) = error switch
@@ -99,6 +101,9 @@ internal static class NativeResults
             Batches = batches,
             NextOffset = next,
             Mark = result.Mark,
+
+            // An earlier release does not say which batches belong to transactions.
+            Transactions = result.Transactions ?? [new(CopiedTransaction.AnyProducer, -1, empty.NextOffset, next)],
 
             // In other topics, the missing records were acknowledged or expired.
             HasCompactedGap = hasCompactedGap && result.TombstoneHorizon >= 0,

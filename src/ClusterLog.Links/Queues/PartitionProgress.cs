@@ -17,11 +17,15 @@ internal sealed class PartitionProgress(PartitionInfo partition, Guid sourceTopi
 {
     private readonly Dictionary<string, long> _hashes = [];
     private long _version;
+    private long _firstReadAtMs = long.MaxValue;
 
     public PartitionInfo Partition => partition;
 
     /// <summary>What was read and is not installed yet. Nothing newer is read meanwhile.</summary>
-    public PendingProgress? Pending { get; set; }
+    public PendingProgress? Pending { get; private set; }
+
+    /// <summary>The mirror has the source's progress of this time; 0 if that is unknown.</summary>
+    public long InstalledAtMs { get; private set; }
 
     /// <summary>Whether to ask for the record ids and hidden records too.</summary>
     public bool CopiesIds { get; set; }
@@ -33,8 +37,15 @@ internal sealed class PartitionProgress(PartitionInfo partition, Guid sourceTopi
     public long ReadAtMs { get; set; }
 
     /// <summary>Whether it still describes the partition. Another leader may have installed other state.</summary>
-    public bool Fits(ImmutableArray<SubscriptionInfo> subscriptions, Term now) =>
-        now == term && subscriptions == partition.Subscriptions;
+    /// <param name="connectedAtMs">What was read before this time may be from a source that was rolled back.</param>
+    public bool Fits(ImmutableArray<SubscriptionInfo> subscriptions, Term now, long connectedAtMs) =>
+        now == term && subscriptions == partition.Subscriptions && _firstReadAtMs >= connectedAtMs;
+
+    public void OnInstalled()
+    {
+        InstalledAtMs = Pending?.ReadAtMs ?? InstalledAtMs;
+        Pending = null;
+    }
 
     public KnownProgress ToRequest()
     {
@@ -65,6 +76,8 @@ internal sealed class PartitionProgress(PartitionInfo partition, Guid sourceTopi
 
         Pending = answer.Parts.Count == 0 ? null : Combine(answer.Parts, readAtMs);
         _version = answer.Version;
+        _firstReadAtMs = Math.Min(_firstReadAtMs, readAtMs);
+        InstalledAtMs = Pending is null ? readAtMs : InstalledAtMs;
         foreach (var part in answer.Parts)
         {
             _hashes[part.Subscription] = part.Hash;

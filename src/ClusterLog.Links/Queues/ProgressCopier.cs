@@ -6,6 +6,7 @@ using ClusterLog.Broker.Services.Backups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Links.Native;
+using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
@@ -19,13 +20,13 @@ namespace ClusterLog.Links.Queues;
 /// only after the link has caught up to the time when it was read, so the output and dead letters of finished work are
 /// here.
 /// </summary>
-/// <param name="caughtUpAtMs">Gives the link's CaughtUpAtMs.</param>
+/// <param name="linkTimes">Gives the controller's latest times.</param>
 /// <param name="interval">The time between two reads of a partition.</param>
 internal sealed class ProgressCopier(
     LinkInfo link,
     NativeSource source,
     ClientServices services,
-    Func<long> caughtUpAtMs,
+    Func<LinkTimes> linkTimes,
     TimeSpan interval,
     ProgressErrors errors)
 {
@@ -44,6 +45,10 @@ internal sealed class ProgressCopier(
     // The partitions whose final progress is being installed. An older state must not follow it.
     private readonly ConcurrentDictionary<GroupId, bool> _final = [];
     private Dictionary<GroupId, PartitionProgress> _partitions = [];
+
+    /// <summary>When the oldest progress that this broker has installed was read. Thread safe.</summary>
+    public long InstalledAtMs => _partitions.Values.Where(static one => !one.Partition.Subscriptions.IsEmpty)
+        .Min(static one => (long?)one.InstalledAtMs) ?? long.MaxValue;
 
     private long IntervalMs => (long)interval.TotalMilliseconds;
 
@@ -122,10 +127,10 @@ internal sealed class ProgressCopier(
 
     private async Task ProcessAsync(CancellationToken cancellationToken)
     {
-        _partitions = FindLed().ToDictionary(static one => one.Partition.Group);
+        var times = linkTimes();
+        _partitions = FindLed(times.ConnectedAtMs).ToDictionary(static one => one.Partition.Group);
         errors.KeepOnly(_partitions.ContainsKey);
-        var caughtUp = caughtUpAtMs();
-        var ripe = _partitions.Values.Where(one => one.Pending?.ReadAtMs < caughtUp);
+        var ripe = _partitions.Values.Where(one => one.Pending?.ReadAtMs < times.CaughtUpAtMs);
         await Task.WhenAll(ripe.Select(one => TryAsync(InstallAsync(one, false), [one], cancellationToken)));
 
         var due = _partitions.Values.Where(one => one.Pending is null && one.ReadAtMs <= Now).ToList();
@@ -147,7 +152,7 @@ internal sealed class ProgressCopier(
             TryAsync(ReadAsync(ofLeader.Key, [.. ofLeader], cancellationToken), ofLeader, cancellationToken)));
     }
 
-    private IEnumerable<PartitionProgress> FindLed()
+    private IEnumerable<PartitionProgress> FindLed(long connectedAtMs)
     {
         var snapshot = services.Metadata.Snapshot;
         var current = snapshot.Links.GetValueOrDefault(link.Name);
@@ -159,7 +164,7 @@ internal sealed class ProgressCopier(
             let lead = services.Leaders.LeaderOf(partition.Group)
             where lead.Leader.Value == services.Options.BrokerId
             select _partitions.GetValueOrDefault(partition.Group) is { } known
-                && known.Fits(partition.Subscriptions, lead.Term)
+                && known.Fits(partition.Subscriptions, lead.Term, connectedAtMs)
                     ? known
                     : new PartitionProgress(partition, mirror.SourceTopicId, lead.Term);
     }
@@ -250,7 +255,7 @@ internal sealed class ProgressCopier(
                 proposal.Complete();
             }
         });
-        progress.Pending = null;
+        progress.OnInstalled();
         errors.Clear(progress.Partition);
     }
 

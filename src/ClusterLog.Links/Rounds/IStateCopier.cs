@@ -44,4 +44,8 @@ internal sealed record CopyRound(
     IReadOnlySet<string> Topics,
     IReadOnlyDictionary<TopicPartition, long> Ends,
     long CaughtUpAtMs,
-    IReadOnlySet<string> Final);
+    IReadOnlySet<string> Final)
+{
+    /// <summary>Progress that was read before this time must be read again. See <see cref="LinkTimes"/>.</summary>
+    public long ConnectedAtMs { get; init; }
+}

@@ -1,5 +1,6 @@
 using System.Buffers;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Links.Sources;
 
@@ -29,6 +30,9 @@ internal sealed record SourceFetch(IReadOnlyList<FetchedPartition> Partitions, i
     /// <summary>Whether the source checked the positions' topic ids. If not, a locate precedes each append.</summary>
     public bool ChecksTopicIds { get; init; }
 
+    /// <summary>Identifies the connection. A new one may lead to a source that was restored meanwhile.</summary>
+    public object? Connection { get; init; }
+
     public void Dispose() => Memory?.Dispose();
 }
 
@@ -54,6 +58,12 @@ internal readonly record struct FetchedPartition(
 
     /// <summary>The source may have removed tombstones below this offset; null if it does not say.</summary>
     public long? TombstoneHorizon { get; init; }
+
+    /// <summary>With Retry: the source has the position, but lets the link read only later records.</summary>
+    public bool IsWithheld { get; init; }
+
+    /// <summary>The transactions that wrote the batches, from a native source.</summary>
+    public IReadOnlyList<TransactionSpan>? Transactions { get; init; }
 }
 
 internal enum FetchOutcome

@@ -45,15 +45,16 @@ internal static class SourceIdentity
                 IsCertain: false);
         }
 
-        if (mirror.SourceTopicId != Guid.Empty && source.Id != Guid.Empty)
+        if (FindOtherTopic(mirror, source.Id) is { } why)
         {
-            return FindOtherTopic(mirror, source.Id) is { } why ? new(MirrorStopReason.SourceRecreated, why) : null;
+            return new(MirrorStopReason.SourceRecreated, why);
         }
 
         var partitions = snapshot.Topics[mirror.Topic].Partitions.Length;
         return source.Partitions >= partitions ? null : new(
             MirrorStopReason.SourceRecreated,
-            $"The source's topic was re-created: it has {source.Partitions} of {partitions} partitions. {Remedy}",
+            $"The source's topic was re-created or rolled back: it has {source.Partitions} of {partitions} "
+            + $"partitions. {Remedy}",
             IsCertain: false);
     }
 

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Protocol;
@@ -36,6 +37,12 @@ internal sealed class LinkStatus
 
     public IReadOnlyList<(int Broker, StatusResponse? Response)> Answers { get; }
 
+    public long ConnectedAtMs => Responses.Select(static one => one.ConnectedAtMs).DefaultIfEmpty().Max();
+
+    public long QueuesReadAtMs => Responses.Select(static one => one.QueuesReadAtMs).DefaultIfEmpty().Min();
+
+    public bool IsStorageFull => Responses.Any(static one => one.IsStorageFull);
+
     private IEnumerable<StatusResponse> Responses =>
         Answers.Select(static answer => answer.Response).OfType<StatusResponse>();
 
@@ -63,13 +70,22 @@ internal sealed class LinkStatus
          where end >= 0
          select (new TopicPartition(topic.Name, partition.Partition), end)).ToDictionary();
 
+    /// <summary>The transactions that a topic's failover may have left incomplete, once it is fenced.</summary>
+    public IEnumerable<TransactionInDoubt> TransactionsOf(TopicInfo topic) =>
+        from partition in topic.Partitions
+        from transaction in Find(partition.Group)?.Transactions ?? []
+        select new TransactionInDoubt(partition.Partition, transaction.Span);
+
     public LinkDescription Describe(LinkInfo link, MetadataSnapshot snapshot)
     {
         var controller = Responses.Select(static one => one.Controller).FirstOrDefault(static one => one is not null);
         var waits = (controller?.Waits ?? [])
             .SelectMany(static wait => wait.Topics, static (wait, topic) => (topic, wait.Message))
             .ToLookup(static pair => pair.topic, static pair => pair.Message);
-        var mirrors = link.Mirrors.Values.Select(mirror =>
+
+        // Deleted topics are no part of a promotion of the whole link, and a client that waits for it would give up.
+        var hidesDeleted = link.IsEnding && snapshot.FeatureLevel >= FeatureLevel.Failover;
+        var mirrors = link.Mirrors.Values.Where(mirror => !(hidesDeleted && mirror.IsOfDeletedTopic)).Select(mirror =>
             new MirrorDescription(mirror.Topic, mirror.State, PartitionsOf(mirror, snapshot))
             {
                 StopReason = mirror.StopReason,
@@ -79,7 +95,8 @@ internal sealed class LinkStatus
                     : mirror.StopMessage,
             });
         var errors = Responses.Select(static response => response.Error).Prepend(controller?.Error ?? "");
-        return new(link.Definition, [.. mirrors], [.. controller?.Findings ?? [], .. FindOldProgress(link, snapshot)])
+        var stored = FindOldProgress(link, snapshot).Concat(MirrorFindings.Of(link));
+        return new(link.Definition, [.. mirrors], [.. controller?.Findings ?? [], .. stored])
         {
             IsPaused = link.IsPaused,
             IsEnding = link.IsEnding,

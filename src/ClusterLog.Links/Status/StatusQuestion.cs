@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Copying;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Serialization;
@@ -11,7 +13,7 @@ namespace ClusterLog.Links.Status;
 [WireRecord]
 internal sealed partial record StatusRequest(long LinkId, int Revision) : IPeerMessage<StatusRequest>
 {
-    /// <summary>Set to describe the link. Otherwise the controller asks, and hands out the next two values.</summary>
+    /// <summary>Set to describe the link. Otherwise the controller asks, and hands out the next values.</summary>
     [WireField]
     public bool WantsController { get; init; }
 
@@ -22,6 +24,14 @@ internal sealed partial record StatusRequest(long LinkId, int Revision) : IPeerM
     /// <summary>The broker's share of the bandwidth limit; 0 for an equal one.</summary>
     [WireField]
     public long BytesPerSecond { get; init; }
+
+    /// <summary>See <see cref="Rounds.LinkTimes"/>.</summary>
+    [WireOptional]
+    public long ConnectedAtMs { get; init; }
+
+    /// <inheritdoc cref="ConnectedAtMs"/>
+    [WireOptional]
+    public long WholeAtMs { get; init; }
 }
 
 /// <summary>One broker's part of a link's state. A partition takes about 25 bytes.</summary>
@@ -36,15 +46,30 @@ internal sealed partial record StatusResponse(
     ControllerReport? Controller) : IPeerMessage<StatusResponse>
 {
     private const int ErrorsMax = 200;
+    private const int TransactionsMax = 5_000;
     private const string OtherError = "The copy is failing; see the errors of the other partitions.";
 
     public static StatusResponse Empty { get; } = new([], [""], 0, "", null);
+
+    /// <inheritdoc cref="CopyContext.ConnectedAtMs"/>
+    [WireOptional]
+    public long ConnectedAtMs { get; init; }
+
+    /// <summary>When the oldest queue progress that is installed here was read.</summary>
+    [WireOptional]
+    public long QueuesReadAtMs { get; init; } = long.MaxValue;
+
+    /// <summary>Whether full disks have refused a partition's last append.</summary>
+    [WireOptional]
+    public bool IsStorageFull { get; init; }
 
     /// <param name="progressErrorOf">By a partition's group, and whether it is fenced.</param>
     public static StatusResponse Of(
         CopierReport report, ControllerReport? controller, Func<GroupId, bool, string>? progressErrorOf = null)
     {
         OrderedDictionary<string, int> errors = new() { [""] = 0, [OtherError] = 1 };
+        var withTransactions = report.Partitions.Count(static partition => partition.Transactions.Count > 0);
+        var share = Math.Max(1, TransactionsMax / Math.Max(1, withTransactions));
         var rows = report.Partitions.Select(partition => new PartitionRow(
             partition.Group,
             partition.Position.EndOffset,
@@ -53,9 +78,17 @@ internal sealed partial record StatusResponse(
             partition.Position.LagMs,
             partition.IsFenced,
             IndexOf(partition.Position.Error),
-            IndexOf(progressErrorOf?.Invoke(partition.Group, partition.IsFenced) ?? ""))).ToArray();
+            IndexOf(progressErrorOf?.Invoke(partition.Group, partition.IsFenced) ?? ""))
+        {
+            IsHistoryInDoubt = partition.IsHistoryInDoubt,
+            Transactions = CopiedTransaction.Limit(partition.Transactions, share),
+        }).ToArray();
         var texts = errors.Keys.Select(static text => PrintableText.Shorten(text, PrintableText.ErrorLengthMax));
-        return new(rows, [.. texts], report.Demand, report.Error, controller);
+        return new(rows, [.. texts], report.Demand, report.Error, controller)
+        {
+            ConnectedAtMs = report.ConnectedAtMs,
+            IsStorageFull = report.IsStorageFull,
+        };
 
         int IndexOf(string error)
         {
@@ -81,7 +114,16 @@ internal readonly partial record struct PartitionRow(
     long LagMs,
     bool IsFenced,
     int Error,
-    int ProgressError);
+    int ProgressError)
+{
+    /// <inheritdoc cref="PartitionCopy.IsHistoryInDoubt"/>
+    [WireOptional]
+    public bool IsHistoryInDoubt { get; init; }
+
+    /// <inheritdoc cref="PartitionReport.Transactions"/>
+    [WireOptional]
+    public ImmutableArray<CopiedTransaction> Transactions { get; init; } = [];
+}
 
 /// <summary>What only a link's controller knows.</summary>
 /// <param name="Discovered">The number of mirrors that the last discovery confirmed; -1 before the first.</param>

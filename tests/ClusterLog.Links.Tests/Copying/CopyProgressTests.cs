@@ -53,16 +53,26 @@ public sealed class CopyProgressTests
         Assert.Equal(expected, Idle().IsCheckpointDue(NowMs + silentMs, intervalMs, acceptedAtMs));
 
     [Fact]
-    public void FollowLater_TheLinkNeverCatchesUp_TrimsAfterTheLongestDelay()
+    public void FollowLater_TheLinkLagsForAYear_TrimsOnlyOnceItHasCaughtUp()
     {
+        const long YearLaterMs = NowMs + (365 * TimeSpan.MillisecondsPerDay);
         var follower = new StartFollower();
-        follower.FollowLater(10, NowMs, linkCaughtUpAtMs: 0);
-        follower.FollowLater(20, NowMs + StartFollower.DelayMsMax - 1, linkCaughtUpAtMs: 0);
+        follower.FollowLater(10, NowMs, new());
+        follower.FollowLater(20, YearLaterMs, new(CaughtUpAtMs: NowMs - 1));
         Assert.Equal(0, follower.Start);
 
-        follower.FollowLater(30, NowMs + StartFollower.DelayMsMax, linkCaughtUpAtMs: 0);
-
+        follower.FollowLater(30, YearLaterMs, new(CaughtUpAtMs: NowMs));
         Assert.Equal(10, follower.Start);
+    }
+
+    [Fact]
+    public void FollowLater_StartFromBeforeAReconnect_IsForgotten()
+    {
+        var follower = new StartFollower();
+        follower.FollowLater(10, NowMs, new());
+        follower.FollowLater(4, NowMs + 2, new(CaughtUpAtMs: NowMs + 1, ConnectedAtMs: NowMs + 1));
+        follower.FollowLater(4, NowMs + 3, new(CaughtUpAtMs: NowMs + 2, ConnectedAtMs: NowMs + 1));
+        Assert.Equal(4, follower.Start);
     }
 
     /// <summary>Caught up now, with a checkpoint from ten seconds ago.</summary>

@@ -131,7 +131,7 @@ public sealed class LinkCopierTests(CopierSite site)
         await link.CatchUpAsync();
         Assert.Equal(0, (await link.ReadStoredAsync()).Start);
 
-        link.Copiers[0].LinkCaughtUpAtMs = link.Services.Clock.LatestMs;
+        link.Copiers[0].Times = new(CaughtUpAtMs: link.Services.Clock.LatestMs);
         await UntilAsync(async () => (await link.ReadStoredAsync()).Start == 2);
     }
 

@@ -84,6 +84,7 @@ internal sealed class ScriptedSource(string topic, int partitions) : ILinkSource
     {
         private readonly Lock _gate = new();
         private readonly List<long> _offsets = [];
+        private readonly long _timestampMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
         public SourceRange Range { get; private set; }
 
@@ -130,11 +131,11 @@ internal sealed class ScriptedSource(string topic, int partitions) : ILinkSource
             }
         }
 
-        private static ReadOnlySequence<byte> BatchAt(long offset)
+        private ReadOnlySequence<byte> BatchAt(long offset)
         {
             using var builder = new RecordBatchBuilder(256);
             var value = Encoding.UTF8.GetBytes($"{offset}");
-            builder.Append(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), value, value);
+            builder.Append(_timestampMs, value, value);
             var batch = builder.Build().ToArray();
             BinaryPrimitives.WriteInt64LittleEndian(batch, offset);
             return new(batch);

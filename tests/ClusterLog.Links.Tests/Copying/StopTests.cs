@@ -1,6 +1,7 @@
 using System.Buffers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Sources;
+using ClusterLog.Links.Status;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
@@ -126,6 +127,22 @@ public sealed class StopTests(CopierSite site)
         await link.ControlAsync(LinkAction.Resume);
 
         Assert.Contains("offsets 2 to 4", await link.StoppedAsync(MirrorStopReason.RecordsDeleted));
+    }
+
+    [Fact]
+    public async Task RunAsync_RecordsDeletedDuringTheFirstCopy_ContinuesAndReportsThem()
+    {
+        await using var link = await ScriptedLink.CreateAsync(site);
+        link.Log.Append(2);
+        link.Log.Edit = fetched => fetched with { Range = fetched.Range with { Stable = 7, End = 7 } };
+        await link.StartAsync();
+        await UntilAsync(() => link.Report()?.Position.EndOffset == 2);
+
+        link.Log.Append(5, start: 5);
+
+        await link.CatchUpAsync();
+        Assert.Equal(new long[] { 5, 6 }, await link.ReadOffsetsAsync());
+        Assert.Contains($"offsets 2 to 4 of {link.Topic}/0", Assert.Single(MirrorFindings.Of(link.Link)).Message);
     }
 
     [Fact]

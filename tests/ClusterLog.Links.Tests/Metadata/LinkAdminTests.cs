@@ -79,7 +79,7 @@ public sealed class LinkAdminTests(LinkAdminTests.IdleSite site) : IClassFixture
         promotion = await PromoteAsync(topic);
         await Store.BeginFencingAsync(Stored, [topic], Cancelled);
         Assert.False(promotion.IsCompleted);
-        await Store.FinishPromotionAsync(Stored, topic, [new(0, 0, 0, 1, 0)], Cancelled);
+        await Store.FinishPromotionAsync(Stored, topic, [new(0, 0, 0, 1, 0)], [], Cancelled);
         Assert.Equal(MirrorState.Promoted, Assert.Single((await promotion).Mirrors).State);
     }
 

@@ -90,7 +90,7 @@ public sealed class SourceHistoryTests(TwoSites sites)
         });
     }
 
-    private static void Copy(string from, string to)
+    internal static void Copy(string from, string to)
     {
         Directory.CreateDirectory(to);
         foreach (var entry in new DirectoryInfo(from).EnumerateFileSystemInfos())

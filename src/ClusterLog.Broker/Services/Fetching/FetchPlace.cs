@@ -221,8 +221,9 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
                 : null,
             Mark = mark,
             TombstoneHorizon = _tombstoneHorizon,
+            Transactions = _isForLink && _batches.Count > 0 ? TransactionSpans.Of(_read, _batches.Count) : null,
 
-            // Only a recovery can change the history of a tiered topic.
+            // Only a recovery makes the mark worth a read from the object store. The link also compares records.
             History = _history == HistoryCheck.Unchecked && _partition!.Config.RemoteStorage
                 && services.Metadata.Snapshot.Recoveries.IsEmpty
                 ? HistoryCheck.Matches

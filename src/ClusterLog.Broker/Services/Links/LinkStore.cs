@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Text;
@@ -77,8 +78,17 @@ internal sealed class LinkStore(ClientServices services)
     {
         message = PrintableText.Shorten(message, StopMessageLengthMax);
         var command = new StopMirrorCommand(link.Id, topic, reason, message);
+        if (services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Failover)
+        {
+            command = command with { NowMs = services.Clock.LatestMs };
+        }
+
         return CommitAsync(command with { Guard = TopicGuard.Of(topic, topicId) }, cancellationToken);
     }
+
+    /// <summary>Needs <see cref="FeatureLevel.Failover"/>.</summary>
+    public Task RecordFirstCopyLossAsync(LinkInfo link, string topic, string loss, CancellationToken token) =>
+        CommitAsync(new RecordFirstCopyLossCommand(link.Id, topic, loss), token);
 
     /// <summary>Makes a mirror an old copy. Refused unless it is stopped.</summary>
     public Task RetireAsync(LinkInfo link, TopicInfo topic, DateTimeOffset now, CancellationToken cancellationToken) =>
@@ -91,12 +101,17 @@ internal sealed class LinkStore(ClientServices services)
 
     /// <param name="fenced">The position of every partition at its fence, with the error of its queue progress.</param>
     public Task FinishPromotionAsync(
-        LinkInfo link, string topic, IEnumerable<MirrorPartition> fenced, CancellationToken cancellationToken = default)
+        LinkInfo link,
+        string topic,
+        IEnumerable<MirrorPartition> fenced,
+        IEnumerable<TransactionInDoubt>? transactions = null,
+        CancellationToken cancellationToken = default)
     {
         var positions = fenced.Select(static one => one with { Error = PrintableText.Shorten(one.Error) });
         var command = new FinishPromotionCommand(link.Id, topic, [.. positions])
         {
             NowMs = ExpiryRules.TimeFor(services.Metadata.Snapshot, services.Clock.LatestMs),
+            Transactions = [.. transactions ?? []],
         };
         return CommitAsync(command, cancellationToken);
     }

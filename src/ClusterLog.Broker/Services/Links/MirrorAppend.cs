@@ -20,4 +20,7 @@ internal sealed record MirrorAppend(
 {
     /// <inheritdoc cref="CopiedRange.AgesFromCopy"/>
     public bool AgesFromCopy { get; init; }
+
+    /// <inheritdoc cref="CopiedRange.Transactions"/>
+    public MirrorTransactionsCommand? Transactions { get; init; }
 }

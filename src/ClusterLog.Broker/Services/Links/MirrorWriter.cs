@@ -55,6 +55,7 @@ internal sealed class MirrorWriter(ClientServices services)
             var range = new CopiedRange(append.From, copies, append.NextOffset, append.StartOffset, checkpoint)
             {
                 AgesFromCopy = append.AgesFromCopy,
+                Transactions = append.Transactions,
             };
             var position = await AskAsync(partition, (mirror, proposal) => Propose(mirror, proposal, range));
             services.Traffic.Of(partition.Topic).Produced(records, int.CreateSaturating(bytes));

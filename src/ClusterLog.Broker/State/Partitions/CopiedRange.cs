@@ -17,6 +17,9 @@ internal sealed record CopiedRange(
     /// </summary>
     public bool AgesFromCopy { get; init; }
 
+    /// <summary>Null if no transaction is added or forgotten.</summary>
+    public MirrorTransactionsCommand? Transactions { get; init; }
+
     /// <summary>An empty batch for the start of a gap. It covers at most <see cref="int.MaxValue"/> offsets.</summary>
     public static byte[] EmptyBatch(long first, long end, long timestamp) => TransactionMarker.Empty(new()
     {

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using ClusterLog.Broker.State.Machines;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Partitions;
@@ -22,3 +24,9 @@ internal sealed partial record MirrorFenceCommand(
     [WireField(Min = 0)] long NowMs,
     [WireField(Min = 0)] long ExpiredBeforeMs,
     [WireField(Inline = true)] MirrorCheckpoint Checkpoint) : IPartitionCommand;
+
+/// <summary>Precedes copied batches, so that no leader can have a transaction's records without knowing it.</summary>
+/// <param name="WholeBeforeMs">The transactions that were seen before this time are forgotten.</param>
+[Command(103)]
+internal sealed partial record MirrorTransactionsCommand(long WholeBeforeMs, ImmutableArray<CopiedTransaction> Added)
+    : IPartitionCommand;

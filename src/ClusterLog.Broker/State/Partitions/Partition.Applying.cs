@@ -183,6 +183,9 @@ internal sealed partial class Partition
                 Mirror.Apply(mirrored);
                 ApplyTrim(new TrimCommand(mirrored.StartOffset));
                 break;
+            case MirrorTransactionsCommand transactions:
+                Mirror.Apply(transactions);
+                break;
             case MirrorFenceCommand fence:
                 ApplyFence(fence);
                 break;

@@ -1,5 +1,7 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -34,7 +36,10 @@ internal sealed class PartitionMirror(Partition partition)
 
             // Batches may commit without their command. An older mark would make the source seem truncated.
             var mark = offset == end ? checkpoint.Mark : MirrorCheckpoint.NoMark;
-            return new(Math.Min(partition.StartOffset, end), end, isFenced, checkpoint with { Mark = mark });
+            return new(Math.Min(partition.StartOffset, end), end, isFenced, checkpoint with { Mark = mark })
+            {
+                Transactions = Progress?.Transactions ?? [],
+            };
         }
     }
 
@@ -89,6 +94,11 @@ internal sealed class PartitionMirror(Partition partition)
             TrackIdsCommand.ProposeBefore(partition, proposal);
         }
 
+        if (!TryProposeTransactions(proposal, range))
+        {
+            return;
+        }
+
         var markedMs = partition.Ages.Times?.Marks is [.., var last] ? last.At : 0;
         var newestMs = IsInFirstCopy && range.AgesFromCopy ? _newestMs : markedMs;
         var appender = new MirrorAppender(partition, proposal, isHistory: IsInFirstCopy, newestMs);
@@ -103,6 +113,7 @@ internal sealed class PartitionMirror(Partition partition)
         var checkpoint = range.NextOffset == Replica.Log.NextOffset ? range.Checkpoint : MirrorCheckpoint.None;
         var isStored = checkpoint == MirrorCheckpoint.None || checkpoint == Position.Checkpoint;
         var start = Math.Min(range.StartOffset, Replica.Log.NextOffset);
+        isStored &= range.Transactions is null;
         if (isStored && start <= partition.StartOffset && range.NextOffset <= partition.HighWatermark)
         {
             proposal.Complete();
@@ -198,14 +209,46 @@ internal sealed class PartitionMirror(Partition partition)
         }
     }
 
+    public void Apply(MirrorTransactionsCommand command)
+    {
+        var progress = Progress ?? MirrorProgress.Initial;
+        var end = partition.HighWatermark;
+
+        // What an interrupted append has left beyond the log's end comes again with its batches.
+        var kept = progress.Transactions.Where(one => one.SeenAtMs >= command.WholeBeforeMs && one.Span.First < end);
+        var added = command.Added.Where(one => one.Span.End > end);
+        Progress = progress with
+        {
+            Transactions = CopiedTransaction.Limit(kept.Concat(added), CopiedTransaction.PerPartitionMax),
+        };
+    }
+
     public void Apply(MirrorFenceCommand fence)
     {
         if (Progress is not { IsFenced: true })
         {
             var checkpoint = fence.Checkpoint == MirrorCheckpoint.None ? Position.Checkpoint : fence.Checkpoint;
-            Progress = new(IsFenced: true, Progress?.Origin ?? 0, partition.HighWatermark, checkpoint);
+            var before = Progress ?? MirrorProgress.Initial;
+            Progress = before with { IsFenced = true, Offset = partition.HighWatermark, Checkpoint = checkpoint };
             (partition.Ages.Times ??= new AppendTimes(trackedFrom: 0)).DeferExpired(fence.ExpiredBeforeMs, fence.NowMs);
         }
+    }
+
+    private bool TryProposeTransactions(Proposal proposal, CopiedRange range)
+    {
+        if (range.Transactions is null || Replica.Services.FeatureLevel() < FeatureLevel.Failover)
+        {
+            return true;
+        }
+
+        var entry = new UnattendedProposal { DeadlineMilliseconds = proposal.DeadlineMilliseconds };
+        Propose(entry, range.Transactions.Encode());
+        if (entry.IsAnswered)
+        {
+            proposal.Fail(ErrorCode.TooManyRequests, $"{partition.Address} is busy or is changing its leader.");
+        }
+
+        return !entry.IsAnswered;
     }
 
     private void Propose(Proposal proposal, ReadOnlyMemory<byte> command) =>

@@ -118,7 +118,12 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
         var horizon = config.MayHaveCompacted
             ? partition.Tombstones.Horizon.At(replica.Services.Clock.LatestMs, config.TombstoneGraceMs)
             : -1;
-        return (read with { StableOffset = partition.StableOffset }, history, horizon);
+        read = read with
+        {
+            StableOffset = partition.StableOffset,
+            TransactionalProducers = partition.Transactions?.Ledger.Producers,
+        };
+        return (read, history, horizon);
     }
 
     private void Wait(Partition partition)

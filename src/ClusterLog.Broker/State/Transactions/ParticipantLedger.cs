@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Serialization;
 
@@ -25,10 +26,14 @@ internal sealed class ParticipantLedger<TWork>
 
     private readonly OrderedDictionary<long, Entry> _open = [];
     private readonly OrderedDictionary<long, long> _ended = [];
+    private ImmutableHashSet<long>? _producers;
 
     public OrderedDictionary<long, Entry>.ValueCollection Open => _open.Values;
 
     public bool IsEmpty => _open.Count + _ended.Count == 0;
+
+    /// <summary>The producers whose ended transactions it remembers, for readers on other threads.</summary>
+    public ImmutableHashSet<long> Producers => _producers ??= [.. _ended.Keys];
 
     public Entry? Find(long producerId) => _open.TryGetValue(producerId, out var entry) ? entry : null;
 
@@ -56,9 +61,11 @@ internal sealed class ParticipantLedger<TWork>
 
         if (!_ended.Remove(id, out var earlier) && _ended.Count >= EndedMax)
         {
+            _producers = _producers?.Remove(_ended.GetAt(0).Key);
             _ended.RemoveAt(0);
         }
 
+        _producers = _producers?.Add(id);
         _ended[id] = Math.Max(earlier, command.Number);
         return default;
     }

@@ -41,7 +41,17 @@ internal readonly partial record struct SourceFetchResult(
     HistoryCheck History,
     long Mark,
     long TombstoneHorizon,
-    [WireField(ZeroCopy = true)] IReadOnlyList<ReadOnlySequence<byte>> Batches);
+    [WireField(ZeroCopy = true)] IReadOnlyList<ReadOnlySequence<byte>> Batches)
+{
+    /// <summary>The transactions that wrote the batches. Absent without batches, and before release 0.4.0.</summary>
+    [WireOptional]
+    public IReadOnlyList<TransactionSpan>? Transactions { get; init; }
+}
+
+/// <summary>Where a committed transaction has records. Those of other producers may lie in between.</summary>
+/// <param name="End">The offset after its last record in this response.</param>
+[WireRecord]
+internal readonly partial record struct TransactionSpan(long ProducerId, int Epoch, long First, long End);
 
 /// <summary>Whether a log still has the history that a mark identifies.</summary>
 internal enum HistoryCheck

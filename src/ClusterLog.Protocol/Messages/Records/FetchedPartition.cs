@@ -33,6 +33,10 @@ internal readonly partial record struct FetchedPartition(
     [WireIgnore]
     public long TombstoneHorizon { get; init; }
 
+    /// <inheritdoc cref="History"/>
+    [WireIgnore]
+    public IReadOnlyList<TransactionSpan>? Transactions { get; init; }
+
     /// <summary>The broker in the request's rack to fetch from instead; 0: none.</summary>
     [WireOptional]
     public int Follower { get; init; }

@@ -123,7 +123,26 @@ internal sealed partial record ConfigureMirrorCommand(
 internal sealed partial record StopMirrorCommand(long LinkId, string Topic, MirrorStopReason Reason, string Message)
     : LinkCommand
 {
+    /// <summary>The proposer's time. Set from <see cref="FeatureLevel.Failover"/> on.</summary>
+    [WireOptional]
+    public long NowMs { get; init; }
+
     protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) => MirrorRules.Stop(before, link, this);
+}
+
+/// <summary>Sets <see cref="MirrorInfo.FirstCopyLoss"/>, unless the mirror has one.</summary>
+[Command(230, Level = FeatureLevel.Failover, Feature = "reporting what a first copy has missed")]
+internal sealed partial record RecordFirstCopyLossCommand(long LinkId, string Topic, string Loss) : LinkCommand
+{
+    protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link)
+    {
+        if (!link.Mirrors.TryGetValue(Topic, out var mirror) || mirror.FirstCopyLoss.Length > 0)
+        {
+            return Applied.Done(before);
+        }
+
+        return Applied.Done(LinkRules.With(before, link.With([mirror with { FirstCopyLoss = Loss }])));
+    }
 }
 
 /// <summary>Frees the name of a stopped mirror, and keeps its records as an old copy.</summary>
@@ -151,6 +170,10 @@ internal sealed partial record FinishPromotionCommand(
     /// <inheritdoc cref="FinishRestoreCommand.NowMs"/>
     [WireOptional]
     public long NowMs { get; init; }
+
+    /// <inheritdoc cref="MirrorInfo.Transactions"/>
+    [WireOptional]
+    public ImmutableArray<TransactionInDoubt> Transactions { get; init; } = [];
 
     protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) =>
         MirrorRules.FinishPromotion(before, link, this);

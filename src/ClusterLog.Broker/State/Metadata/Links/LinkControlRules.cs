@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Links;
@@ -78,6 +79,12 @@ internal static class LinkControlRules
         if (link.IsPaused && open.Count > 0)
         {
             return RefuseState(before, $"Link '{link.Name}' is paused. Resume it first, {Failover}.");
+        }
+
+        if (isWhole && before.FeatureLevel >= FeatureLevel.Failover)
+        {
+            // The source no longer has these topics. The link's controller makes them old copies.
+            open.RemoveAll(static mirror => mirror.IsOfDeletedTopic);
         }
 
         if (open.Find(static mirror => mirror.State == MirrorState.Stopped) is { } stopped)

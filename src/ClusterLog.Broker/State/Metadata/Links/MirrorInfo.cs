@@ -36,6 +36,21 @@ internal sealed partial record MirrorInfo(string Topic, Guid SourceTopicId)
     [WireOptional]
     public long PromotionId { get; init; }
 
+    /// <summary>When it last stopped, in Unix milliseconds; 0 if that is unknown.</summary>
+    [WireOptional]
+    public long StoppedAtMs { get; init; }
+
+    /// <summary>The first offsets that the source deleted before the first copy reached them, in words.</summary>
+    [WireOptional]
+    public string FirstCopyLoss { get; init; } = "";
+
+    /// <summary>The transactions that its failover may have left incomplete.</summary>
+    [WireOptional]
+    public ImmutableArray<TransactionInDoubt> Transactions { get; init; } = [];
+
+    /// <summary>Whether it only keeps the records of a topic that the source has deleted.</summary>
+    public bool IsOfDeletedTopic => State == MirrorState.Stopped && StopReason == MirrorStopReason.SourceDeleted;
+
     /// <summary>Whether the link may still change the topic, because its fencing has not begun.</summary>
     public bool IsOpen => State is not (MirrorState.Fencing or MirrorState.Promoted);
 }

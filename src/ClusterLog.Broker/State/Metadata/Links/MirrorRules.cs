@@ -68,8 +68,14 @@ internal static class MirrorRules
             return Done(before);
         }
 
-        mirror = mirror with { StopReason = command.Reason, StopMessage = command.Message };
-        return Done(LinkRules.With(before, link.With([mirror with { State = MirrorState.Stopped }])));
+        var stopped = mirror with
+        {
+            State = MirrorState.Stopped,
+            StopReason = command.Reason,
+            StopMessage = command.Message,
+            StoppedAtMs = command.NowMs,
+        };
+        return Done(LinkRules.With(before, link.With([stopped])));
     }
 
     /// <summary>Skips the topics whose promotion was cancelled meanwhile.</summary>
@@ -109,7 +115,7 @@ internal static class MirrorRules
 
         var writable = TopicConfigRules.WithConfig(before, topic, topic.Config with { MirrorLink = "" });
         writable = ExpiryRules.Postpone(writable, topic.Name, command.NowMs);
-        mirror = mirror with { State = MirrorState.Promoted, Fenced = fenced };
+        mirror = mirror with { State = MirrorState.Promoted, Fenced = fenced, Transactions = command.Transactions };
         return Done(LinkRules.With(writable, link.With([mirror])));
     }
 
