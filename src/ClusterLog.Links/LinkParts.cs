@@ -5,6 +5,7 @@ using ClusterLog.Links.Offsets;
 using ClusterLog.Links.Queues;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Schemas;
+using ClusterLog.Links.Shares;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
 
@@ -29,6 +30,11 @@ internal static class LinkParts
         if (source is NativeSource native)
         {
             kinds.Add(new("queue", "queues and routes", new DefinitionCopier(context, native)));
+        }
+
+        if (source is KafkaSource kafka)
+        {
+            kinds.Add(new("group", "share groups and group settings", new ShareGroupCopier(context, kafka.Brokers)));
         }
 
         return kinds;

@@ -2,6 +2,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Links.Checking;
 using ClusterLog.Links.Local;
 using ClusterLog.Links.Native;
 using ClusterLog.Links.Rounds;
@@ -57,11 +58,40 @@ internal sealed class AclCopier(SourceContext context, ILinkSource source) : ISt
         ICollection<LinkFinding> findings,
         CancellationToken cancellationToken)
     {
-        var planned = cluster.Topics.Select(static topic => topic.Name)
-            .Where(name => !Services.Metadata.Snapshot.Topics.ContainsKey(name));
+        var scope = new CheckScope(cluster, existing, Services.Metadata.Snapshot);
+        if (context.Definition.CopiesAcls && scope.Promoted.Count > 0)
+        {
+            await FindLateAsync(scope, findings, cancellationToken);
+        }
+
+        if (scope.HasEnded)
+        {
+            return;
+        }
+
+        var planned = scope.Open.Where(name => !Services.Metadata.Snapshot.Topics.ContainsKey(name));
         if (await PlanAsync(existing ?? new(0, context.Definition), planned, findings, cancellationToken) is { } plan)
         {
             findings.Add(FindingList.Summary("acl", HumanFormat.Count(plan.Wanted.Count, "ACL")));
+        }
+    }
+
+    // Wider rules were narrowed when they were copied, and a deny is how operators keep clients off the source.
+    private async Task FindLateAsync(CheckScope scope, ICollection<LinkFinding> findings, CancellationToken token)
+    {
+        if (await source.ReadAclsAsync(findings, token) is not [_, ..] acls)
+        {
+            return;
+        }
+
+        const string Compared = "For promoted topics, only the allow rules that name them exactly were compared.";
+        findings.Add(new(FindingSeverity.Info, "acl", "", Compared));
+        var grants = acls.Where(acl => acl is { ResourceType: AclResourceType.Topic, IsPrefix: false, IsDeny: false }
+            && scope.Promoted.Contains(acl.ResourceName));
+        foreach (var acl in grants.Except(Services.Metadata.Snapshot.Security.Acls.Entries))
+        {
+            const string Message = "The ACL exists only at the source, and the link no longer copies it.";
+            findings.Add(new(FindingSeverity.Warning, "acl", $"{acl}", Message));
         }
     }
 

@@ -32,27 +32,77 @@ internal sealed class LinkCheck(SourceContext context, LinkInfo? existing, ILink
             return [new(FindingSeverity.Error, "source", "", refusal)];
         }
 
-        var target = new TargetCheck(context, existing, cluster);
+        if (existing is { Mirrors.IsEmpty: false, SourceClusterId: not "" } && existing.SourceClusterId != cluster.Id)
+        {
+            var message = $"The source is now cluster {cluster.Id}, so nothing was checked: the link's topics are "
+                + $"from cluster {existing.SourceClusterId}.";
+            var isLost = existing.Mirrors.Values.All(static mirror => mirror.IsFailover);
+            return [new(isLost ? FindingSeverity.Warning : FindingSeverity.Error, "source", "", message)];
+        }
+
+        var scope = new CheckScope(cluster, existing, context.Services.Metadata.Snapshot);
+        var target = new TargetCheck(context, existing, cluster, scope);
         var local = await RunStepAsync("topic", "local topics", target.CheckLocalTopicsAsync, cancellationToken);
-        var probe = new ReadProbe(source, context.Services.Time, target.Copied);
-        var late = new LateRecords(source, existing, cluster);
         var steps = await Task.WhenAll(
         [
-            RunStepAsync("source", "topics' records", probe.RunAsync, cancellationToken),
-            RunStepAsync("source", "promoted topics' ends", late.CheckAsync, cancellationToken),
-            RunStepAsync(
-                "source",
-                "source's users and transactions",
-                (found, token) => source.InspectAsync(cluster, found, token),
-                cancellationToken),
+            .. StartSteps(cluster, scope, target.Copied, cancellationToken),
             .. kinds.Select(kind => RunStepAsync(
                 kind.Kind,
                 kind.Subject,
                 (found, token) => kind.Copier.CheckAsync(cluster, existing, found, token),
                 cancellationToken)),
         ]);
-        var findings = local.Concat(target.Find()).Concat(cluster.Findings);
+        var findings = local.Concat(target.Find()).Concat(cluster.Findings).Concat(FindTurnedOff());
         return [.. findings.Concat(steps.SelectMany(static found => found)).Distinct()];
+    }
+
+    private IEnumerable<Task<IReadOnlyList<LinkFinding>>> StartSteps(
+        SourceCluster cluster, CheckScope scope, List<SourceTopic> copied, CancellationToken cancellationToken)
+    {
+        var time = context.Services.Time;
+        if (!scope.HasEnded)
+        {
+            var probe = new ReadProbe(source, time, copied);
+            yield return RunStepAsync("source", "topics' records", probe.RunAsync, cancellationToken);
+        }
+
+        if (existing is not null && !scope.HasEnded)
+        {
+            var lag = new MirrorLag(context.Services, source, existing, copied);
+            yield return RunStepAsync("source", "mirrors' lag", lag.CheckAsync, cancellationToken);
+        }
+
+        if (existing is not null)
+        {
+            yield return RunStepAsync(
+                "source",
+                "promoted topics' ends",
+                (found, token) => new LateRecords(source, existing, time, found).CheckAsync(cluster, scope, token),
+                cancellationToken);
+        }
+
+        var open = cluster with { Topics = [.. cluster.Topics.Where(topic => scope.Open.Contains(topic.Name))] };
+        yield return RunStepAsync(
+            "source",
+            "source's users and transactions",
+            (found, token) => source.InspectAsync(open, found, token),
+            cancellationToken);
+        var clients = new ActiveClients(source, scope);
+        yield return RunStepAsync("client", "source's clients", clients.CheckAsync, cancellationToken);
+    }
+
+    private IEnumerable<LinkFinding> FindTurnedOff()
+    {
+        var link = context.Definition;
+        if (!link.CopiesAcls)
+        {
+            yield return new(FindingSeverity.Info, "acl", "", "This link neither copies nor checks ACLs.");
+        }
+
+        if (!link.CopiesSchemas || link is { Protocol: LinkProtocol.Kafka, RegistryUrl: "" })
+        {
+            yield return new(FindingSeverity.Info, "schema", "", "This link neither copies nor checks schemas.");
+        }
     }
 
     private async Task<IReadOnlyList<LinkFinding>> RunStepAsync(
@@ -61,6 +111,8 @@ internal sealed class LinkCheck(SourceContext context, LinkInfo? existing, ILink
         Func<ICollection<LinkFinding>, CancellationToken, Task> step,
         CancellationToken cancellationToken)
     {
+        // A link copies everything even if it cannot see the clients.
+        var severity = kind == "client" ? FindingSeverity.Warning : FindingSeverity.Error;
         var findings = new FindingList(LinkLimits.FindingsMax);
         using var timeout = new CancellationTokenSource(StepTimeout, context.Services.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
@@ -70,12 +122,12 @@ internal sealed class LinkCheck(SourceContext context, LinkInfo? existing, ILink
         }
         catch (Exception error) when (error is SourceException or BrokerException)
         {
-            findings.Add(new(FindingSeverity.Error, kind, "", $"The {subject} cannot be read. {error.Message}"));
+            findings.Add(new(severity, kind, "", $"The {subject} cannot be read. {error.Message}"));
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             var message = $"The {subject} could not be read within {HumanFormat.ExactDuration(StepTimeout)}.";
-            findings.Add(new(FindingSeverity.Error, kind, "", message));
+            findings.Add(new(severity, kind, "", message));
         }
 
         return findings.Complete();

@@ -19,12 +19,12 @@ internal sealed class TargetCheck
     private readonly List<LinkFinding> _obstacles = [];
     private readonly List<SourceTopic> _existingHere = [];
 
-    public TargetCheck(SourceContext context, LinkInfo? existing, SourceCluster cluster)
+    public TargetCheck(SourceContext context, LinkInfo? existing, SourceCluster cluster, CheckScope scope)
     {
         _snapshot = context.Services.Metadata.Snapshot;
         (_context, _cluster) = (context, cluster);
         _existing = existing is null ? null : LinkRules.Find(_snapshot, existing.Id);
-        foreach (var topic in cluster.Topics)
+        foreach (var topic in cluster.Topics.Where(topic => scope.Open.Contains(topic.Name)))
         {
             var mirror = _existing?.Mirrors.GetValueOrDefault(topic.Name);
             if (mirror is null && MirrorPlan.FindObstacle(topic, _snapshot) is { } obstacle)
@@ -90,7 +90,11 @@ internal sealed class TargetCheck
     private IEnumerable<LinkFinding> FindStopped() =>
         from mirror in _existing?.Unpromoted ?? []
         where mirror.State == MirrorState.Stopped
-        select Error(mirror.Topic, $"Its copy stopped with {mirror.StopReason}. {mirror.StopMessage}");
+        select new LinkFinding(
+            mirror.StopReason == MirrorStopReason.SourceDeleted ? FindingSeverity.Warning : FindingSeverity.Error,
+            "topic",
+            mirror.Topic,
+            $"Its copy stopped because {mirror.StopReason.InWords()}. {mirror.StopMessage}");
 
     private IEnumerable<LinkFinding> FindExcess()
     {
@@ -114,7 +118,7 @@ internal sealed class TargetCheck
         var replicas = _context.Definition.Replicas is > 0 and var given
             ? given
             : Math.Min(limits.ReplicasDefault, _snapshot.Brokers.Count);
-        if (replicas > brokers)
+        if (replicas > brokers && _existing is not { AddsTopics: false })
         {
             yield return Error("", $"Mirrors need {replicas} brokers, and {brokers} are active. Use fewer replicas.");
         }

@@ -54,12 +54,20 @@ internal sealed class Promotions(ControlledLink link, Discovery discovery, LinkP
     private static PromotionWait WaitOf(IEnumerable<TopicInfo> topics, string message) =>
         new(message, [.. topics.Select(static topic => topic.Name)]);
 
-    private static string? FindStopped(LinkInfo info, long request) =>
-        info.Mirrors.Values.FirstOrDefault(one => one.State == MirrorState.Stopped && one.PromotionId == request)
-            is { } stopped
-            ? $"Topic '{stopped.Topic}' of this promotion stopped with {stopped.StopReason}. Fail it over, delete it, "
-                + "or promote the other topics by name."
-            : null;
+    private static string? FindStopped(LinkInfo info, long request)
+    {
+        // A promotion of the whole link leaves out the topics that the source has deleted.
+        var stopped = info.Mirrors.Values
+            .Where(one => one.State == MirrorState.Stopped && one.PromotionId == request)
+            .FirstOrDefault(one => !info.IsEnding || one.StopReason != MirrorStopReason.SourceDeleted);
+        if (stopped is null)
+        {
+            return null;
+        }
+
+        return $"Topic '{stopped.Topic}' of this promotion stopped because {stopped.StopReason.InWords()}. Fail it "
+            + "over, delete it, or promote the other topics by name.";
+    }
 
     private async Task<string?> TryFenceAsync(
         IGrouping<long, TopicInfo> request, TopicInfo[] watched, CancellationToken cancellationToken)

@@ -57,7 +57,7 @@ internal static class AclReader
                 Permission = isPermissionKnown ? binding.Permission : AclPermission.Deny,
             }).ToEntry();
             var problem = isPatternKnown && isPermissionKnown
-                ? SecurityValidation.CheckAcl(entry)
+                ? FindProblem(entry)
                 : "Its pattern type or permission is unknown.";
             if (problem is null)
             {
@@ -82,7 +82,32 @@ internal static class AclReader
     }
 
     private static LinkFinding NotCopied(FindingSeverity severity, AclEntry entry, string reason) =>
-        new(severity, "acl", KafkaErrorText.Printable($"{entry}"), $"The ACL is not copied. {reason}");
+        new(severity, "acl", KafkaErrorText.Printable(Describe(entry)), $"The ACL is not copied. {reason}");
+
+    private static string? FindProblem(AclEntry entry) =>
+        Enum.IsDefined(entry.ResourceType) && Enum.IsDefined(entry.Operation)
+            ? SecurityValidation.CheckAcl(entry)
+            : "ClusterLog has no such operation or type of resource.";
+
+    /// <summary>Like the entry's own text, with Kafka's names for what ClusterLog lacks.</summary>
+    private static string Describe(AclEntry entry)
+    {
+        var operation = (int)entry.Operation switch
+        {
+            13 => "CreateTokens",
+            14 => "DescribeTokens",
+            15 => "TwoPhaseCommit",
+            _ => Enum.GetName(entry.Operation) ?? "an unknown operation",
+        };
+        var type = (int)entry.ResourceType switch
+        {
+            6 => "DelegationToken",
+            7 => "User",
+            _ => Enum.GetName(entry.ResourceType) ?? "an unknown type of resource",
+        };
+        var resource = $"{type}{(entry.IsPrefix ? " prefix" : "")} '{entry.ResourceName}'";
+        return $"{(entry.IsDeny ? "deny" : "allow")} {entry.Principal} {operation} on {resource} from {entry.Host}";
+    }
 
     private static bool MayRestrict(AclEntry deny, AclEntry allow) =>
         deny.ResourceType == allow.ResourceType

@@ -10,8 +10,6 @@ namespace ClusterLog.Links.KafkaSources;
 /// <summary>Reads the committed offsets of a Kafka source's groups from all coordinators, or fails.</summary>
 internal sealed class GroupOffsetReader(SourceContext context, BrokerDirectory brokers)
 {
-    private const string OffsetsTopic = "__consumer_offsets";
-    private const int GroupsPerRequest = 100;
     private const short BatchedFindSince = 4;
     private const short BatchedFetchSince = 8;
     private const int AttemptsMax = 5;
@@ -79,36 +77,18 @@ internal sealed class GroupOffsetReader(SourceContext context, BrokerDirectory b
 
     private async Task ListAsync(Round round, CancellationToken cancellationToken)
     {
-        // A broker that is down is not listed, and neither are the groups that only it could serve.
-        var metadata = await brokers.ReadMetadataAsync([OffsetsTopic], cancellationToken);
-        var leaderless = Array.FindIndex(metadata.LeadersOf(OffsetsTopic) ?? [], static one => one.Broker < 0);
-        if (leaderless >= 0)
+        foreach (var listed in await GroupDirectory.ListAsync(brokers, _filter, cancellationToken))
         {
-            throw new SourceException($"Some groups are unavailable: {OffsetsTopic}/{leaderless} has no leader.");
+            foreach (var group in listed)
+            {
+                round.List(group, listed.Key.Address);
+            }
         }
 
-        await ForEachAsync(metadata.Brokers, ListOneAsync, cancellationToken);
         var named = context.Definition.Groups.Where(name => !name.Contains('*') && _filter.Matches(name));
         foreach (var name in named.Where(name => !round.Listed.ContainsKey(name)))
         {
             round.Add(FindingSeverity.Warning, name, "The source lacks this group, or hides it from the link's user.");
-        }
-
-        async ValueTask ListOneAsync(int broker, CancellationToken token)
-        {
-            var channel = brokers.ChannelOf(broker);
-            var response = await channel.AskAsync<ListGroupsResponse>(
-                new ListGroupsRequest([], []), static one => one.ThrottleMs, token);
-            if (response.Error != KafkaError.None)
-            {
-                var error = KafkaErrorText.Of(response.Error);
-                throw new SourceException($"{channel.Address} cannot list groups: {error}.");
-            }
-
-            foreach (var group in response.Groups.Where(group => _filter.Matches(group.Group)))
-            {
-                round.List(group, channel.Address);
-            }
         }
     }
 
@@ -124,7 +104,7 @@ internal sealed class GroupOffsetReader(SourceContext context, BrokerDirectory b
         {
             var isBatched = await channel.VersionOfAsync<FindCoordinatorRequest>(cancellationToken) >= BatchedFindSince;
             var all = new List<FoundCoordinator>();
-            foreach (var chunk in groups.Chunk(isBatched ? GroupsPerRequest : 1))
+            foreach (var chunk in groups.Chunk(isBatched ? GroupDirectory.GroupsPerRequest : 1))
             {
                 var one = await channel.AskAsync<FindCoordinatorResponse>(
                     new FindCoordinatorRequest(chunk[0], 0, chunk), static one => one.ThrottleMs, cancellationToken);
@@ -155,7 +135,7 @@ internal sealed class GroupOffsetReader(SourceContext context, BrokerDirectory b
         CancellationToken cancellationToken)
     {
         var isBatched = await channel.VersionOfAsync<OffsetFetchRequest>(cancellationToken) >= BatchedFetchSince;
-        foreach (var chunk in groups.Chunk(isBatched ? GroupsPerRequest : 1))
+        foreach (var chunk in groups.Chunk(isBatched ? GroupDirectory.GroupsPerRequest : 1))
         {
             var queries = Array.ConvertAll(chunk, static group => new OffsetQuery(group, null, -1, Topics: null));
             var response = await channel.AskAsync<OffsetFetchResponse>(
@@ -192,8 +172,6 @@ internal sealed class GroupOffsetReader(SourceContext context, BrokerDirectory b
 
             var (severity, message) = group.ProtocolType switch
             {
-                "share" => (FindingSeverity.Warning, "A share group's progress is not copied. Before its consumers "
-                    + "move, set its share.auto.offset.reset to earliest or set its offsets, or they skip records."),
                 "streams" => (FindingSeverity.Warning, "Its offsets are copied, but ClusterLog lacks the streams "
                     + "protocol. Set group.protocol=classic, and copy the changelog and repartition topics too."),
                 "connect" => (FindingSeverity.Info, "Kafka Connect keeps its state in its offset, config and status "

@@ -22,6 +22,8 @@ internal sealed class KafkaSource : ILinkSource
         _leaders = new(context.Services.Time);
     }
 
+    public BrokerDirectory Brokers => _brokers;
+
     public Task<SourceCluster> DescribeAsync(CancellationToken cancellationToken) =>
         new TopicDiscovery(_context, _brokers).DescribeAsync(withSettings: true, cancellationToken);
 
@@ -84,6 +86,35 @@ internal sealed class KafkaSource : ILinkSource
         IReadOnlySet<string> topics, ICollection<LinkFinding> findings, CancellationToken cancellationToken) =>
         _offsets.ReadAsync(topics, findings, cancellationToken);
 
+    public async Task<IReadOnlyList<SourceMember>> ReadMembersAsync(
+        LinkFilter groups,
+        IReadOnlySet<string> topics,
+        ICollection<LinkFinding> findings,
+        CancellationToken cancellationToken)
+    {
+        var byCoordinator = await GroupDirectory.ListAsync(_brokers, groups, cancellationToken);
+        List<SourceMember> members = [];
+        foreach (var chunk in byCoordinator.Chunk(BrokerDirectory.ParallelCallsMax))
+        {
+            var readers = Array.ConvertAll(chunk, static listed => new GroupMemberReader(listed.Key));
+            await Task.WhenAll(readers.Zip(chunk, (reader, listed) => reader.ReadAsync(listed, cancellationToken)));
+            foreach (var reader in readers)
+            {
+                members.AddRange(reader.Members);
+                reader.Findings.ForEach(findings.Add);
+            }
+        }
+
+        return members;
+    }
+
+    public async Task<IReadOnlyList<SourceClient>> ReadClientsAsync(
+        IReadOnlySet<string> open, ICollection<LinkFinding> findings, CancellationToken cancellationToken)
+    {
+        var routes = await LocateAsync(open, cancellationToken);
+        return await RecentProducers.ReadAsync(_brokers, routes, findings, cancellationToken);
+    }
+
     public Task<IReadOnlyList<AclEntry>?> ReadAclsAsync(
         ICollection<LinkFinding> findings, CancellationToken cancellationToken) =>
         AclReader.ReadAsync(_brokers, findings, cancellationToken);
@@ -91,9 +122,7 @@ internal sealed class KafkaSource : ILinkSource
     public async Task InspectAsync(
         SourceCluster cluster, ICollection<LinkFinding> findings, CancellationToken cancellationToken)
     {
-        var partitions = cluster.Topics.SelectMany(
-            static topic => Enumerable.Range(0, topic.Partitions),
-            static (topic, partition) => new TopicPartition(topic.Name, partition));
+        var partitions = cluster.Topics.SelectMany(static topic => topic.AllPartitions);
         SourceInspection.AddRanges(cluster, await ReadRangesAsync([.. partitions], cancellationToken), findings);
         var local = _context.Services.Metadata.Snapshot.Security.Users;
         await SourceInspection.AddAccountsAsync(_brokers, local.ContainsKey, findings, cancellationToken);

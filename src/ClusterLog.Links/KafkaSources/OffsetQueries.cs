@@ -21,10 +21,11 @@ internal static class OffsetQueries
         IReadOnlyList<(TopicPartition Partition, int Epoch)> partitions,
         CancellationToken cancellationToken)
     {
-        // Offsets only grow, so this order keeps them ascending.
+        // Offsets only grow. A stable offset that was read before the end would make any write in between look like
+        // an open transaction.
         var starts = await ListAsync(Earliest, ReadUncommitted);
-        var stables = await ListAsync(Latest, ReadCommitted);
         var ends = await ListAsync(Latest, ReadUncommitted);
+        var stables = await ListAsync(Latest, ReadCommitted);
         return partitions.Select(static one => one.Partition)
             .Where(one => starts.ContainsKey(one) && stables.ContainsKey(one) && ends.ContainsKey(one))
             .ToDictionary(static one => one, one => RangeOf(starts[one], stables[one], ends[one]));

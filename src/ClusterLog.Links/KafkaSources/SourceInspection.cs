@@ -67,6 +67,12 @@ internal static class SourceInspection
             findings.Add(new(FindingSeverity.Warning, "user", KafkaErrorText.Printable(name), message));
         }
 
+        if (quotas?.Error != KafkaError.None)
+        {
+            const string Message = "The source does not list its quotas, and they are never copied.";
+            findings.Add(new(FindingSeverity.Info, "user", "", Message));
+        }
+
         // Null if the source lacks the API.
         Task<TResponse?> AskAsync<TRequest, TResponse>(TRequest request, Func<TResponse, int> throttleOf)
             where TRequest : class

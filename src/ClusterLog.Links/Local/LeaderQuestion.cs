@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
@@ -12,6 +13,7 @@ internal enum LeaderAction : byte
     Claim,
     ListGroups,
     ListTransactionalIds,
+    ListOffsets,
 }
 
 /// <summary>A request to the leader of one Raft group of this cluster.</summary>
@@ -22,7 +24,12 @@ internal sealed partial record LeaderRequest(
 
 [WireRecord]
 internal sealed partial record LeaderResponse(ErrorCode Error, string Message, IReadOnlyList<LocalName> Names)
-    : IPeerMessage<LeaderResponse>;
+    : IPeerMessage<LeaderResponse>
+{
+    /// <summary>Only for <see cref="LeaderAction.ListOffsets"/>.</summary>
+    [WireOptional]
+    public IReadOnlyList<ExportedOffset> Offsets { get; init; } = [];
+}
 
 /// <summary>A group or a transactional id in this cluster.</summary>
 /// <param name="IsCopied">Whether it has offsets that the link stored.</param>

@@ -7,6 +7,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Links.Local;
 
@@ -29,17 +30,25 @@ internal sealed class LocalLeaders(ClientServices services)
         AskAllAsync(topic, LeaderAction.Claim, linkId: 0, cancellationToken);
 
     public Task<List<LocalName>> ListGroupsAsync(long linkId, CancellationToken cancellationToken) =>
-        AskAllAsync(FindInternal(InternalTopics.Groups), LeaderAction.ListGroups, linkId, cancellationToken);
+        ListAsync(InternalTopics.Groups, LeaderAction.ListGroups, linkId, cancellationToken);
 
-    public Task<List<LocalName>> ListTransactionalIdsAsync(CancellationToken cancellationToken) => AskAllAsync(
-        FindInternal(InternalTopics.Transactions), LeaderAction.ListTransactionalIds, linkId: 0, cancellationToken);
+    public Task<List<LocalName>> ListTransactionalIdsAsync(CancellationToken cancellationToken) =>
+        ListAsync(InternalTopics.Transactions, LeaderAction.ListTransactionalIds, linkId: 0, cancellationToken);
+
+    /// <summary>The committed offsets in a link's topics, without their metadata.</summary>
+    public async Task<List<ExportedOffset>> ListOffsetsAsync(long linkId, CancellationToken cancellationToken)
+    {
+        var coordinators = FindInternal(InternalTopics.Groups);
+        var answers = await AskAllAsync(coordinators, LeaderAction.ListOffsets, linkId, cancellationToken);
+        return [.. answers.SelectMany(static answer => answer.Offsets)];
+    }
 
     /// <summary>Answers another broker.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(LeaderRequest request)
     {
         try
         {
-            return PeerMessage.Encode(new LeaderResponse(ErrorCode.None, "", await ServeAsync(request)));
+            return PeerMessage.Encode(await ServeAsync(request));
         }
         catch (BrokerException error)
         {
@@ -61,20 +70,27 @@ internal sealed class LocalLeaders(ClientServices services)
     private TopicInfo? FindInternal(string name) =>
         services.Metadata.Snapshot.Topics.GetValueOrDefault(name) is { IsInternal: true } topic ? topic : null;
 
-    private async Task<List<LocalName>> AskAllAsync(
+    private async Task<List<LocalName>> ListAsync(
+        string topic, LeaderAction action, long linkId, CancellationToken cancellationToken)
+    {
+        var answers = await AskAllAsync(FindInternal(topic), action, linkId, cancellationToken);
+        return [.. answers.SelectMany(static answer => answer.Names)];
+    }
+
+    private async Task<List<LeaderResponse>> AskAllAsync(
         TopicInfo? topic, LeaderAction action, long linkId, CancellationToken cancellationToken)
     {
-        List<LocalName> names = [];
+        List<LeaderResponse> responses = [];
         foreach (var part in (topic?.Partitions ?? []).Chunk(RequestsMax))
         {
             var answers = part.Select(one => AskAsync(one, new(one.Group, action, linkId), cancellationToken));
-            names.AddRange((await Task.WhenAll(answers)).SelectMany(static answer => answer));
+            responses.AddRange(await Task.WhenAll(answers));
         }
 
-        return names;
+        return responses;
     }
 
-    private async Task<IReadOnlyList<LocalName>> AskAsync(
+    private async Task<LeaderResponse> AskAsync(
         PartitionInfo partition, LeaderRequest request, CancellationToken cancellationToken)
     {
         var leader = services.Leaders.LeaderOf(partition.Group).Leader;
@@ -89,7 +105,7 @@ internal sealed class LocalLeaders(ClientServices services)
             var answer = await services.Peers.RequestAsync(leader, question, Timeout, cancellationToken);
             return PeerMessage.Decode<LeaderResponse>(answer) switch
             {
-                { Error: ErrorCode.None } response => response.Names,
+                { Error: ErrorCode.None } response => response,
                 { } refusal => throw new BrokerException(refusal.Error, refusal.Message),
                 null => throw Unavailable(),
             };
@@ -102,13 +118,20 @@ internal sealed class LocalLeaders(ClientServices services)
         BrokerException Unavailable() => new(ErrorCode.LeaderNotAvailable, $"The leader of {partition} is down.");
     }
 
-    private Task<LocalName[]> ServeAsync(LeaderRequest request)
+    private async Task<LeaderResponse> ServeAsync(LeaderRequest request)
     {
         var snapshot = services.Metadata.Snapshot;
         var partition = snapshot.ByGroup.GetValueOrDefault(request.Group)
             ?? throw new BrokerException(ErrorCode.MetadataNotAvailable, "A topic was just created or deleted.");
         var link = LinkRules.Find(snapshot, request.LinkId);
-        return request.Action switch
+        if (request.Action == LeaderAction.ListOffsets)
+        {
+            var all = await services.AskLeaderAsync(partition, static (GroupCoordinator one) => one.ExportOffsets());
+            var linked = all.Where(offset => link?.Mirrors.ContainsKey(offset.Topic) == true);
+            return new(ErrorCode.None, "", []) { Offsets = [.. linked.Select(one => one with { Metadata = "" })] };
+        }
+
+        var names = request.Action switch
         {
             LeaderAction.RequireUnused => services.AskLeaderAsync<Partition, LocalName[]>(
                 partition, static one => one.Mirror.RefuseClaim() is { } refusal ? throw refusal : []),
@@ -120,5 +143,6 @@ internal sealed class LocalLeaders(ClientServices services)
                 partition,
                 static one => [.. one.Table.Ids.Values.Select(id => new LocalName(id.Id, false, id.Last.IsCommitted))]),
         };
+        return new(ErrorCode.None, "", await names);
     }
 }

@@ -5,17 +5,94 @@ using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Push;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Links.Native;
 
 /// <summary>Finds what a native source has that a link does not copy, and that this cluster lacks.</summary>
-internal sealed class NativeInspection(SourceContext context, ICollection<LinkFinding> findings)
+internal sealed class NativeInspection(SourceContext context, NativeSource source, ICollection<LinkFinding> findings)
 {
     private const int NamesMax = 10;
 
-    public void CheckTopics(SourceCluster cluster, IReadOnlyDictionary<TopicPartition, SourceRange> ranges)
+    public async Task RunAsync(SourceCluster cluster, CancellationToken cancellationToken)
     {
+        var rights = await ReadRightsAsync(cancellationToken);
+        var partitions = cluster.Topics.SelectMany(static topic => topic.AllPartitions);
+        CheckTopics(cluster, await source.ReadRangesAsync([.. partitions], cancellationToken));
+        try
+        {
+            await CheckAccountsAsync(source.Client.Admin, rights, cancellationToken);
+            await CheckPushAsync(source.Client.Admin, cancellationToken);
+        }
+        catch (ClusterLogException error)
+        {
+            throw SourceChannel.Explain(error);
+        }
+    }
+
+    public async Task<IReadOnlyList<SourceClient>> ReadClientsAsync(CancellationToken cancellationToken)
+    {
+        if (!(await ReadRightsAsync(cancellationToken)).SeesCluster)
+        {
+            const string Message = "To see the source's producers and workers, the link's user needs Describe on the "
+                + "source's cluster.";
+            findings.Add(new(FindingSeverity.Warning, "client", "", Message));
+            return [];
+        }
+
+        ConnectionList list;
+        try
+        {
+            list = await source.Client.Admin.Connections.ListAsync(null, cancellationToken);
+        }
+        catch (ClusterLogException error)
+        {
+            throw SourceChannel.Explain(error);
+        }
+
+        var ownName = $"clusterlog-link-{context.Definition.Name}";
+        var others = list.Connections.Where(connection => connection.ClientName != ownName).ToList();
+        Report(
+            FindingSeverity.Warning,
+            "client",
+            list.Unanswered.Select(static one => $"{one.Broker}"),
+            "These brokers of the source do not list their clients");
+        Report(
+            FindingSeverity.Warning,
+            "client",
+            others.Where(static one => one.HasMoreUses).Select(static one => one.Address),
+            "These clients use more topics than the source lists");
+        return
+        [
+            .. from connection in others
+               from use in connection.Uses
+               where use.Group is null
+               select new SourceClient(use.Topic, Describe(connection, use)),
+        ];
+    }
+
+    private static string Describe(ConnectionDescription connection, ConnectionUse use)
+    {
+        var client = $"'{connection.ClientName ?? connection.User}' at {connection.Address}";
+        return use.Role switch
+        {
+            ConnectionRole.Producer => $"producer {client}",
+            ConnectionRole.Receiver => $"worker {client}, for queue '{use.Subscription}'",
+            _ => $"consumer {client}",
+        };
+    }
+
+    private async Task<SourceRights> ReadRightsAsync(CancellationToken cancellationToken) =>
+        (await source.Brokers.DescribeAsync(new([], [], [], WithSettings: false), cancellationToken)).Response.Rights;
+
+    private void CheckTopics(SourceCluster cluster, IReadOnlyDictionary<TopicPartition, SourceRange> ranges)
+    {
+        Report(
+            FindingSeverity.Warning,
+            "topic",
+            cluster.Topics.SelectMany(static topic => topic.AllPartitions).Except(ranges.Keys).Select(one => $"{one}"),
+            "The source does not report the offsets of these partitions");
         Report(
             FindingSeverity.Info,
             "topic",
@@ -28,7 +105,7 @@ internal sealed class NativeInspection(SourceContext context, ICollection<LinkFi
             "With durability=memory, a power loss at the source can remove copied records, which stops the copy");
     }
 
-    public async Task CheckAccountsAsync(Admin admin, SourceRights rights, CancellationToken cancellationToken)
+    private async Task CheckAccountsAsync(Admin admin, SourceRights rights, CancellationToken cancellationToken)
     {
         if (!rights.IsEnforced && context.Services.Options.Authorization.Mode == AuthorizationMode.Enforce)
         {
@@ -63,10 +140,11 @@ internal sealed class NativeInspection(SourceContext context, ICollection<LinkFi
             Report(FindingSeverity.Warning, "user", names, $"{what} are not copied. Create these here");
     }
 
-    public async Task CheckPushAsync(Admin admin, CancellationToken cancellationToken) => Report(
+    private async Task CheckPushAsync(Admin admin, CancellationToken cancellationToken) => Report(
         FindingSeverity.Warning,
         "queue",
-        (await admin.Push.ListAsync(cancellationToken)).Select(static push => push.Subscription),
+        (await admin.Push.ListAsync(cancellationToken)).Select(static push => push.Subscription)
+            .Except(context.Services.Metadata.Snapshot.Catalog.List(PushTarget.Kind).Select(one => one.Key.Resource)),
         "Push targets are not copied. After the promotion, set them again for");
 
     private void Report(FindingSeverity severity, string kind, IEnumerable<string> names, string message)

@@ -24,6 +24,7 @@ internal sealed class NativeSource : ILinkSource
     {
         (_context, _dialer) = (context, new(context));
         _brokers = new(context, _dialer);
+        Groups = new(_brokers);
     }
 
     /// <summary>
@@ -45,6 +46,8 @@ internal sealed class NativeSource : ILinkSource
 
     /// <summary>For requests that go to one broker of the source.</summary>
     public SourceBrokers Brokers => _brokers;
+
+    public NativeGroups Groups { get; }
 
     private LinkDefinition Link => _context.Definition;
 
@@ -176,24 +179,19 @@ internal sealed class NativeSource : ILinkSource
         return listed.Acls;
     }
 
-    public async Task InspectAsync(
-        SourceCluster cluster, ICollection<LinkFinding> findings, CancellationToken cancellationToken)
-    {
-        var (source, _) = await _brokers.DescribeAsync(new([], [], [], WithSettings: false), cancellationToken);
-        var partitions = cluster.Topics.SelectMany(static topic =>
-            Enumerable.Range(0, topic.Partitions).Select(partition => new TopicPartition(topic.Name, partition)));
-        var inspection = new NativeInspection(_context, findings);
-        inspection.CheckTopics(cluster, await ReadRangesAsync([.. partitions], cancellationToken));
-        try
-        {
-            await inspection.CheckAccountsAsync(Client.Admin, source.Rights, cancellationToken);
-            await inspection.CheckPushAsync(Client.Admin, cancellationToken);
-        }
-        catch (ClusterLogException error)
-        {
-            throw SourceChannel.Explain(error);
-        }
-    }
+    public Task<IReadOnlyList<SourceMember>> ReadMembersAsync(
+        LinkFilter groups,
+        IReadOnlySet<string> topics,
+        ICollection<LinkFinding> findings,
+        CancellationToken cancellationToken) => Groups.ReadMembersAsync(groups, topics, cancellationToken);
+
+    public Task<IReadOnlyList<SourceClient>> ReadClientsAsync(
+        IReadOnlySet<string> open, ICollection<LinkFinding> findings, CancellationToken cancellationToken) =>
+        new NativeInspection(_context, this, findings).ReadClientsAsync(cancellationToken);
+
+    public Task InspectAsync(
+        SourceCluster cluster, ICollection<LinkFinding> findings, CancellationToken cancellationToken) =>
+        new NativeInspection(_context, this, findings).RunAsync(cluster, cancellationToken);
 
     public async ValueTask DisposeAsync()
     {

@@ -5,6 +5,7 @@ using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Links.Checking;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
@@ -26,6 +27,7 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
     private const long ResendMs = 30_000;
 
     private readonly Dictionary<(string Group, string Topic, int Partition), OffsetTrack> _tracks = [];
+    private readonly UncommittedPartitions _uncommitted = new(context, source);
     private MetadataSnapshot _snapshot = MetadataSnapshot.Empty;
     private long _readAtMs;
     private long _resendAtMs;
@@ -46,7 +48,7 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
         ExceptionDispatchInfo? failure = null;
         try
         {
-            Observe(round, round.Topics.Count == 0 ? [] : await ReadAsync(round.Topics, findings, cancellationToken));
+            Observe(round, round.Topics.Count == 0 ? [] : await ReadAsync(round, findings, cancellationToken));
         }
         catch (SourceException error)
         {
@@ -86,13 +88,31 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
     {
         var topics = cluster.Topics.Select(static one => one.Name).ToHashSet();
         var offsets = await ReadAsync(topics, findings, cancellationToken);
-        var groups = offsets.Select(static offset => offset.Group).Distinct().ToList();
+        var scope = new CheckScope(cluster, existing, Services.Metadata.Snapshot);
+        var left = offsets.FindAll(offset => scope.Promoted.Contains(offset.Topic));
+        await new LateProgress(Services, findings).CheckGroupsAsync(existing?.Id ?? 0, left, cancellationToken);
+        if (scope.HasEnded)
+        {
+            return;
+        }
+
+        var uncommitted = await _uncommitted.ReadAsync(cluster, scope.Open, offsets, findings, cancellationToken);
+        if (uncommitted.Count > 0)
+        {
+            var ranges = await source.ReadRangesAsync(uncommitted.ConvertAll(PartitionOf), cancellationToken);
+            var replayed = uncommitted.Where(offset => ranges.GetValueOrDefault(PartitionOf(offset)).End > 0);
+            UncommittedPartitions.Explain(replayed).ToList().ForEach(findings.Add);
+        }
+
+        var groups = offsets.Where(one => scope.Open.Contains(one.Topic)).Select(one => one.Group).Distinct().ToList();
         findings.Add(FindingList.Summary("group", $"the offsets of {HumanFormat.Count(groups.Count, "group")}"));
         foreach (var group in groups.Where(name => ShareSubscriptions.OwnedBy(Services.Metadata.Snapshot, name).Any()))
         {
             findings.Add(NotCopied(group, "It is a share group here."));
         }
     }
+
+    private static TopicPartition PartitionOf(SourceOffset offset) => new(offset.Topic, offset.Partition);
 
     private static LinkFinding NotCopied(string group, string reason) =>
         new(FindingSeverity.Warning, "group", PrintableText.Shorten(group), $"Offsets are not copied. {reason}");
@@ -108,6 +128,17 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
         }
 
         static Guid? IdIn(MetadataSnapshot snapshot, string topic) => snapshot.Topics.GetValueOrDefault(topic)?.Id;
+    }
+
+    private async Task<List<SourceOffset>> ReadAsync(
+        CopyRound round, ICollection<LinkFinding> findings, CancellationToken cancellationToken)
+    {
+        var offsets = await ReadAsync(round.Topics, findings, cancellationToken);
+        var uncommitted =
+            await _uncommitted.ReadAsync(round.Cluster, round.Topics, offsets, findings, cancellationToken);
+        var replayed = uncommitted.Where(offset => round.Ends.GetValueOrDefault(PartitionOf(offset)) > 0);
+        UncommittedPartitions.Explain(replayed).ToList().ForEach(findings.Add);
+        return [.. offsets, .. uncommitted];
     }
 
     private async Task<List<SourceOffset>> ReadAsync(
@@ -151,13 +182,14 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
         {
             var key = (offset.Group, offset.Topic, offset.Partition);
             gone.Remove(key);
-            if (_tracks.TryGetValue(key, out var track))
+            var track = _tracks.GetValueOrDefault(key);
+            if (track is not null && track.Latest.IsUncommitted == offset.IsUncommitted)
             {
                 track.Observe(offset, _readAtMs, previous);
             }
             else
             {
-                _tracks.Add(key, new(offset, _readAtMs, previous));
+                _tracks[key] = new(offset, _readAtMs, previous);
             }
         }
 
@@ -175,13 +207,14 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
         var tracks = _tracks.Values.Where(track => round.Topics.Contains(track.Latest.Topic)).ToList();
 
         // A start matters while a later offset waits, or may never be read. So idle partitions are not asked.
-        var unsettled = tracks.Where(track => isSourceDown || track.SafeUntilMs is not null);
+        var unsettled = tracks.Where(track => isSourceDown || track.SafeUntilMs is not null
+            || (track.Latest.IsUncommitted && !IsEmpty(track)));
         var starts = await ReadStartsAsync(_snapshot, unsettled, cancellationToken);
         var (changes, unknown) = (new List<Change>(), new List<TopicPartition>());
         foreach (var track in tracks)
         {
             var partition = new TopicPartition(track.Latest.Topic, track.Latest.Partition);
-            var start = starts.TryGetValue(partition, out var first) ? first : (long?)null;
+            var start = starts.TryGetValue(partition, out var first) || IsEmpty(track) ? first : (long?)null;
             if (!_snapshot.Topics.TryGetValue(partition.Topic, out var topic)
                 || (uint)partition.Partition >= topic.Partitions.Length)
             {
@@ -200,6 +233,8 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
         }
 
         return (changes, unknown);
+
+        bool IsEmpty(OffsetTrack track) => round.Ends.GetValueOrDefault(PartitionOf(track.Latest), -1) == 0;
     }
 
     private async Task<Dictionary<TopicPartition, long>> ReadStartsAsync(

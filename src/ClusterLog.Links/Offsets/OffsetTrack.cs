@@ -21,7 +21,10 @@ internal sealed class OffsetTrack
     public OffsetTrack(SourceOffset first, long readAtMs, long previousAtMs)
     {
         (Latest, _lowest) = (first, first.Offset);
-        _waiting.Add(new(first, readAtMs, previousAtMs));
+        if (!first.IsUncommitted)
+        {
+            _waiting.Add(new(first, readAtMs, previousAtMs));
+        }
     }
 
     public SourceOffset Latest { get; private set; }
@@ -74,6 +77,12 @@ internal sealed class OffsetTrack
         if (_safe is null && start is null)
         {
             return null;
+        }
+
+        if (Latest.IsUncommitted)
+        {
+            // An offset that was copied before the source expired it is better than the start, and stays.
+            return new(Latest.Topic, createdAt, Latest.Partition, start ?? 0, long.MaxValue, string.Empty);
         }
 
         // Below the start, a consumer would fall back to auto.offset.reset, which may skip to the end.

@@ -86,8 +86,13 @@ internal static class DefinitionCheck
     }
 
     /// <summary>The kind of a finding about a catalog entry.</summary>
-    public static string KindOf(CatalogEntry entry) =>
-        StreamEntries.TopicOf(entry) is not null ? "topic" : QueueSelection.IsOfQueue(entry) ? "queue" : "route";
+    public static string KindOf(CatalogEntry entry) => entry switch
+    {
+        { Key.Kind: GroupSettings.Kind } => "group",
+        _ when StreamEntries.TopicOf(entry) is not null => "topic",
+        _ when QueueSelection.IsOfQueue(entry) => "queue",
+        _ => "route",
+    };
 
     private static LinkFinding Warn(string kind, string name, string message) =>
         new(FindingSeverity.Warning, kind, name, message);

@@ -2,11 +2,13 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Schemas;
+using ClusterLog.Links.Checking;
 using ClusterLog.Links.Native;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Links.Schemas;
@@ -71,17 +73,30 @@ internal sealed class SchemaCopier : IStateCopier, IDisposable
         if (_registry is not null)
         {
             var scan = new RegistryScan(_registry);
+            List<ArchivedVersion> missing = [];
             var merge = new SchemaMerge(scan, Services.Metadata.Snapshot, existing ?? new(0, _context.Definition));
             do
             {
                 await scan.RefreshAsync(rereadsAll: true, cancellationToken);
-                merge.AddVersions();
+                missing.AddRange(merge.AddVersions().SelectMany(static command => command.Part.Versions));
                 scan.DropTexts();
             }
             while (scan.HasMore);
 
             merge.Follow(Services.MetadataService.NextChangeId);
-            findings.Add(FindingList.Summary("schema", HumanFormat.Count(scan.Subjects.Count, "subject")));
+            if (new CheckScope(cluster, existing, Services.Metadata.Snapshot).HasEnded)
+            {
+                missing.ForEach(version => findings.Add(new(
+                    FindingSeverity.Warning,
+                    "schema",
+                    version.Subject,
+                    $"Version {version.Version} exists only at the source, and the link no longer copies schemas.")));
+            }
+            else
+            {
+                findings.Add(FindingList.Summary("schema", HumanFormat.Count(scan.Subjects.Count, "subject")));
+            }
+
             Report(scan, merge, findings);
         }
         else if (_context.Definition is { Protocol: LinkProtocol.Kafka, CopiesSchemas: true }

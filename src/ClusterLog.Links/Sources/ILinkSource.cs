@@ -31,6 +31,19 @@ internal interface ILinkSource : IAsyncDisposable
     Task<IReadOnlyList<SourceOffset>> ReadOffsetsAsync(
         IReadOnlySet<string> topics, ICollection<LinkFinding> findings, CancellationToken cancellationToken);
 
+    /// <summary>The members of these groups. Their patterns are resolved against the given topics.</summary>
+    Task<IReadOnlyList<SourceMember>> ReadMembersAsync(
+        LinkFilter groups,
+        IReadOnlySet<string> topics,
+        ICollection<LinkFinding> findings,
+        CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<SourceMember>>([]);
+
+    /// <summary>The clients other than group members, of any topic, with findings about those it cannot see.</summary>
+    /// <param name="open">The topics whose recent writers count too, if the source does not show connections.</param>
+    Task<IReadOnlyList<SourceClient>> ReadClientsAsync(
+        IReadOnlySet<string> open, ICollection<LinkFinding> findings, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<SourceClient>>([]);
+
     /// <summary>All ACLs in our terms; null, with a finding, if the source has none or does not show them.</summary>
     Task<IReadOnlyList<AclEntry>?> ReadAclsAsync(
         ICollection<LinkFinding> findings, CancellationToken cancellationToken);
@@ -43,6 +56,9 @@ internal interface ILinkSource : IAsyncDisposable
 internal sealed record SourceOffset(string Group, string Topic, int Partition, long Offset, string Metadata)
 {
     public bool IsPaused { get; init; }
+
+    /// <summary>Whether the group consumes the partition without a commit. The offset is then 0.</summary>
+    public bool IsUncommitted { get; init; }
 }
 
 /// <summary>The offsets of a partition at the source. Invariant: Start &lt;= Stable &lt;= End.</summary>

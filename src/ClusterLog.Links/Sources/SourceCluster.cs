@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 
 namespace ClusterLog.Links.Sources;
@@ -18,6 +19,9 @@ internal sealed record SourceTopic(string Name, Guid Id, int Partitions, TopicCo
 {
     /// <summary>If the topic is itself an unpromoted mirror, the id of the cluster that it copies.</summary>
     public string MirrorOf { get; init; } = "";
+
+    public IEnumerable<TopicPartition> AllPartitions =>
+        Enumerable.Range(0, Partitions).Select(partition => new TopicPartition(Name, partition));
 }
 
 /// <summary>Where the source's partitions are.</summary>

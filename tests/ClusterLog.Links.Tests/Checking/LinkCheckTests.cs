@@ -65,6 +65,24 @@ public sealed class LinkCheckTests(TwoSites sites)
         Assert.Contains($":{closed.Number}", finding.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Check_PausedLinkWithADeletedTopic_WarnsOfItAndOfWaitingRecords()
+    {
+        await using var link = new TestLink(sites.Source, sites.Target, LinkProtocol.Kafka);
+        var gone = await link.AddTopicAsync("gone");
+        await link.StartAsync(gone);
+        await sites.Source.Native.Admin.DeleteTopicAsync(gone, Cancelled);
+        await link.UntilAsync(gone, static mirror => mirror.State == MirrorState.Stopped);
+        await link.Admin.PauseAsync(link.Name, Cancelled);
+        var waiting = await link.AddTopicAsync("waiting");
+
+        var findings = await link.Admin.CheckAsync(link.Name, Cancelled);
+
+        Assert.Equal(
+            [(FindingSeverity.Warning, gone), (FindingSeverity.Warning, waiting), (FindingSeverity.Info, "")],
+            findings.Where(static one => one.Kind == "topic").Select(static one => (one.Severity, one.Name)));
+    }
+
     [Theory]
     [Trait("Category", "Sweep")]
     [InlineData(LinkProtocol.ClusterLog)]

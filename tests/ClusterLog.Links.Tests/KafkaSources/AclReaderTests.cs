@@ -19,7 +19,7 @@ public sealed class AclReaderTests
         AclEntry[] lost =
         [
             new("Group:interns", AclResourceType.Topic, "pay", AclOperation.Read) { IsDeny = true, IsPrefix = true },
-            new("User:a", (AclResourceType)6, "token", AclOperation.Describe),
+            new("User:a", (AclResourceType)7, "b", (AclOperation)13),
             new("User:a", AclResourceType.Topic, "pay-eu", AclOperation.Read),
             new("User:b", AclResourceType.Topic, "*", AclOperation.All),
         ];
@@ -28,7 +28,9 @@ public sealed class AclReaderTests
         var entries = AclReader.Translate(kept.Concat(lost).Select(AclBinding.Of), findings);
 
         Assert.Equal(kept, entries);
-        Assert.Equal(lost.Select(entry => $"{entry}"), findings.Select(finding => finding.Name));
+        Assert.Equal(
+            [$"{lost[0]}", "allow User:a CreateTokens on User 'b' from *", $"{lost[2]}", $"{lost[3]}"],
+            findings.Select(finding => finding.Name));
         Assert.Equal(3, findings.Count(finding => finding.Severity == FindingSeverity.Error));
     }
 }

@@ -5,6 +5,7 @@ using ClusterLog.Kafka.Groups;
 using ClusterLog.Kafka.Tests;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Links.KafkaSources;
+using ClusterLog.Links.Shares;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
@@ -126,11 +127,59 @@ public sealed class KafkaSourceTests(TwoSites sites)
         var (findings, topics) = (new List<LinkFinding>(), new HashSet<string> { "t" });
 
         Assert.Equal([new("g", "t", 0, 4, "")], await source.ReadOffsetsAsync(topics, findings, Cancelled));
-        Assert.Equal("s", Assert.Single(findings).Name);
+        Assert.Empty(findings);
 
         error = KafkaError.NotCoordinator;
         broker.On<ListGroupsRequest>(_ => new ListGroupsResponse(0, 0, []));
         await Assert.ThrowsAsync<SourceException>(() => source.ReadOffsetsAsync(topics, findings, Cancelled));
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData(7L)]
+    public async Task ReadRanges_WhileAProducerWrites_ShowsOnlyARealTransaction(long? openFrom)
+    {
+        await using var broker = new ScriptedBroker();
+        long end = 100;
+        broker.On<ListOffsetsRequest>(request =>
+        {
+            var (_, isolation, topics, _) = request;
+            var (_, _, timestamp) = topics[0].Partitions[0];
+            end++;
+            var latest = isolation == 1 ? openFrom ?? end : end;
+            return new ListOffsetsResponse(0, [new("t", [new(0, 0, -1, timestamp == -2 ? 0 : latest, 5)])]);
+        });
+        await using var source = broker.Open(sites.Target);
+
+        var range = Assert.Single(await source.ReadRangesAsync([new("t", 0)], Cancelled)).Value;
+
+        Assert.Equal(openFrom ?? range.End, range.Stable);
+    }
+
+    [Fact]
+    public async Task ReadShareProgress_TellsMissingStartsFromDenialsAndFailures()
+    {
+        await using var broker = new ScriptedBroker();
+        var id = Guid.NewGuid();
+        var error = KafkaError.GroupAuthorizationFailed;
+        broker.On<ListGroupsRequest>(_ =>
+            new ListGroupsResponse(0, 0, [new("a", "share", "Empty", "share"), new("b", "share", "Empty", "share")]));
+        SharePartitionOffset[] partitions = [new(0, 30, 0, -1, 0, null), new(1, -1, 0, -1, 0, null)];
+        ShareTopicOffsets[] topics = [new("t", id, partitions), new("recreated", id, partitions)];
+        broker.On<DescribeShareGroupOffsetsRequest>(
+            _ => new DescribeShareGroupOffsetsResponse(0, [new("a", topics, 0, null), new("b", [], error, null)]), 0);
+        await using var source = broker.Open(sites.Target);
+        List<LinkFinding> findings = [];
+        Dictionary<string, Guid> ids = new() { ["t"] = id, ["recreated"] = Guid.NewGuid() };
+        var reader = new ShareProgressReader(ids, findings);
+
+        await reader.ReadAsync(source.Brokers, Cancelled);
+
+        Assert.Equal(new Dictionary<int, long> { [0] = 30 }, Assert.Single(reader.Starts).Value);
+        Assert.Equal("b", Assert.Single(findings).Name);
+        error = KafkaError.CoordinatorLoadInProgress;
+        var failure = await Assert.ThrowsAsync<SourceException>(() => reader.ReadAsync(source.Brokers, Cancelled));
+        Assert.Contains("coordinator load in progress", failure.Message, StringComparison.Ordinal);
     }
 
     private static Task CommitAsync(RawClient client, string topic, long offset) => UntilAsync(async () =>

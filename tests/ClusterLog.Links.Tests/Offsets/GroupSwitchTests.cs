@@ -59,6 +59,49 @@ public sealed class GroupSwitchTests(TwoSites sites)
         blocker.AbortTransaction(KafkaCluster.Patience);
     }
 
+    [Theory]
+    [InlineData(LinkProtocol.Kafka, "classic")]
+    [InlineData(LinkProtocol.Kafka, "consumer")]
+    [InlineData(LinkProtocol.ClusterLog, "classic")]
+    [InlineData(LinkProtocol.ClusterLog, "consumer")]
+    public async Task Promote_GroupThatLeftWithoutACommit_SkipsNothing(LinkProtocol protocol, string groupProtocol)
+    {
+        var link = await StartAsync(protocol);
+        string[] settings = [$"group.id={_prefix}", $"group.protocol={groupProtocol}", "enable.auto.commit=false"];
+        using (var consumer = sites.Source.Consumer(settings))
+        {
+            consumer.Subscribe(Input);
+            Assert.NotNull(consumer.Consume(KafkaCluster.Patience));
+            await KafkaCluster.UntilAsync(async () => await sites.Target.CommittedAsync(_prefix, Input) == 0);
+            Assert.Contains(await Links.CheckAsync(link, Cancelled), one => one.Name == _prefix);
+            consumer.Close();
+        }
+
+        // An offset below the first record would fall back to the end too.
+        using var admin = sites.Source.Admin();
+        await admin.DeleteRecordsAsync([new TopicPartitionOffset(Input, 0, 2)]);
+        await KafkaCluster.UntilAsync(async () => await sites.Target.CommittedAsync(_prefix, Input) == 2);
+        await Links.PromoteAsync(link, cancellationToken: Cancelled);
+
+        Assert.Equal("2", Consume(sites.Target, 1, "auto.offset.reset=latest")[0]);
+    }
+
+    [Fact]
+    public async Task Promote_GroupThatCommitsAtLast_RepeatsNothing()
+    {
+        var link = await StartAsync(LinkProtocol.Kafka);
+        using var consumer = sites.Source.Consumer($"group.id={_prefix}", "enable.auto.commit=false");
+        consumer.Subscribe(Input);
+        var first = consumer.Consume(KafkaCluster.Patience);
+        await KafkaCluster.UntilAsync(async () => await sites.Target.CommittedAsync(_prefix, Input) == 0);
+        consumer.Commit(first);
+        consumer.Close();
+
+        await Links.PromoteAsync(link, cancellationToken: Cancelled);
+
+        Assert.Equal(1, await sites.Target.CommittedAsync(_prefix, Input));
+    }
+
     private async Task<string> StartAsync(LinkProtocol protocol)
     {
         await sites.Source.Native.Admin.CreateTopicAsync(Input, 1, cancellationToken: Cancelled);
