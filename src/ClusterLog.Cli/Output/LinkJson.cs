@@ -36,12 +36,16 @@ internal sealed record LinkJson(
     public static DateTimeOffset? TimeOf(long unixMs) =>
         unixMs > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(unixMs) : null;
 
+    private static bool IsStopped(MirrorDescription mirror) => mirror.State == MirrorState.Stopped;
+
     private static string StateOf(LinkDescription link, int unpromoted) => link switch
     {
         { IsEnding: true } when unpromoted == 0 => "promoted",
         { IsPaused: true } => "paused",
         { Error.Length: > 0 } => "failing",
         { IsEnding: true } => "promoting",
+        _ when unpromoted > 0 && link.Mirrors.Count(IsStopped) == unpromoted => "stopped",
+        _ when link.Mirrors.Any(IsStopped) => "degraded",
         _ => "copying",
     };
 }

@@ -90,8 +90,11 @@ internal static class LinkText
             }
         }
 
-        var stops = mirrors.Where(static mirror => mirror.StopReason is not null).Select(static mirror =>
-            PrintableText.Escape($"Topic {mirror.Topic} stopped with {mirror.StopReason}. {mirror.Message}") + "\n");
+        var stops =
+            from mirror in mirrors
+            where mirror.StopReason is not null
+            let reason = Enum.Parse<MirrorStopReason>(mirror.StopReason!).InWords()
+            select PrintableText.Escape($"Topic {mirror.Topic} stopped because {reason}. {mirror.Message}") + "\n";
         var lost = MirrorDescription.DescribeLoss(
             [.. mirrors.SelectMany(static mirror => mirror.Partitions).Select(static one => one.LagRecords)]);
         var deleted = mirrors.Any(static mirror =>
@@ -164,7 +167,7 @@ internal static class LinkText
 
     private static Cell State(string state) => new(state, state switch
     {
-        "stopped" or "failing" => Tone.Bad,
+        "stopped" or "degraded" or "failing" => Tone.Bad,
         "paused" or "promoting" or "fencing" => Tone.Warning,
         _ => Tone.Plain,
     });

@@ -10,6 +10,12 @@ internal enum LinkState
     Paused,
     Promoting,
     Promoted,
+
+    /// <summary>Some of its topics have stopped.</summary>
+    Degraded,
+
+    /// <summary>All of its unpromoted topics have stopped.</summary>
+    Stopped,
 }
 
 /// <summary>The values of <see cref="LinkProtocol"/>, spelled as in the CLI's JSON.</summary>
@@ -26,11 +32,16 @@ internal sealed class LinkStatus(LinkDescription link)
 
     public SourceProtocol Protocol => (SourceProtocol)link.Definition.Protocol;
 
-    public LinkState State => link.IsEnding && !Unpromoted.Any() ? LinkState.Promoted
-        : IsPaused ? LinkState.Paused
-        : Error is not null ? LinkState.Failing
-        : link.IsEnding ? LinkState.Promoting
-        : LinkState.Copying;
+    public LinkState State => link switch
+    {
+        { IsEnding: true } when !Unpromoted.Any() => LinkState.Promoted,
+        { IsPaused: true } => LinkState.Paused,
+        { Error.Length: > 0 } => LinkState.Failing,
+        { IsEnding: true } => LinkState.Promoting,
+        _ when Unpromoted.All(static one => one.State != MirrorState.Stopped) => LinkState.Copying,
+        _ when Unpromoted.All(static one => one.State == MirrorState.Stopped) => LinkState.Stopped,
+        _ => LinkState.Degraded,
+    };
 
     public bool IsPaused => link.IsPaused;
 

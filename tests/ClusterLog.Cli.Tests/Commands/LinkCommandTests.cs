@@ -36,6 +36,18 @@ public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<Linke
     }
 
     [Fact]
+    public async Task Promote_AgainAfterALateRecord_NamesItAndFails()
+    {
+        await sites.MirrorAsync("late");
+        await sites.RunAsync("link promote late --yes");
+        await sites.RunAsync("produce late -b SOURCE", input: "c\n");
+
+        var again = await sites.RunAsync("link promote late --yes", ExitCode.Failed);
+
+        Assert.Contains("error: topic late: The source has offsets 2 to 2", again.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Promote_InterruptedWhileItWaits_IsCancelled()
     {
         // A local topic with records that the link selects holds up a promotion of the whole link.

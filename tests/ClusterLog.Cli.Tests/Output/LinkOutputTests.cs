@@ -1,3 +1,4 @@
+using ClusterLog.Cli.Commands.Links;
 using ClusterLog.Cli.Output;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Protocol.Links;
@@ -18,6 +19,24 @@ public sealed class LinkOutputTests
         var (known, unknown) = (LinkJson.From(link with { Mirrors = [Behind, Behind, promoted] }), LinkJson.From(link));
         Assert.Equal((6, 1.5), (known.LagRecords, known.LagSeconds));
         Assert.Equal((null, null), (unknown.LagRecords, unknown.LagSeconds));
+    }
+
+    [Theory]
+    [InlineData(MirrorState.Copying, MirrorState.Promoted, "copying")]
+    [InlineData(MirrorState.Copying, MirrorState.Stopped, "degraded")]
+    [InlineData(MirrorState.Promoted, MirrorState.Stopped, "stopped")]
+    public void From_State_IsCopyingOnlyWithoutAStoppedTopic(MirrorState first, MirrorState second, string expected)
+    {
+        MirrorDescription[] mirrors = [Behind with { State = first }, Unknown with { State = second }];
+        Assert.Equal(expected, LinkJson.From(new(Definition, mirrors, [])).State);
+    }
+
+    [Fact]
+    public void FindIncomplete_LagAtTheFence_CountsUnlessTheCheckFoundNoRecords()
+    {
+        Assert.Empty(PromotionChecklist.FindIncomplete([Behind], []));
+        Assert.Single(PromotionChecklist.FindIncomplete([Behind], [new(FindingSeverity.Error, "source", "", "")]));
+        Assert.Single(PromotionChecklist.FindIncomplete([Behind], [new(FindingSeverity.Warning, "topic", "a", "")]));
     }
 
     [Fact]

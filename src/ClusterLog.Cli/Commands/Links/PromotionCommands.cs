@@ -56,11 +56,11 @@ internal static class PromotionCommands
         var (run, console) = (promotion.Run, promotion.Run.Context.Console);
         var current = await promotion.DescribeLinkAsync(run.Cancel);
         var before = promotion.Select(current);
-        var losses = current.Findings.Where(static one =>
-            one is { Severity: FindingSeverity.Error } or { Severity: FindingSeverity.Warning, Kind: "group" });
-        await console.Error.WriteAsync(LinkText.Findings(losses.Select(FindingJson.From), console.ErrorPalette));
+        var checklist = new PromotionChecklist(promotion, current);
+        await checklist.ShowAsync(current.Findings);
         if (!isConfirmed && console.IsInputTerminal)
         {
+            await checklist.ShowAsync(await checklist.CheckAsync());
             await console.Error.WriteAsync(LinkText.Topics(before.Select(MirrorJson.From), console.ErrorPalette));
         }
 
@@ -82,27 +82,8 @@ internal static class PromotionCommands
         await run.WriteAsync(
             LinkJson.From(link),
             $"Promoted {HumanFormat.Count(promoted.Count, "topic")}. Start the clients on this cluster.\n");
-        return await ReportLateRecordsAsync(run, promoted);
-    }
-
-    private static async Task<int> ReportLateRecordsAsync(AccountRun run, List<MirrorDescription> promoted)
-    {
-        long late = 0;
-        foreach (var mirror in promoted)
-        {
-            foreach (var position in mirror.Partitions.Where(static one => one.LagRecords > 0))
-            {
-                var count = position.LagRecords ?? 0;
-                late += count;
-                run.Context.Warn($"{mirror.Topic}/{position.Partition} lacks {HumanFormat.Count(count, "record")} "
-                    + $"of the source, from offset {position.EndOffset}.");
-            }
-        }
-
-        return late == 0 ? ExitCode.Success : await LinkCommand.FailAsync(run, new(
-            "Incomplete",
-            $"The topics are promoted, but {HumanFormat.Count(late, "record")} reached the source after the fence.",
-            "Stop its producers, and save the records there with `clusterlog consume --partition N --from OFFSET`."));
+        await checklist.ShowAsync(link.Findings);
+        return await checklist.FinishAsync(promoted);
     }
 
     private static async Task<int> FailoverAsync(Promotion promotion, bool isConfirmed)
@@ -128,7 +109,7 @@ internal static class PromotionCommands
             ? "No topic was left to fail over.\n"
             : $"Failed over {HumanFormat.Count(mirrors.Count, "topic")}. Keep clients off the source.\n\n"
                 + $"{LinkText.Loss(mirrors, console.Palette)}{LinkText.OffsetsTime(json)}\n";
-        return await run.WriteAsync(json, text);
+        return await run.WriteAsync(json, text + LinkText.Findings(json.Findings, console.Palette));
     }
 
     private static Task<bool> ConfirmAsync(AccountRun run, bool isConfirmed, string action, string question) =>

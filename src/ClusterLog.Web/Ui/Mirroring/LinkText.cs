@@ -23,7 +23,8 @@ internal static class LinkText
     /// <summary>Why a topic stopped, what its promotion waits for, or the first error of its partitions.</summary>
     public static string? Detail(MirrorStatus mirror) => mirror switch
     {
-        { IsFailover: true, StopReason: { } reason } => $"Failed over after {reason}.",
+        { IsFailover: true, StopReason: { } reason } =>
+            $"Failed over after it stopped because {Enum.Parse<MirrorStopReason>(reason).InWords()}.",
         { Message.Length: > 0 } => mirror.Message,
         _ => mirror.Partitions.FirstOrDefault(static one => one.Error is not null)?.Error,
     };
@@ -34,7 +35,7 @@ internal static class LinkText
     public static string Tone(LinkState state) => state switch
     {
         LinkState.Copying => "ok",
-        LinkState.Failing => "bad",
+        LinkState.Failing or LinkState.Degraded or LinkState.Stopped => "bad",
         LinkState.Paused => "warn",
         _ => "info",
     };

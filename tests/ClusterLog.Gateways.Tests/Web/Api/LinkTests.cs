@@ -70,6 +70,7 @@ public sealed class LinkTests(SecureCluster secure) : IAsyncLifetime
         await UntilAsync("links/west", "mirrors/state", "copying,copying");
         await source.OkAsync("DELETE topics/west.b");
         await UntilAsync("links/west", "mirrors/state", "copying,stopped");
+        await UntilAsync("links/west", "state", "degraded");
 
         await AssertPageAsync("/", "has stopped copying 1 topic", not: "The cluster is healthy");
         await AssertPageAsync("/links", "1 topic stopped", not: "No links yet");
