@@ -4,6 +4,7 @@ using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Checking;
 using ClusterLog.Links.Control;
+using ClusterLog.Links.Demotions;
 using ClusterLog.Links.Local;
 using ClusterLog.Links.Sources;
 using ClusterLog.Links.Status;
@@ -34,7 +35,7 @@ internal sealed class LinkEngine : ILinkEngine
         var status = RunningLink.HasEnded(link)
             ? new LinkStatus([])
             : await _status.CollectAsync(_ => request, cancellationToken);
-        return status.Describe(link, _environment.Snapshot);
+        return DemotionReport.AddTo(status.Describe(link, _environment.Snapshot), link);
     }
 
     public async Task<IReadOnlyList<LinkFinding>> CheckAsync(
@@ -78,6 +79,7 @@ internal sealed class LinkEngine : ILinkEngine
     private async Task FollowAsync(CancellationToken cancellationToken)
     {
         Dictionary<long, Task> runs = [];
+        Dictionary<long, Task> demotions = [];
         while (!cancellationToken.IsCancellationRequested)
         {
             // A broker that replays old metadata must not contact the source of a link that has ended since.
@@ -94,10 +96,28 @@ internal sealed class LinkEngine : ILinkEngine
                 runs[link.Id] = LinkTasks.RunAsync(() => RunAsync(link, cancellationToken));
             }
 
+            StartDemotions(links, demotions, cancellationToken);
             await _environment.WaitForChangeAsync(snapshot, cancellationToken);
         }
 
-        await Task.WhenAll(runs.Values);
+        await Task.WhenAll(runs.Values.Concat(demotions.Values));
+    }
+
+    private void StartDemotions(
+        IEnumerable<LinkInfo> links, Dictionary<long, Task> runs, CancellationToken cancellationToken)
+    {
+        foreach (var (id, _) in runs.Where(static run => run.Value.IsCompleted).ToArray())
+        {
+            runs.Remove(id);
+        }
+
+        foreach (var link in links.Where(link => !runs.ContainsKey(link.Id)))
+        {
+            if (SourceDemoter.HasWork(link, _environment))
+            {
+                runs[link.Id] = new SourceDemoter(link, _environment).RunAsync(cancellationToken);
+            }
+        }
     }
 
     private async Task RunAsync(LinkInfo link, CancellationToken cancellationToken)

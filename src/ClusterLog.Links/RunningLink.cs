@@ -45,7 +45,7 @@ internal sealed class RunningLink : IAsyncDisposable
         }
     }
 
-    /// <summary>Whether the whole link was promoted. It then never contacts its source again.</summary>
+    /// <summary>Whether the whole link was promoted. It then copies nothing more.</summary>
     public static bool HasEnded(LinkInfo link) =>
         link.IsEnding && link.Mirrors.Values.All(static mirror => mirror.State == MirrorState.Promoted);
 

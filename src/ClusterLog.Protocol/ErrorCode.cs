@@ -366,8 +366,8 @@ public enum ErrorCode : short
     /// <remarks>Permanently delete unused versions.</remarks>
     SchemaRegistryFull = 195,
 
-    /// <summary>The topic is a mirror, so only its link can write to it or delete its records.</summary>
-    /// <remarks>Write to the source, or run <c>clusterlog link promote</c>.</remarks>
+    /// <summary>The topic is a mirror or was demoted, so clients cannot write to it or delete its records.</summary>
+    /// <remarks>Write to the other site, or run <c>clusterlog link promote</c> for a mirror.</remarks>
     ReadOnlyMirror = 200,
 
     /// <summary>The link does not exist.</summary>

@@ -97,7 +97,7 @@ public static class ErrorCodes
             [ErrorCode.SchemaReferenced] = (false, "another schema references the version"),
             [ErrorCode.InvalidSubject] = (false, "the subject's name is invalid"),
             [ErrorCode.SchemaRegistryFull] = (false, "the schema registry is full"),
-            [ErrorCode.ReadOnlyMirror] = (false, "the topic is a read-only mirror"),
+            [ErrorCode.ReadOnlyMirror] = (false, "the topic is a read-only mirror, or was demoted"),
             [ErrorCode.UnknownLink] = (false, "the link does not exist"),
             [ErrorCode.LinkAlreadyExists] = (false, "the link already exists"),
             [ErrorCode.InvalidLinkState] = (false, "the state of the link does not allow this"),

@@ -95,9 +95,9 @@ internal static class Putting
             throw KinesisErrors.Invalid($"Records size exceeds {RequestBytesMax >> 20} MB limit");
         }
 
-        if (call.Broker.MirrorLinkOf(stream.Name) is not null)
+        if (call.Broker.DescribeReadOnly(stream.Name) is { } refusal)
         {
-            throw KinesisErrors.Invalid($"Stream {stream.Name} is a read-only mirror until it is promoted.");
+            throw KinesisErrors.Invalid(refusal);
         }
 
         call.Input.StopIfDryRun();

@@ -44,7 +44,7 @@ internal sealed class ApiTable
             .. Security(new(services)),
             .. QueueSourceRoutes.Of(new(services)),
             .. SchemaRoutes.Of(new(services)),
-            .. LinkRoutes.Of(new(services)),
+            .. LinkRoutes.Of(new(services), new(services)),
             .. TenantRoutes.Of(new(services)),
             .. TransactionRoutes.Of(new(services)),
             .. ConnectionRoutes.Of(new(services)),

@@ -6,8 +6,10 @@ namespace ClusterLog.Broker.Native;
 /// <summary>The rows of <see cref="ApiTable"/> for managing links.</summary>
 internal static class LinkRoutes
 {
-    public static ApiRoute[] Of(LinkService links) =>
+    public static ApiRoute[] Of(LinkService links, DemotionService demotions) =>
     [
+        ApiRoute.Command<DemoteTopicRequest, DemoteTopicResponse>((request, body) =>
+            demotions.SetAsync(request, body.Name, body.TopicId, body.Reason, body.TimeoutMs)),
         ApiRoute.Command<CreateLinkRequest, CreateLinkResponse>(async (request, body) =>
         {
             // Parsing certificates is too slow for the connection's thread.

@@ -15,7 +15,7 @@ namespace ClusterLog.Client.Provisioning.Exporting;
 internal sealed class Exporter(Admin admin, string prefix)
 {
     /// <summary>Brokers list these settings, but a definition cannot have them.</summary>
-    private static readonly string[] Operational = [QueueReader.Paused, "restoring", "mirror.link"];
+    private static readonly string[] Operational = [QueueReader.Paused, "restoring", "mirror.link", "demoted"];
 
     private ClusterState _state = null!;
 

@@ -113,6 +113,9 @@ internal interface ILocalBroker
     /// <summary>Whether the topic exists, and a link is still copying it.</summary>
     bool IsMirror(string topic);
 
+    /// <summary>Why a mirror or a demoted topic refuses writes; null for other topics.</summary>
+    string? DescribeReadOnly(string topic);
+
     /// <summary>A topic's max.record.bytes; null or -1 if it has none.</summary>
     long? MaxRecordBytesOf(string topic);
 

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Links.Demotions;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
@@ -46,6 +47,11 @@ internal sealed class LinkCheck(SourceContext context, LinkInfo? existing, ILink
         var steps = await Task.WhenAll(
         [
             .. StartSteps(cluster, scope, target.Copied, cancellationToken),
+            RunStepAsync(
+                "source",
+                "rights to demote topics",
+                (found, token) => DemotionReport.CheckAsync(context.Definition, source, cluster, found, token),
+                cancellationToken),
             .. kinds.Select(kind => RunStepAsync(
                 kind.Kind,
                 kind.Subject,

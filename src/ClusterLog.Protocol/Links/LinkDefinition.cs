@@ -85,6 +85,13 @@ public sealed partial record LinkDefinition(
     [WireOptional]
     public string SaslExtensions { get; init; } = "";
 
+    /// <summary>
+    /// Whether a promotion or failover makes its topics read-only at the source, as soon as that can be reached. It
+    /// needs a ClusterLog source, and Alter on the topics there. Default: false.
+    /// </summary>
+    [WireOptional]
+    public bool FencesSource { get; init; }
+
     /// <summary>Whether a URL uses the certificates, even without <see cref="UsesTls"/>.</summary>
     internal bool HasHttpsUrl => RegistryUrl.StartsWith("https:", StringComparison.OrdinalIgnoreCase)
         || TokenUrl.StartsWith("https:", StringComparison.OrdinalIgnoreCase);

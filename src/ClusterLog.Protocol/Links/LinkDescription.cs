@@ -34,6 +34,10 @@ public sealed partial record LinkDescription(
     [WireOptional]
     public bool IsDiscovered { get; init; }
 
+    /// <summary>The id of the source cluster; empty if unknown.</summary>
+    [WireOptional]
+    public string SourceClusterId { get; init; } = "";
+
     /// <summary>
     /// The sum over the topics that are not promoted. Null if that is unknown: while the link has no topics, has not
     /// discovered them, or cannot read its source. So 0 means that the mirrors have all of the source's records.
@@ -46,7 +50,7 @@ public sealed partial record LinkDescription(
     /// <summary>The maximum over the same topics; null if that is unknown.</summary>
     public long? LagMs => Mirrors.Count == 0 ? null : MirrorDescription.MaxLag(Counted);
 
-    private bool HasEnded => IsEnding && Mirrors.All(static mirror => mirror.State == MirrorState.Promoted);
+    internal bool HasEnded => IsEnding && Mirrors.All(static mirror => mirror.State == MirrorState.Promoted);
 
     private IEnumerable<MirrorPartition> Counted => Mirrors
         .Where(HasEnded ? static mirror => mirror.IsFailover : static mirror => mirror.State != MirrorState.Promoted)

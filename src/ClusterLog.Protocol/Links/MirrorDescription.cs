@@ -23,6 +23,14 @@ public sealed partial record MirrorDescription(
     [WireField]
     public bool IsFailover { get; init; }
 
+    /// <summary>The id of the topic that was copied; all zeros if unknown.</summary>
+    [WireOptional]
+    public Guid SourceTopicId { get; init; }
+
+    /// <summary>Whether the link has made the source's topic read-only.</summary>
+    [WireOptional]
+    public SourceDemotion SourceDemotion { get; init; }
+
     /// <summary>The sum over its partitions; null if unknown. It is 0 only if the source confirms that.</summary>
     public long? LagRecords => Partitions.Count == 0 ? null : SumLag(Partitions);
 

@@ -55,7 +55,7 @@ internal static class KeyCommands
 
         if (operation == AclOperation.Delete)
         {
-            RefuseMirrors(session, keys);
+            RefuseReadOnly(session, keys);
         }
 
         return keys.ConvertAll(key => session.Gateway.Broker.FindTopic(key.Topic)?.Partitions == 1 ? key : null);
@@ -74,11 +74,14 @@ internal static class KeyCommands
         return keys.Count == 0 ? [] : [$"db0:keys={keys.Count},expires={ttls.Count},avg_ttl={average}"];
     }
 
-    private static void RefuseMirrors(RedisSession session, List<StreamKey> keys)
+    private static void RefuseReadOnly(RedisSession session, List<StreamKey> keys)
     {
-        if (keys.Find(key => session.Gateway.Broker.IsMirror(key.Topic)) is { } mirror)
+        foreach (var key in keys)
         {
-            throw new RedisException($"READONLY Topic '{mirror.Topic}' is a mirror until it is promoted.");
+            if (session.Gateway.Broker.DescribeReadOnly(key.Topic) is { } refusal)
+            {
+                throw new RedisException($"READONLY {refusal}");
+            }
         }
     }
 
@@ -176,7 +179,7 @@ internal static class KeyCommands
         var keys = await ListAsync(session);
         keys.ForEach(key => session.Names.Add(key.Topic, key.Name));
         keys.ForEach(key => session.Authorize(AclResourceType.Topic, key.Topic, AclOperation.Delete));
-        RefuseMirrors(session, keys);
+        RefuseReadOnly(session, keys);
         await DeleteAllAsync(session, keys);
         session.Reply.Ok();
     }

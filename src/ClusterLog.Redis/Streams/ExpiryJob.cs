@@ -41,7 +41,7 @@ internal sealed class ExpiryJob(ILocalBroker broker, TimeProvider time) : IBackg
         var isDue = Expiry.Of(entry) is { } expiry
             && expiry.AtMs <= broker.Clock.GetUtcNow().ToUnixTimeMilliseconds()
             && ExpiryEntry.IsAuthorized(entry!)
-            && !IsImporting(topic);
+            && !IsReadOnly(topic);
         await (isDue ? ExpireAsync(entry!, cancellationToken) : Task.CompletedTask);
         return isDue;
     }
@@ -61,7 +61,7 @@ internal sealed class ExpiryJob(ILocalBroker broker, TimeProvider time) : IBackg
             await Task.Delay(TimeSpan.FromMilliseconds(Math.Min(leftMs, SleepMsMax)), time, cancellationToken);
         }
 
-        for (var version = broker.Version; IsImporting(entry.OwnerTopic); version = broker.Version)
+        for (var version = broker.Version; IsReadOnly(entry.OwnerTopic); version = broker.Version)
         {
             await broker.WaitForChangeAsync(version, cancellationToken);
         }
@@ -72,12 +72,12 @@ internal sealed class ExpiryJob(ILocalBroker broker, TimeProvider time) : IBackg
             throw new ClusterLogException(ErrorCode.MetadataNotAvailable, reason);
         }
 
-        if (IsImporting(entry.OwnerTopic))
+        if (IsReadOnly(entry.OwnerTopic))
         {
-            throw new ClusterLogException(ErrorCode.ReadOnlyMirror, "The stream has become a mirror.");
+            throw new ClusterLogException(ErrorCode.ReadOnlyMirror, "The stream has become read-only.");
         }
     }
 
-    private bool IsImporting(string topic) =>
-        broker.IsMirror(topic) || broker.DescribeTopic(topic) is { IsRestoring: true };
+    private bool IsReadOnly(string topic) =>
+        broker.DescribeReadOnly(topic) is not null || broker.DescribeTopic(topic) is { IsRestoring: true };
 }

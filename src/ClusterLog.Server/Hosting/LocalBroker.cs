@@ -145,6 +145,11 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
     public bool IsMirror(string topic) =>
         Services.Metadata.Snapshot.Topics.TryGetValue(topic, out var found) && found.Config.IsMirror;
 
+    public string? DescribeReadOnly(string topic) =>
+        Services.Metadata.Snapshot.Topics.TryGetValue(topic, out var found) && found.Config.IsReadOnly
+            ? found.Partitions[0].DescribeReadOnly()
+            : null;
+
     public long? MaxRecordBytesOf(string topic) =>
         Services.Metadata.Snapshot.Topics.GetValueOrDefault(topic)?.Config.MaxRecordBytes;
 

@@ -23,6 +23,8 @@ internal class LinkFields
 
     public bool? CopiesSchemas { get; init; }
 
+    public bool? FencesSource { get; init; }
+
     public bool? UsesTls { get; init; }
 
     public string? CaCertificates { get; init; }
@@ -60,6 +62,7 @@ internal class LinkFields
         Replicas = Replicas ?? link.Replicas,
         CopiesAcls = CopiesAcls ?? link.CopiesAcls,
         CopiesSchemas = CopiesSchemas ?? link.CopiesSchemas,
+        FencesSource = FencesSource ?? link.FencesSource,
         UsesTls = UsesTls ?? link.UsesTls,
         CaCertificates = CaCertificates ?? link.CaCertificates,
         ClientCertificate = ClientCertificate ?? link.ClientCertificate,

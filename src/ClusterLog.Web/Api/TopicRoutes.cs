@@ -24,6 +24,12 @@ internal static class TopicRoutes
             .Named("configureTopic", "Change a topic's settings");
         topics.MapPost("/{topic}/resize", ResizeAsync)
             .Named("resizeTopic", "Add partitions or change the replica count");
+        topics.MapPut("/{topic}/demotion", static (ApiCall call, string topic, DemotionBody? body) =>
+                call.Admin.DemoteTopicAsync(topic, body?.Reason, call.Aborted).NoContentAsync())
+            .Named("demoteTopic", "Make a topic read-only, and stop its queues and retention");
+        topics.MapDelete("/{topic}/demotion", static (ApiCall call, string topic) =>
+                call.Admin.UndoDemotionAsync(topic, call.Aborted).NoContentAsync())
+            .Named("undoDemotion", "Make a demoted topic writable again");
         topics.MapGet("/{topic}/offsets", static (ApiCall call, string topic, string at = "latest") =>
                 call.Admin.ListOffsetsAsync(topic, call.Position(at), call.Aborted).OnePageAsync())
             .Named("listOffsets", "Find a position in each partition");
@@ -84,6 +90,8 @@ internal static class TopicRoutes
     internal sealed record NewTopic(string Name, int Partitions = 0, int Replicas = 0, Dictionary<string, ScalarText>? Config = null);
 
     internal sealed record ResizeBody(int? Partitions = null, int? Replicas = null, bool Force = false);
+
+    internal sealed record DemotionBody(string? Reason = null);
 
     internal sealed record TrimBody(ScalarText Before, int? Partition = null);
 

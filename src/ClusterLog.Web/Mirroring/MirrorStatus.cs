@@ -15,6 +15,8 @@ internal sealed class MirrorStatus(MirrorDescription mirror)
 
     public bool IsFailover => mirror.IsFailover;
 
+    public SourceDemotion SourceDemotion => mirror.SourceDemotion;
+
     public long? LagRecords => mirror.LagRecords;
 
     public double? LagSeconds => mirror.LagMs / 1000.0;

@@ -243,7 +243,9 @@ internal sealed partial class Compactor : IAsyncDisposable
 
     private TimeSpan Now() => TimeSpan.FromMilliseconds(_time.GetMilliseconds());
 
-    private static bool IsCompacted(PartitionInfo partition) => partition.Config.Cleanup.Has(CleanupPolicy.Compact);
+    // A demoted topic may have tombstones that the other site lacks.
+    private static bool IsCompacted(PartitionInfo partition) =>
+        partition.Config.Cleanup.Has(CleanupPolicy.Compact) && !partition.Config.IsDemoted;
 
     // What is committed in the memory of a majority can be lost: a record that went in its favour would be lost with it.
     private bool MayRewrite(PartitionInfo partition) =>

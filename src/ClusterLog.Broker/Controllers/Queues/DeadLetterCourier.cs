@@ -114,7 +114,7 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
     /// <summary>The dead record with the lowest number; null where there is none, and where another broker leads.</summary>
     private static DeadRecord? Find(Shard shard, GroupId source, LogIndex subscription) =>
         shard.Find(source) is { IsReadyToServe: true, Machine: Partition partition }
-        && !partition.Address.Config.IsMirror
+        && !partition.Address.Config.IsReadOnly
         && partition.Queues.Table.Find(subscription)?.Runs.FirstDead is { } run
         && partition.Address.FindSubscription(subscription) is { } info
             ? new DeadRecord(partition.Address, info, run)

@@ -81,7 +81,7 @@ internal sealed class LetterForwarder : IAsyncDisposable
         GroupId group, LogIndex id, bool isRetry, CancellationToken cancellationToken)
     {
         var snapshot = Metadata();
-        if (snapshot.ByGroup.GetValueOrDefault(group) is not { Config.IsMirror: false } partition
+        if (snapshot.ByGroup.GetValueOrDefault(group) is not { Config.IsReadOnly: false } partition
             || partition.FindSubscription(id) is not { } subscription
             || snapshot.Catalog.Find(DeadLetterRoute.KeyOf(subscription.Name)) is not { } entry
             || DeadLetterRoute.Of(entry) is not { } route

@@ -33,7 +33,7 @@ internal sealed class LetterRouter(MetadataSnapshot snapshot, CatalogEntry entry
             {
                 var topic = target.Partition.Topic;
                 var refusal = target.Partition.Config.IsRestoring ? $"Topic '{topic}' is being restored."
-                    : target.Partition.Config.IsMirror ? target.Partition.DescribeReadOnly()
+                    : target.Partition.Config.IsReadOnly ? target.Partition.DescribeReadOnly()
                     : Allows(AclResourceType.Topic, topic, AclOperation.Write) || IsGranted(route, letter, name) ? null
                     : $"User '{entry.Writer}', who declared the queue, may not write to topic '{topic}'.";
                 targets.Add((target, refusal));

@@ -45,13 +45,13 @@ internal sealed class LetterSweeper(
             let partition = snapshot.FindPartition(entry.Key.Resource, 0)
             let subscription = partition?.FindServed(entry.Key.Resource)
             where subscription is not null && LetterQueues.IsBuffer(snapshot, subscription.Name)
-            where !partition.Config.IsMirror
+            where !partition.Config.IsReadOnly
             select new Buffer(entry, partition, subscription, used.Contains(subscription.Name));
         var trackedTwice =
             from source in snapshot.Subscriptions.Values
             where snapshot.Subscriptions.ContainsKey(RedriveSubscription.NameOf(source.Name))
             from queue in LetterQueues.Of(snapshot, source)
-            where queue is { Queue: not null, Progress: not null, Partition.Config.IsMirror: false }
+            where queue is { Queue: not null, Progress: not null, Partition.Config.IsReadOnly: false }
             select (source, queue);
         return new(snapshot, [.. buffers], [.. trackedTwice]);
     }

@@ -44,7 +44,7 @@ internal sealed class QueueLimitRaiser(
         {
             if (snapshot.Subscriptions.GetValueOrDefault(entry.Key.Resource) is { } queue
                 && snapshot.Topics.GetValueOrDefault(queue.Topic) is { Config.IsRestoring: false } topic
-                && !topic.Config.IsMirror
+                && !topic.Config.IsReadOnly
                 && GatewayQueueLimits.For(entry.Key.Kind, topic.Config, snapshot.FeatureLevel, options) is { } bytes
                 && QueueRules.OwnsTopic(snapshot, queue))
             {

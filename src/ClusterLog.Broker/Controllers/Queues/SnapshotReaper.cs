@@ -17,7 +17,8 @@ internal sealed class SnapshotReaper(IMetadataGroup metadata, MetadataService se
         {
             // A restore would create the snapshot again, or fail because its retired topic went with it.
             var snapshots = state.Subscriptions.Values.Where(one => one.Settings.SnapshotExpiresAt > 0
-                && state.Topics.GetValueOrDefault(one.Topic) is not { Config.IsRestoring: true });
+                && state.Topics.GetValueOrDefault(one.Topic)?.Config
+                    is not ({ IsRestoring: true } or { IsDemoted: true }));
             _next = (state, snapshots.MinBy(static one => one.Settings.SnapshotExpiresAt));
         }
 

@@ -85,7 +85,7 @@ internal sealed class QueueSurvey(ShardSet shards, LagReader reader, Func<Metada
         };
 
         // No worker can take a mirror's records, so their age must not raise an alert on a standby.
-        var oldest = partition.Address.Config.IsMirror ? partition.HighWatermark : queue.LowWatermark;
+        var oldest = partition.Address.Config.IsReadOnly ? partition.HighWatermark : queue.LowWatermark;
         return new Position(new AskedOffset(partition.Address.Group, oldest), depth);
     }
 

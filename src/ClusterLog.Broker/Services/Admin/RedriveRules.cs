@@ -35,8 +35,10 @@ internal static class RedriveRules
 
         if (job.State <= RedriveState.Running && FindMirror(services.Metadata.Snapshot, entry, job) is { } mirror)
         {
-            throw new BrokerException(
-                ErrorCode.ReadOnlyMirror, HeldLetters.DescribeMirrored(entry.Key.Resource, mirror.Config.MirrorLink));
+            var message = mirror.Config.IsDemoted
+                ? HeldLetters.DescribeDemoted(entry.Key.Resource, mirror.Config.Demotion)
+                : HeldLetters.DescribeMirrored(entry.Key.Resource, mirror.Config.MirrorLink);
+            throw new BrokerException(ErrorCode.ReadOnlyMirror, message);
         }
     }
 

@@ -116,6 +116,11 @@ internal sealed class LinkStore(ClientServices services)
         return CommitAsync(command, cancellationToken);
     }
 
+    /// <summary>Ignored unless the link is waiting to demote the source's topic.</summary>
+    public Task RecordDemotionAsync(
+        LinkInfo link, string topic, SourceDemotion result, CancellationToken cancellationToken) =>
+        CommitAsync(new RecordDemotionCommand(link.Id, topic, result), cancellationToken);
+
     private Task<MetadataResult> CommitAsync(LinkCommand command, CancellationToken cancellationToken) =>
         services.MetadataService.CommitAsync(command, services.AdminTimeout(0), cancellationToken);
 }

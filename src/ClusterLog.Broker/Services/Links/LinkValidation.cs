@@ -59,6 +59,7 @@ internal static class LinkValidation
             address.Contains('@', StringComparison.Ordinal)
                 ? "a bootstrap address cannot contain a user or password"
                 : $"'{PrintableText.Shorten(address)}' is not an address of the form host:port",
+        { FencesSource: true, Protocol: LinkProtocol.Kafka } => "only a ClusterLog source can be fenced",
         { Topics.Count: 0 } => "it needs at least one topic name or pattern",
         { BytesPerSecond: < 0 } => "the bandwidth limit must be positive, or 0 for none",
         { Replicas: < 0 or > MetadataLimits.ReplicasMax } =>

@@ -135,9 +135,13 @@ internal sealed class SourceService(ClientServices services)
         request.Access.Mode != AuthorizationMode.Enforce
             || request.Access.Allows(AclResourceType.Topic, topic.Name, AclOperation.Read),
         topic.Config.RecordBytesMax(services.Options.Limits),
-        withSettings ? new ReadOnlySequence<byte>(TopicConfigCodec.Encode(topic.Config)) : default)
+        withSettings
+            ? new ReadOnlySequence<byte>(TopicConfigCodec.Encode(topic.Config with { Demotion = "" }))
+            : default)
     {
         MirrorOf = LinkRules.SourceClusterOf(services.Metadata.Snapshot, topic),
+        MayDemote = DemotionService.Allows(request, topic.Name),
+        IsDemoted = topic.Config.IsDemoted,
     };
 
     private int[] LeadersOf(TopicInfo topic) =>

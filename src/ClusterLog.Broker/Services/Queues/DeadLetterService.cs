@@ -47,8 +47,13 @@ internal sealed class DeadLetterService(ClientServices services)
                 }
             }
 
-            var mirror = snapshot.Links.IsEmpty || isList ? null : LetterQueues.FindMirror(snapshot, source);
-            listed[i] = listed[i] with { Letters = places, MirrorLink = mirror?.Config.MirrorLink ?? "" };
+            var mirror = isList ? null : LetterQueues.FindMirror(snapshot, source);
+            listed[i] = listed[i] with
+            {
+                Letters = places,
+                MirrorLink = mirror?.Config.MirrorLink ?? "",
+                Demotion = mirror?.Config.Demotion ?? "",
+            };
         }
 
         var filter = request.Access.Names;

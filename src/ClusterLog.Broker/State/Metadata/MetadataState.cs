@@ -119,6 +119,7 @@ internal sealed class MetadataState
         AlterQuotaCommand alter => alter.ApplyTo(before),
         AlterTenantCommand alter => alter.ApplyTo(before),
         SchemaCommand change => change.ApplyTo(before),
+        DemoteTopicCommand demote => demote.ApplyTo(before),
         CreateLinkCommand create => LinkRules.Create(before, create.Link),
         LinkCommand change => change.ApplyTo(before),
 

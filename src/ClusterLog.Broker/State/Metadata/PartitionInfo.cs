@@ -104,10 +104,10 @@ internal sealed record PartitionInfo(
 
     /// <summary>
     /// Whether a subscription is paused as of this description, which may be newer than the argument. The readers of an
-    /// AMQP stream are paused with the stream, and all subscriptions of a mirror until its promotion.
+    /// AMQP stream are paused with the stream, and all subscriptions of a mirror or a demoted topic.
     /// </summary>
     public bool IsPaused(SubscriptionInfo subscription) =>
-        Config.IsMirror
+        Config.IsReadOnly
         || (FindSubscription(subscription.Id) ?? subscription).Settings.IsPaused
         || (subscription.Settings.Policy.AutoDeletes is true
             && QueueNames.IsReader(subscription.Name, Topic)
@@ -121,9 +121,10 @@ internal sealed record PartitionInfo(
         Find(Replicas, broker) is { IsNone: false } placed ? placed : Find(Leaving, broker);
 
     /// <summary>The message of <see cref="ErrorCode.ReadOnlyMirror"/>.</summary>
-    public string DescribeReadOnly() =>
-        $"Topic \"{Topic}\" is a read-only mirror of link \"{Config.MirrorLink}\". Write to its source, "
-        + $"or run \"clusterlog link promote {Config.MirrorLink}\".";
+    public string DescribeReadOnly() => Config.IsDemoted
+        ? $"Topic \"{Topic}\" is read-only, because it was demoted: {Config.Demotion}"
+        : $"Topic \"{Topic}\" is a read-only mirror of link \"{Config.MirrorLink}\". Write to its source, "
+            + $"or run \"clusterlog link promote {Config.MirrorLink}\".";
 
     public override string ToString() => $"{Topic}/{Partition}";
 

@@ -92,7 +92,16 @@ internal sealed partial class Partition
     public TransactionResult LastTransactionResult => Transactions!.LastResult;
 
     /// <inheritdoc/>
-    public bool Admits(Waiting write) => (_mirror is null && !Address.Config.IsMirror) || Mirror.Admits(write);
+    public bool Admits(Waiting write)
+    {
+        if (Address.Config.IsDemoted)
+        {
+            write.Fail(ErrorCode.ReadOnlyMirror, Address.DescribeReadOnly());
+            return false;
+        }
+
+        return (_mirror is null && !Address.Config.IsMirror) || Mirror.Admits(write);
+    }
 
     /// <inheritdoc/>
     public HiddenOffsets? Hidden => Ids?.Hidden;

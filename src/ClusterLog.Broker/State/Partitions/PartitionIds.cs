@@ -117,7 +117,7 @@ internal sealed class PartitionIds(Partition partition, IdMarks marks)
 
     private bool NeedsSweep() => Hidden.Count > 0 && Replica.Leads && partition.Address.Config is
     {
-        HiddenRetentionMs: not TopicConfig.Unlimited, IsMirror: false, IsRestoring: false,
+        HiddenRetentionMs: not TopicConfig.Unlimited, IsReadOnly: false, IsRestoring: false,
     };
 
     private void SweepIn(long milliseconds)

@@ -237,7 +237,7 @@ internal sealed partial class PartitionQueues
     /// </summary>
     public long? RequestSorting(SubscriptionInfo subscription)
     {
-        var unsorted = _partition.Address.Config.IsMirror ? null : FindUnsorted(subscription);
+        var unsorted = _partition.Address.Config.IsReadOnly ? null : FindUnsorted(subscription);
         if (unsorted is not null)
         {
             Replica.Services.OnToSort(Replica.Group, subscription.Id);

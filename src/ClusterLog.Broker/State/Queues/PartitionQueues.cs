@@ -226,7 +226,7 @@ internal sealed partial class PartitionQueues
     private void CallCourier()
     {
         // A mirror's dead records are still the source's to send.
-        if (Table.Count == 0 || !Replica.IsReadyToServe || _partition.Address.Config.IsMirror)
+        if (Table.Count == 0 || !Replica.IsReadyToServe || _partition.Address.Config.IsReadOnly)
         {
             return;
         }

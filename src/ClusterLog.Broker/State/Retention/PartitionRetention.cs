@@ -33,7 +33,8 @@ internal sealed class PartitionRetention(IRetentionHost partition)
     private TopicConfig Config => partition.Address.Config;
 
     // Records that were spared still have to go after the limit is removed.
-    private bool IsOn => (Config.HasRetention || partition.ExpiredTo > 0) && !Config.IsRestoring && !Config.IsMirror;
+    private bool IsOn =>
+        (Config.HasRetention || partition.ExpiredTo > 0) && !Config.IsRestoring && !Config.IsReadOnly;
 
     /// <summary>How often the replica captures its state.</summary>
     public RetentionPace Pace => _pace;

@@ -30,7 +30,7 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
     private PartitionQueues Queues => partition.Queues;
 
     // A mirror's queues drop only what their source has dropped.
-    private bool IsOff => partition.Address.Config.IsMirror;
+    private bool IsOff => partition.Address.Config.IsReadOnly;
 
     private bool CanPropose =>
         !IsOff && partition.IsServing && _proposal is not { IsAnswered: false } && !Queues.IsGoingBack;

@@ -26,6 +26,12 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
     {
         var found = await new SubscriptionLookup(access).FindAsync(subscription, cancellationToken)
             .ConfigureAwait(false);
+        if (forRemoval && found.Demotion.Length > 0)
+        {
+            throw new ClusterLogException(
+                ErrorCode.ReadOnlyMirror, HeldLetters.DescribeDemoted(subscription, found.Demotion));
+        }
+
         if (forRemoval && found.MirrorLink.Length > 0)
         {
             throw new ClusterLogException(

@@ -46,6 +46,14 @@ internal sealed partial record DescribedSourceTopic(
     /// <summary>For a mirror topic, the id of the cluster that it copies.</summary>
     [WireOptional]
     public string MirrorOf { get; init; } = "";
+
+    /// <summary>Whether the caller's rights and the feature level allow DemoteTopic.</summary>
+    [WireOptional]
+    public bool MayDemote { get; init; }
+
+    /// <summary>Whether it is demoted. The settings leave that out.</summary>
+    [WireOptional]
+    public bool IsDemoted { get; init; }
 }
 
 /// <summary>What the caller may see, so that it need not provoke denials.</summary>

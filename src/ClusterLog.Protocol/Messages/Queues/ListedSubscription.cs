@@ -24,4 +24,8 @@ internal sealed partial record ListedSubscription(
     /// <summary>The link that mirrors its topics or its dead letters. Set only if the request names it.</summary>
     [WireOptional]
     public string MirrorLink { get; init; } = "";
+
+    /// <summary>The reason of a demotion that keeps its dead letters from being redriven or purged.</summary>
+    [WireOptional]
+    public string Demotion { get; init; } = "";
 }

@@ -35,15 +35,16 @@ internal sealed class LinkRestore(RestorePlan plan)
         where !target.Links.ContainsKey(link.Name)
         let promoted = link.Mirrors.RemoveRange(link.Unpromoted.Select(static mirror => mirror.Topic))
         let isEnding = link.IsEnding && !link.Unpromoted.Any(static mirror => mirror.IsOpen)
-        select new CreateLinkCommand(
-            link with { IsPaused = true, IsEnding = isEnding, Mirrors = promoted, LastChangeId = plan.Id });
+        let paused = link with { IsPaused = true, IsEnding = isEnding, Mirrors = promoted, LastChangeId = plan.Id }
+        select new CreateLinkCommand(LinkRules.WithFencing(paused, fencesSource: false));
 
     /// <summary>Creates a topic, as a mirror if it is to be one. A promotion that still waits is cancelled.</summary>
     public MetadataCommand Recreate(CreateTopicCommand topic)
     {
         if (!plan.IsWhole || !plan.Source.Links.TryGetValue(topic.Config.MirrorLink, out var link))
         {
-            return topic with { Config = topic.Config with { MirrorLink = "" } };
+            var demotion = plan.IsWhole ? topic.Config.Demotion : "";
+            return topic with { Config = topic.Config with { MirrorLink = "", Demotion = demotion } };
         }
 
         var mirror = link.Mirrors[topic.Name];
@@ -67,6 +68,12 @@ internal sealed class LinkRestore(RestorePlan plan)
 
     private static IEnumerable<string> Describe(LinkInfo link, DestinationList? allowed)
     {
+        if (link.Definition.FencesSource)
+        {
+            yield return $"Link '{link.Name}' no longer fences its source, so that a trial restore is harmless. "
+                + "Turn that on again with 'clusterlog link alter --fence-source'.";
+        }
+
         var mirrors = link.Unpromoted.Where(static mirror => mirror.IsOpen).ToList();
         if (link.IsEnding && mirrors.Count == 0)
         {

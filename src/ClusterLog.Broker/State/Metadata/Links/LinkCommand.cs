@@ -26,7 +26,10 @@ internal abstract record LinkCommand : MetadataCommand
 
 /// <summary>Adds a link with its secrets. Only a restore gives it mirrors, and only promoted ones.</summary>
 [Command(176, Level = FeatureLevel.Links, Feature = LinkCommand.Feature)]
-internal sealed partial record CreateLinkCommand(LinkInfo Link) : MetadataCommand;
+internal sealed partial record CreateLinkCommand(LinkInfo Link) : MetadataCommand
+{
+    public override (int Level, string What) NeededByValues() => RecordDemotionCommand.NeededBy(Link.Definition);
+}
 
 /// <param name="Secrets">The new secrets. See <see cref="LinkCredentials.Merge"/> for the empty ones.</param>
 [Command(177, Level = FeatureLevel.Links, Feature = Feature)]
@@ -36,6 +39,8 @@ internal sealed partial record AlterLinkCommand(
     /// <summary>The revision that the change must create; 0 for any.</summary>
     [WireOptional]
     public int NextRevision { get; init; }
+
+    public override (int Level, string What) NeededByValues() => RecordDemotionCommand.NeededBy(Definition);
 
     protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) => LinkRules.Alter(before, link, this);
 }

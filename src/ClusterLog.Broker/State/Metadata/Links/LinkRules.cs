@@ -62,7 +62,31 @@ internal static class LinkRules
             Revision = link.Revision + 1,
             LastChangeId = command.ChangeId,
         };
-        return WithinSizeLimit(before, altered);
+        return WithinSizeLimit(before, WithFencing(altered, definition.FencesSource));
+    }
+
+    /// <summary>
+    /// Turning it off cancels the demotions that wait. Turning it on covers earlier promotions only if the whole link
+    /// is promoted, because a single topic's failover may have been a drill.
+    /// </summary>
+    public static LinkInfo WithFencing(LinkInfo link, bool fencesSource)
+    {
+        link = link with { Definition = link.Definition with { FencesSource = fencesSource } };
+        if (!fencesSource)
+        {
+            var waiting = link.Mirrors.Values.Where(static one => one.AwaitsDemotion);
+            return link.With(waiting.Select(static one => one with { SourceDemotion = SourceDemotion.None }));
+        }
+
+        if (link.AddsTopics)
+        {
+            return link;
+        }
+
+        return link.With(
+            from mirror in link.Mirrors.Values
+            where mirror.State == MirrorState.Promoted && mirror.SourceDemotion == SourceDemotion.None
+            select mirror with { SourceDemotion = SourceDemotion.Pending });
     }
 
     /// <summary>A link that has no mirrors left may start over with another cluster.</summary>

@@ -48,8 +48,14 @@ internal sealed partial record MirrorInfo(string Topic, Guid SourceTopicId)
     [WireOptional]
     public ImmutableArray<TransactionInDoubt> Transactions { get; init; } = [];
 
+    [WireOptional]
+    public SourceDemotion SourceDemotion { get; init; }
+
     /// <summary>Whether it only keeps the records of a topic that the source has deleted.</summary>
     public bool IsOfDeletedTopic => State == MirrorState.Stopped && StopReason == MirrorStopReason.SourceDeleted;
+
+    /// <summary>Whether the link has yet to demote the source's topic.</summary>
+    public bool AwaitsDemotion => SourceDemotion is SourceDemotion.Pending or SourceDemotion.Refused;
 
     /// <summary>Whether the link may still change the topic, because its fencing has not begun.</summary>
     public bool IsOpen => State is not (MirrorState.Fencing or MirrorState.Promoted);

@@ -116,6 +116,11 @@ internal static class MirrorRules
         var writable = TopicConfigRules.WithConfig(before, topic, topic.Config with { MirrorLink = "" });
         writable = ExpiryRules.Postpone(writable, topic.Name, command.NowMs);
         mirror = mirror with { State = MirrorState.Promoted, Fenced = fenced, Transactions = command.Transactions };
+        if (link.Definition.FencesSource)
+        {
+            mirror = mirror with { SourceDemotion = SourceDemotion.Pending };
+        }
+
         return Done(LinkRules.With(writable, link.With([mirror])));
     }
 

@@ -47,7 +47,9 @@ internal static class LetterQueues
 
     /// <summary>Null if there is no partition, or one that is not a mirror.</summary>
     public static PartitionInfo? FirstIfAllMirrors(IEnumerable<PartitionInfo> partitions) =>
-        partitions.ToList() is [var first, ..] all && all.TrueForAll(static one => one.Config.IsMirror) ? first : null;
+        partitions.ToList() is [var first, ..] all && all.TrueForAll(static one => one.Config.IsReadOnly)
+            ? first
+            : null;
 
     /// <summary>
     /// Whether a subscription only holds letters on their way to an exchange, and is no user's queue.

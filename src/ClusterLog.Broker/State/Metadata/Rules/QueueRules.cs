@@ -26,9 +26,9 @@ internal static class QueueRules
         && !IsPaused(snapshot, queue)
         && snapshot.Catalog.CountConsumers(queue.Name) == 0;
 
-    /// <summary>Whether an operator has paused the queue, or its topic is a mirror.</summary>
+    /// <summary>Whether an operator has paused the queue, or its topic is read-only.</summary>
     public static bool IsPaused(MetadataSnapshot snapshot, SubscriptionInfo queue) =>
-        queue.Settings.IsPaused || snapshot.Topics.GetValueOrDefault(queue.Topic) is { Config.IsMirror: true };
+        queue.Settings.IsPaused || snapshot.Topics.GetValueOrDefault(queue.Topic) is { Config.IsReadOnly: true };
 
     /// <summary>The payload of the result is the subscription's id.</summary>
     public static Applied Create(MetadataSnapshot before, CreateQueueCommand command)
@@ -99,9 +99,16 @@ internal static class QueueRules
         snapshot.Subscriptions.TryGetValue(name, out var queue) && (id == LogIndex.Zero || id == queue.Id) ? queue : null;
 
     private static Applied Detach(MetadataSnapshot before, SubscriptionInfo queue, Attachment held) =>
-        held.Role == AttachmentRole.Owner || (queue.Settings.Policy.AutoDeletes is true && before.Catalog.CountConsumers(queue.Name) == 1)
+        held.Role == AttachmentRole.Owner || (AutoDeletes(before, queue) && before.Catalog.CountConsumers(queue.Name) == 1)
             ? Drop(before, queue)
             : Applied.Done(before with { Catalog = before.Catalog.Without(held.Key) });
+
+    // The consumers of a demoted queue leave for the other site, which may lack its last records.
+    private static bool AutoDeletes(MetadataSnapshot snapshot, SubscriptionInfo queue)
+    {
+        var isDemoted = snapshot.Topics.GetValueOrDefault(queue.Topic) is { Config.IsDemoted: true };
+        return queue.Settings.Policy.AutoDeletes is true && !(isDemoted && OwnsTopic(snapshot, queue));
+    }
 
     private static Applied Drop(MetadataSnapshot before, SubscriptionInfo queue) => CatalogRules.RemoveOrphans(
         OwnsTopic(before, queue) && before.Topics[queue.Topic].Subscriptions.Count(static other => other.Patterns is null) == 1

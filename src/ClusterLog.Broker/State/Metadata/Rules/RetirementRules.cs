@@ -19,7 +19,7 @@ internal static class RetirementRules
             return TopicRules.Delete(before, name);
         }
 
-        if (topic.Config.IsMirror)
+        if (topic.Config.IsReadOnly)
         {
             return Applied.Refuse(before, ErrorCode.ReadOnlyMirror, topic.Partitions[0].DescribeReadOnly());
         }

@@ -138,6 +138,15 @@ internal sealed record TopicConfig
     /// <summary>Whether only a link writes to the topic.</summary>
     public bool IsMirror => MirrorLink.Length > 0;
 
+    /// <summary>Why the topic was demoted; empty if it is not. A mirror is never demoted. Read-only.</summary>
+    public string Demotion { get; init; } = "";
+
+    /// <summary>Whether the topic is kept as it is, because another site has taken it over.</summary>
+    public bool IsDemoted => Demotion.Length > 0;
+
+    /// <summary>Whether it refuses clients' writes, delivers no work and deletes no records on its own.</summary>
+    public bool IsReadOnly => IsMirror || IsDemoted;
+
     /// <summary>Whether records go once all subscriptions are done with them.</summary>
     public bool DeletesAcked => Cleanup.Has(CleanupPolicy.Acked);
 

@@ -233,6 +233,17 @@ internal static class TopicDescriptors
         IsListed = config => config.IsRetired,
     };
 
+    public static readonly Setting<TopicConfig, string> Demoted = new(
+        "demoted",
+        new TextType(static _ => null),
+        config => config.Demotion,
+        (config, value) => config with { Demotion = value })
+    {
+        Level = FeatureLevel.Failover,
+        IsReadOnly = true,
+        IsListed = config => config.IsDemoted,
+    };
+
     public static readonly KafkaValuesDescriptor KafkaValues = new();
 
     /// <summary>The stored layout. A new setting is a new group at the end.</summary>
@@ -262,7 +273,8 @@ internal static class TopicDescriptors
             SchemaDescriptors.KeySubject),
         new(MirrorLink),
         new(HiddenRetentionTime),
-        new(RetentionAcked, RetiredFrom));
+        new(RetentionAcked, RetiredFrom),
+        new(Demoted));
 
     private static int LevelOfRetention(long limit) => limit == 0 ? FeatureLevel.KafkaTools : FeatureLevel.First;
 }
