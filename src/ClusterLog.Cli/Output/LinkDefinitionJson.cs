@@ -19,7 +19,8 @@ internal sealed record LinkDefinitionJson(
     string RegistryUser,
     string TokenUrl,
     string TokenScope,
-    string SaslExtensions)
+    string SaslExtensions,
+    bool FencesSource)
 {
     public static LinkDefinitionJson From(LinkDefinition link) => new(
         link.Bootstrap,
@@ -38,5 +39,6 @@ internal sealed record LinkDefinitionJson(
         link.RegistryUser,
         link.TokenUrl,
         link.TokenScope,
-        link.SaslExtensions);
+        link.SaslExtensions,
+        link.FencesSource);
 }

@@ -59,7 +59,8 @@ internal sealed record MirrorJson(
     long? LagRecords,
     double? LagSeconds,
     IReadOnlyList<MirrorPartitionJson> Partitions,
-    bool IsFailover)
+    bool IsFailover,
+    string SourceDemotion)
 {
     public static MirrorJson From(MirrorDescription mirror)
     {
@@ -72,7 +73,8 @@ internal sealed record MirrorJson(
             mirror.LagRecords,
             mirror.LagMs / 1000.0,
             partitions,
-            mirror.IsFailover);
+            mirror.IsFailover,
+            mirror.SourceDemotion.ToString().ToLowerInvariant());
     }
 }
 

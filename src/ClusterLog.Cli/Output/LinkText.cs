@@ -124,6 +124,7 @@ internal static class LinkText
         yield return $"Groups: {Filter(source.Groups, source.ExcludedGroups)}";
         yield return $"Bandwidth: {(source.BytesPerSecond > 0 ? Bandwidth(source) : "unlimited")}"
             + (source.Replicas > 0 ? $"; {HumanFormat.Count(source.Replicas, "replica")}" : "")
+            + (source.FencesSource ? "; fences its source" : "")
             + (source.CopiesAcls ? "" : "; no ACLs")
             + (source.CopiesSchemas ? "" : "; no schemas");
         yield return OffsetsTime(link);

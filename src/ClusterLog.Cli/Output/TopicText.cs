@@ -31,6 +31,11 @@ internal static class TopicText
             text.Append(palette.Paint(Tone.Warning, $"Read-only mirror of link {link}")).Append('\n');
         }
 
+        if (DemotionOf(topic) is { } reason)
+        {
+            text.Append(palette.Paint(Tone.Warning, $"Read-only, because it was demoted: {reason}")).Append('\n');
+        }
+
         if (topic.Config.Count > 0)
         {
             text.Append(Settings(topic.Config)).Append('\n');
@@ -91,6 +96,10 @@ internal static class TopicText
     /// <summary>The link that copies a topic; null unless it is a mirror.</summary>
     public static string? MirrorLinkOf(TopicDescription topic) =>
         topic.Config.FirstOrDefault(static setting => setting is ("mirror.link", not "")).Value;
+
+    /// <summary>Why a topic was demoted; null if it is not.</summary>
+    public static string? DemotionOf(TopicDescription topic) =>
+        topic.Config.FirstOrDefault(static setting => setting.Key == "demoted").Value;
 
     /// <summary>A leader, or that there is none.</summary>
     public static Cell Leader(int? broker) =>

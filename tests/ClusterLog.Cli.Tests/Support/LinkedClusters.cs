@@ -30,8 +30,11 @@ public sealed class LinkedClusters : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        Source = await TestCluster.StartAsync();
-        Target = await TestCluster.StartAsync(new()
+        Source = await StartAsync();
+        Target = await StartAsync();
+        Client = Target.CreateClient();
+
+        static Task<TestCluster> StartAsync() => TestCluster.StartAsync(new()
         {
             Configure = static broker =>
             {
@@ -39,7 +42,6 @@ public sealed class LinkedClusters : IAsyncLifetime
                 broker.Links.AllowedSources = "127.0.0.1";
             },
         });
-        Client = Target.CreateClient();
     }
 
     public async ValueTask DisposeAsync()

@@ -38,6 +38,8 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
         Of("configureTopic", "PATCH topics/$/config {'retention.time':'7d'}", "AlterConfigs Topic b-shop"),
         Of("resizeTopic", "POST topics/$/resize {'partitions':2}", "Alter Topic b-shop"),
         Of("listOffsets", "GET topics/$/offsets", "Describe Topic b-shop"),
+        Of("demoteTopic", "PUT topics/$/demotion {'reason':'moved'}", "Alter Topic b-shop"),
+        Of("undoDemotion", "DELETE topics/$/demotion", "Alter Topic b-shop"),
         Of("trimTopic", "POST topics/$/trim {'before':'earliest'}", "Delete Topic b-shop"),
         Of("movePartition", "PUT topics/$/partitions/0/move {'brokers':[1]}", Alter),
         Of("cancelMove", "DELETE topics/$/partitions/0/move", Alter, "409"),

@@ -54,6 +54,7 @@ public sealed partial class NativeAccessTests(AccessCluster cluster) : IClassFix
         Of(n => new AlterTopicRequest($"{n}-work", 0, [new("cleanup", "compact")]), "AlterConfigs Topic b-shop-work",
             InvalidArgument, "in use"),
         Of(n => new DeleteTopicRequest(n, 0), "Delete Topic b-shop"),
+        Of(n => new DemoteTopicRequest(n, default, "", 0), "Alter Topic b-shop"),
         Of(n => new RetireTopicRequest(n, default, 0), "Delete Topic b-shop"),
         Of(n => new DescribeTopicRequest(n), "Describe Topic b-shop"),
         Of(n => new ResizeTopicRequest(n, 0, 1, 0), "Alter Topic b-shop"),

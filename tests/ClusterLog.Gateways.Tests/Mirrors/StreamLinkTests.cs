@@ -56,6 +56,26 @@ public sealed partial class StreamLinkTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task RedisStream_Demoted_RefusesWritesAndDoesNotExpire()
+    {
+        var admin = _source.Client.Admin;
+        await _source.Brokers[0].WaitForFeatureLevelAsync(FeatureLevel.Failover, Cancellation);
+        using RespClient redis = new(await RespClient.OpenAsync(_source));
+        await redis.PipeAsync("XADD old * n 1", "XADD local * n 1");
+        await admin.DemoteTopicAsync("old", "moved", Cancellation);
+
+        await admin.Catalog.ChangeAsync([Expired("old"), Expired("local")], Cancellation);
+        await UntilAsync(async () => await redis.RunAsync("EXISTS local") == ":0");
+        Assert.All(
+            await redis.PipeAsync("XADD old * n 2", "XTRIM old MAXLEN 0", "DEL old", "FLUSHALL"),
+            static reply => Assert.Matches("^-READONLY.*was demoted: moved", reply));
+
+        await admin.UndoDemotionAsync("old", Cancellation);
+        await redis.RunAsync("XADD old * n 2");
+        Assert.Equal(":2", await redis.RunAsync("XLEN old"));
+    }
+
+    [Fact]
     public async Task RedisStreams_KeepKeysAndExpiryTimes_AndExpireOnlyAfterTheFailover()
     {
         using RespClient there = new(await RespClient.OpenAsync(_source));
@@ -99,9 +119,9 @@ public sealed partial class StreamLinkTests : IAsyncLifetime
         Assert.Equal(["[a:1]", ":4000000000"], await here.PipeAsync("KEYS a*", "EXPIRETIME a:1"));
         Assert.Contains("restoring", Standby.Topics.Keys);
         Assert.Contains("name g:1 ", await here.RunAsync("XINFO GROUPS a:1"), StringComparison.Ordinal);
-
-        static CatalogChange Expired(string topic) => CatalogChange.Put(new Expiry(1, 0).ToEntry(topic));
     }
+
+    private static CatalogChange Expired(string topic) => CatalogChange.Put(new Expiry(1, 0).ToEntry(topic));
 
     [Fact]
     public async Task PubSubResources_KeepTheirFields_AlsoIfTheStandbyHadTheTopic()

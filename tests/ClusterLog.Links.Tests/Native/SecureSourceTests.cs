@@ -67,6 +67,26 @@ public sealed class SecureSourceTests(TwoSites sites, SecureSourceTests.SecureSi
     }
 
     [Fact]
+    public async Task Fencing_WithoutAlterOnTheTopic_IsReportedAndWaitsForIt()
+    {
+        var name = await CreateUserAsync(AclOperation.Read);
+        var links = sites.Target.Native.Admin.Links;
+        var link = LinkOf(name) with { FencesSource = true, CopiesAcls = false, CopiesSchemas = false };
+        await links.CreateAsync(link, new() { Password = Password }, Cancelled);
+        Assert.Contains(await links.CheckAsync(link.Name, Cancelled), NeedsAlter);
+        await UntilAsync(() => sites.Target.Snapshot.Topics.ContainsKey(name));
+
+        await links.FailoverAsync(link.Name, cancellationToken: Cancelled);
+        await UntilAsync(async () => (await links.DescribeAsync(link.Name, Cancelled)).Findings.Any(NeedsAlter));
+        await Security.AddAclsAsync([new($"User:{name}", AclResourceType.Topic, name, AclOperation.Alter)], Cancelled);
+
+        await UntilAsync(() => site.Snapshot.Topics[name].Config.IsDemoted);
+        Assert.DoesNotContain(await links.CheckAsync(link.Name, Cancelled), NeedsAlter);
+
+        static bool NeedsAlter(LinkFinding one) => one.Message.Contains("needs Alter", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Plain_WithoutTls_SendsNoPassword()
     {
         await using var source = Open(LinkOf("admin") with { Mechanism = "PLAIN", UsesTls = false });

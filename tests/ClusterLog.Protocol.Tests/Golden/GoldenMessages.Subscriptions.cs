@@ -170,6 +170,8 @@ internal static partial class GoldenMessages
             new(Mails, 9, 7, AttachmentRole.Consumer, 30000, 5) { Session = 8, Priority = -2 }),
         new GoldenRequest<RetireTopicRequest>("RetireTopicRequest", 242, new(Topic, TopicId, 5)),
         Response(ApiKey.RetireTopic, 242, new RetireTopicResponse()),
+        new GoldenRequest<DemoteTopicRequest>("DemoteTopicRequest", 244, new(Topic, TopicId, "r", 5)),
+        Response(ApiKey.DemoteTopic, 244, new DemoteTopicResponse()),
         new GoldenRequest<CheckLeasesRequest>("CheckLeasesRequest", 243, new(Mails, Topic, 3, TopicId, [new(7, 9)])),
         Response(ApiKey.CheckLeases, 243, new CheckLeasesResponse([0])),
         new GoldenRequest<CreateSubscriptionRequest>(

@@ -268,6 +268,8 @@ FRAMES = {
     "AttachQueueRequest.Session": [67, 1, 67, "mails", 9, 7, 1, 30000, 5, 8, -2],
     "RetireTopicRequest": [242, 1, 242, TOPIC, TOPIC_ID, 5],
     "RetireTopicResponse": [242, 0],
+    "DemoteTopicRequest": [244, 1, 244, TOPIC, TOPIC_ID, "r", 5],
+    "DemoteTopicResponse": [244, 0],
     "CheckLeasesRequest": [243, 1, 243, "mails", TOPIC, 3, TOPIC_ID, [[7, 9]]],
     "CheckLeasesResponse": [243, 0, [0]],
     "CreateSubscriptionRequest.Pattern.Changes": [27, 1, 27, "mails", TOPIC, [], {}, 5, [], [[1, BINDING, 3]]],

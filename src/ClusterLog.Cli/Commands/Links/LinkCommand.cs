@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Cli.Commands.Accounts;
+using ClusterLog.Cli.Commands.Links.Failback;
 using ClusterLog.Cli.Output;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
@@ -26,6 +27,7 @@ internal static class LinkCommand
         Resume(host),
         PromotionCommands.Promote(host),
         PromotionCommands.Failover(host),
+        FailbackCommand.Create(host),
         Delete(host),
     };
 

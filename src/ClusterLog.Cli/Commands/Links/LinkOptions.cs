@@ -22,6 +22,12 @@ internal sealed class LinkOptions
 
     private readonly Option<bool> _noAcls = new("--no-acls") { Description = "Do not copy ACLs" };
     private readonly Option<bool> _noSchemas = new("--no-schemas") { Description = "Do not copy schemas" };
+
+    private readonly Option<bool> _fence = new("--fence-source")
+    {
+        Description = "Make promoted topics read-only at a ClusterLog source; `--fence-source false` turns that off",
+    };
+
     private readonly SourceOptions _source;
     private readonly Option[] _all;
 
@@ -32,7 +38,7 @@ internal sealed class LinkOptions
         _all =
         [
             _kafka, _clusterLog, _topics, _excludedTopics, _groups, _excludedGroups, _bandwidth, _replicas, _noAcls,
-            _noSchemas, .. _source.CreateAll(),
+            _noSchemas, _fence, .. _source.CreateAll(),
         ];
         Array.ForEach(_all, command.Add);
     }
@@ -40,20 +46,24 @@ internal sealed class LinkOptions
     public static Option<string[]> Patterns(string name, string description) =>
         new(name) { Description = $"{description}. Repeatable", HelpName = "PATTERN" };
 
+    /// <summary>An unset shell variable must not turn off TLS, a login or a filter.</summary>
+    public static void RequireValues(ParseResult parse, Option[] options)
+    {
+        var empty = Array.Find(
+            options, option => parse.GetResult(option)?.Tokens.Any(static token => token.Value.Length == 0) == true);
+        if (empty is not null)
+        {
+            throw new UsageException($"{empty.Name} needs a value.");
+        }
+    }
+
     public bool AreGiven(ParseResult parse) =>
         Array.Exists(_all, option => parse.GetResult(option) is { Implicit: false });
 
     /// <summary>Reads a whole definition.</summary>
     public async Task<(LinkDefinition Link, LinkSecrets Secrets)> ReadAsync(AccountRun run, string name)
     {
-        // An unset shell variable must not turn off TLS, a login or a filter.
-        var empty = Array.Find(
-            _all, option => run.Parse.GetResult(option)?.Tokens.Any(static token => token.Value.Length == 0) == true);
-        if (empty is not null)
-        {
-            throw new UsageException($"{empty.Name} needs a value.");
-        }
-
+        RequireValues(run.Parse, _all);
         var protocol = ReadProtocol(run.Parse)
             ?? throw new UsageException("Give the source with --kafka HOST:PORT or --clusterlog HOST:PORT.");
         if (run.Parse.GetValue(_topics) is not [_, ..])
@@ -87,6 +97,7 @@ internal sealed class LinkOptions
             Replicas = parse.GetValue(_replicas) ?? link.Replicas,
             CopiesAcls = link.CopiesAcls && !parse.GetValue(_noAcls),
             CopiesSchemas = link.CopiesSchemas && !parse.GetValue(_noSchemas),
+            FencesSource = parse.GetResult(_fence) is { Implicit: false } ? parse.GetValue(_fence) : link.FencesSource,
         };
 
         string[]? List(Option<string[]> option) => parse.GetValue(option) is [_, ..] given
@@ -103,6 +114,6 @@ internal sealed class LinkOptions
             _ => throw new UsageException("Give either --kafka or --clusterlog."),
         };
 
-    private static Option<string[]?> Addresses(string name, string description) => Options.Create<string[]?>(
+    public static Option<string[]?> Addresses(string name, string description) => Options.Create<string[]?>(
         name, "HOST:PORT,...", description, "a comma-separated list of HOST:PORT", GlobalOptions.TryParseBootstrap);
 }

@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using ClusterLog.Cli.Commands.Accounts;
 using ClusterLog.Cli.Records;
 using ClusterLog.Cli.Terminal;
+using ClusterLog.Client;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Sasl;
 using ClusterLog.Protocol.Security;
@@ -65,14 +66,49 @@ internal sealed class SourceOptions(CliHost host)
         "FILE",
         $"Password of the registry user. Default: {RegistryPasswordVariable}, or a prompt");
 
-    public Option[] CreateAll()
+    public Option[] CreateAll() =>
+        [.. CreateNative(), _tokenUrl, _tokenScope, _extensions, _registry, _registryUser, _registryPassword];
+
+    /// <summary>Only the options of a ClusterLog source.</summary>
+    public Option[] CreateNative()
     {
         _mechanism.CompletionSources.Add(SaslMechanisms.Plain, SaslMechanisms.ScramSha256, SaslMechanisms.ScramSha512);
-        return
-        [
-            _tls, _ca, _certificate, _key, _keyPassword, _user, _password, _mechanism, _tokenUrl, _tokenScope,
-            _extensions, _registry, _registryUser, _registryPassword,
-        ];
+        return [_tls, _ca, _certificate, _key, _keyPassword, _user, _password, _mechanism];
+    }
+
+    /// <summary>A client that connects to a ClusterLog source as the link with these options would.</summary>
+    public ClusterLogClient Connect(AccountRun run, LinkDefinition link, LinkSecrets secrets)
+    {
+        var (files, local) = (ReadFiles(run.Parse), run.Client.Access.Options);
+        var options = new ClusterLogClientOptions
+        {
+            Bootstrap = link.Bootstrap,
+            Tls = new()
+            {
+                Enabled = link.UsesTls,
+                CaFile = files.CaFile,
+                CertificateFile = files.CertificateFile,
+                KeyFile = files.KeyFile,
+                PasswordFile = files.PasswordFile,
+            },
+            ClientName = local.ClientName,
+            RequestTimeout = local.RequestTimeout,
+            ConnectTimeout = local.ConnectTimeout,
+            TimeProvider = local.TimeProvider,
+        };
+        if (link.User.Length > 0)
+        {
+            var isSha512 = link.Mechanism == SaslMechanisms.ScramSha512;
+            options.Credentials = new()
+            {
+                User = link.User,
+                Password = secrets.Password,
+                Mechanism = isSha512 ? ScramMechanism.Sha512 : ScramMechanism.Sha256,
+                UsesPlain = link.Mechanism == SaslMechanisms.Plain,
+            };
+        }
+
+        return new(options);
     }
 
     /// <summary>The function applies the options that were given. Secrets that were not given are empty.</summary>
@@ -80,7 +116,7 @@ internal sealed class SourceOptions(CliHost host)
         AccountRun run)
     {
         var parse = run.Parse;
-        var files = new TlsFiles(PathOf(_ca), PathOf(_certificate), PathOf(_key), PathOf(_keyPassword));
+        var files = ReadFiles(parse);
         if (string.IsNullOrEmpty(files.CertificateFile) && (files.KeyFile ?? files.PasswordFile) is not null)
         {
             throw new UsageException($"{_key.Name} and {_keyPassword.Name} need {_certificate.Name}.");
@@ -100,6 +136,11 @@ internal sealed class SourceOptions(CliHost host)
             Password = await ReadPasswordAsync(run, _user, _password, PasswordVariable),
             RegistryPassword = await ReadPasswordAsync(run, _registryUser, _registryPassword, RegistryPasswordVariable),
         });
+    }
+
+    private TlsFiles ReadFiles(ParseResult parse)
+    {
+        return new(PathOf(_ca), PathOf(_certificate), PathOf(_key), PathOf(_keyPassword));
 
         string? PathOf(Option<string?> option) =>
             parse.GetValue(option) is { Length: > 0 } path ? HomePath.Expand(path) : parse.GetValue(option);

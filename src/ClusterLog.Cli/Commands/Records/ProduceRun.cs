@@ -62,6 +62,12 @@ internal sealed class ProduceRun
                 + $"or run `clusterlog link promote {link}`.");
         }
 
+        if (TopicText.DemotionOf(topic) is { } reason)
+        {
+            throw new ClusterLogException(
+                ErrorCode.ReadOnlyMirror, $"Topic '{topic.Name}' is read-only, because it was demoted: {reason}");
+        }
+
         if (_request.Template.Partition is { } partition && partition >= topic.Partitions.Count)
         {
             throw new ClusterLogException(

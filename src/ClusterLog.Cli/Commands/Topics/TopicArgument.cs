@@ -14,6 +14,21 @@ internal static class TopicArgument
         return argument;
     }
 
+    /// <summary>The stored names of one or more topics that exist.</summary>
+    public static Argument<string[]> Several(CliHost host)
+    {
+        var argument = new Argument<string[]>("TOPIC")
+        {
+            Description = "Topic or queue names",
+            HelpName = "TOPIC",
+            Arity = ArgumentArity.OneOrMore,
+            CustomParser = result => VirtualHostOption.Resolve(host, result, (names, virtualHost) =>
+                result.Tokens.Select(token => names.Resolve(token.Value, virtualHost)).Distinct().ToArray()),
+        };
+        argument.CompletionSources.Add(context => Complete(host, context));
+        return argument;
+    }
+
     /// <summary>The name of a topic that is to be made.</summary>
     public static Argument<string> New()
     {

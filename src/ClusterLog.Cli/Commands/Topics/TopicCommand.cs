@@ -18,6 +18,7 @@ internal static class TopicCommand
         TopicAlterCommand.Create(host),
         TopicTrimCommand.CreateTrim(host),
         TopicTrimCommand.CreatePurge(host),
+        TopicDemoteCommand.Create(host),
         TopicDeleteCommand.Create(host),
     };
 }

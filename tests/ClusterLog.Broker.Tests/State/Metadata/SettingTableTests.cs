@@ -86,6 +86,7 @@ public sealed class SettingTableTests
     [Theory]
     [InlineData("restoring=true")]
     [InlineData("mirror.link=none")]
+    [InlineData("demoted=none")]
     [InlineData("was.acked=false")]
     public void ParseChange_ReadOnlySetting_IsUnknown(string given) => Assert.StartsWith(
         "Unknown topic setting",

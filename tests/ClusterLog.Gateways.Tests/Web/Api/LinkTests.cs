@@ -55,6 +55,12 @@ public sealed class LinkTests(SecureCluster secure) : IAsyncLifetime
         await AssertPageAsync("/topics/view?name=east.jobs", "Produce record", not: "Mirror of link");
         await AssertPageAsync("/dead-letters/view?name=east.jobs", "Redrive all", not: "Mirror of link");
         await Admin.OkAsync("POST topics/east.jobs/records", "{'records':[{'value':3}]}");
+        await Admin.OkAsync("PUT topics/east.jobs/demotion", "{'reason':'moved'}");
+        (await Admin.SendAsync("POST topics/east.jobs/trim", "{'before':'latest'}")).IsProblem(409, "ReadOnlyMirror");
+        await Admin.OkAsync("DELETE topics/east.jobs/demotion");
+        await Admin.OkAsync("POST topics/east.jobs/trim", "{'before':'latest'}");
+        await Admin.OkAsync("PATCH links/east", "{'user':'','fencesSource':true}");
+        await UntilAsync("links/east", "mirrors/sourceDemotion", "done");
         await Admin.OkAsync("DELETE links/east");
         (await Admin.SendAsync("GET links/east")).IsProblem(404, "UnknownLink");
     }
