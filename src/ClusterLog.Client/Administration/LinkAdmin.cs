@@ -225,9 +225,9 @@ public sealed class LinkAdmin
         string? FindProblem(MirrorDescription mirror) => mirror.State switch
         {
             MirrorState.Copying => $"The promotion of topic '{mirror.Topic}' was cancelled.",
-            MirrorState.Stopped when named.Count == 0 && mirror.StopReason == MirrorStopReason.SourceDeleted => null,
             MirrorState.Stopped =>
-                $"Topic '{mirror.Topic}' stopped with {mirror.StopReason} during its promotion. {mirror.Message}",
+                $"Topic '{mirror.Topic}' stopped during its promotion, because {mirror.StopReason.InWords()}. "
+                + mirror.Message,
             MirrorState.Promoting when link.IsPaused =>
                 $"Link '{link.Definition.Name}' was paused during the promotion. Resume it, and promote again.",
             _ => null,

@@ -59,7 +59,7 @@ internal sealed class Promotions(ControlledLink link, Discovery discovery, LinkP
         // A promotion of the whole link leaves out the topics that the source has deleted.
         var stopped = info.Mirrors.Values
             .Where(one => one.State == MirrorState.Stopped && one.PromotionId == request)
-            .FirstOrDefault(one => !info.IsEnding || one.StopReason != MirrorStopReason.SourceDeleted);
+            .FirstOrDefault(one => !info.IsEnding || !one.IsOfDeletedTopic);
         if (stopped is null)
         {
             return null;

@@ -43,6 +43,10 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
     public async Task CopyAsync(CopyRound round, ICollection<LinkFinding> findings, CancellationToken cancellationToken)
     {
         ForgetReplacedTopics();
+        foreach (var track in _tracks.Values)
+        {
+            track.DiscardBefore(round.ConnectedAtMs);
+        }
 
         // Earlier readings are installed even if the source is gone, because a failover follows then.
         ExceptionDispatchInfo? failure = null;
@@ -194,9 +198,12 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
         }
 
         // An offset that the source has dropped stays here, once its last reading is released.
-        foreach (var key in gone.Where(key => !round.Topics.Contains(key.Topic) || _tracks[key].SafeUntilMs is null))
+        foreach (var key in gone)
         {
-            _tracks.Remove(key);
+            if (!round.Topics.Contains(key.Topic) || _tracks[key] is { SafeUntilMs: null } or { IsOutdated: true })
+            {
+                _tracks.Remove(key);
+            }
         }
     }
 

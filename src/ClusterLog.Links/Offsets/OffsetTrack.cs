@@ -35,8 +35,23 @@ internal sealed class OffsetTrack
     /// <summary>The last reading that the safe offset reflects; null if that is the latest one.</summary>
     public long? SafeUntilMs => _waiting.Count > 0 ? _waiting[0].PreviousAtMs : null;
 
+    /// <summary>Whether its waiting readings were discarded, and the source has not been read since.</summary>
+    public bool IsOutdated { get; private set; }
+
+    /// <summary>Discards the waiting readings if one is older than this. See <see cref="Rounds.LinkTimes"/>.</summary>
+    public void DiscardBefore(long connectedAtMs) =>
+        IsOutdated |= _waiting.Count > 0 && _waiting[0].ReadAtMs < connectedAtMs;
+
     public void Observe(SourceOffset offset, long readAtMs, long previousAtMs)
     {
+        var isNew = IsOutdated || offset.Offset != Latest.Offset || offset.Metadata != Latest.Metadata;
+        if (IsOutdated)
+        {
+            previousAtMs = _waiting[0].PreviousAtMs;
+            _waiting.Clear();
+            IsOutdated = false;
+        }
+
         if (offset.Offset < Latest.Offset)
         {
             // A reset: the work above it is to be done again, so it takes effect at once.
@@ -45,7 +60,7 @@ internal sealed class OffsetTrack
             _lowest = Math.Min(_lowest, offset.Offset);
         }
 
-        if (offset.Offset != Latest.Offset || offset.Metadata != Latest.Metadata)
+        if (isNew)
         {
             if (_waiting.Count == WaitingMax)
             {
@@ -62,7 +77,7 @@ internal sealed class OffsetTrack
     /// <summary>Makes the offsets safe that were read before this time.</summary>
     public void Release(long caughtUpAtMs)
     {
-        while (_waiting.Count > 0 && _waiting[0].ReadAtMs < caughtUpAtMs)
+        while (!IsOutdated && _waiting.Count > 0 && _waiting[0].ReadAtMs < caughtUpAtMs)
         {
             _safe = _waiting[0].Offset;
             _waiting.RemoveAt(0);

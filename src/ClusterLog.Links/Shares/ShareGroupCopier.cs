@@ -143,6 +143,7 @@ internal sealed class ShareGroupCopier(SourceContext context, BrokerDirectory br
                 var start = progress.Starts[(group, name)].GetValueOrDefault(partition);
                 var offset = new SourceOffset(group, name, partition, start, "");
                 var track = before.GetValueOrDefault((group, topic.Id, partition)) ?? new(offset, readAtMs, 0);
+                track.DiscardBefore(round.ConnectedAtMs);
                 track.Observe(offset, readAtMs, previousAtMs: 0);
                 track.Release(round.Final.Contains(name) ? long.MaxValue : round.CaughtUpAtMs);
                 _tracks[(group, topic.Id, partition)] = track;

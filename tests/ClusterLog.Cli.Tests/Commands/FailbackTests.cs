@@ -107,6 +107,19 @@ public sealed class FailbackTests : IAsyncLifetime
         Assert.Contains("\"value\":\"a\"", await ReadAsync("2/dr.jsonl"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(-1, "dr=0")]
+    [InlineData(1, "dr=3")]
+    public async Task Failback_NewPrimaryHasNothingToCompare_SavesRecordsTooNewForTheCopy(int hours, string expected)
+    {
+        var record = new JsonObject { ["value"] = "c", ["timestamp"] = DateTime.UtcNow.AddHours(hours) }.ToJsonString();
+        await _sites.RunAsync("produce dr --format json -b SOURCE", input: record);
+        await _sites.RunAsync("link promote dr --yes");
+        await _sites.RunAsync("topic purge dr --yes");
+
+        Assert.Equal(expected, await FailBackAsync());
+    }
+
     [Fact]
     public async Task Failback_InterruptedWhileSavingAndWhileDeleting_Continues()
     {

@@ -49,6 +49,20 @@ public sealed class OffsetTrackTests
         }
     }
 
+    [Fact]
+    public void Release_ReadingFromBeforeAReconnect_WaitsForALaterOne()
+    {
+        var track = new OffsetTrack(At(20), readAtMs: 1, previousAtMs: 0);
+        track.DiscardBefore(connectedAtMs: 2);
+        track.Release(caughtUpAtMs: 3);
+        track.Observe(At(20), readAtMs: 4, previousAtMs: 1);
+        track.Release(caughtUpAtMs: 4);
+        Assert.Equal(0, RangeOf(track, 0, 99).Lowest);
+
+        track.Release(caughtUpAtMs: 5);
+        Assert.Equal((20, 20), RangeOf(track, 0, 99));
+    }
+
     private static SourceOffset At(long offset) => new("g", "t", 0, offset, $"m{offset}");
 
     private static (long Lowest, long Highest) RangeOf(OffsetTrack track, long start, long end) =>

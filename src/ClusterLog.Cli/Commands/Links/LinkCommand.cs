@@ -119,7 +119,8 @@ internal static class LinkCommand
                 async token => (await links.DescribeAsync(name, token)).Mirrors, run.Cancel);
             foreach (var mirror in mirrors.Where(static one => one.State == MirrorState.Stopped))
             {
-                run.Context.Warn($"Topic '{mirror.Topic}' is stopped with {mirror.StopReason}. {mirror.Message}");
+                run.Context.Warn(
+                    $"Topic '{mirror.Topic}' is stopped because {mirror.StopReason.InWords()}. {mirror.Message}");
             }
 
             return await ReportAsync(run, "resumed", name, $"Resumed link {name}.");

@@ -51,8 +51,8 @@ internal static class LinkControlRules
         {
             return RefuseState(
                 before,
-                $"Topic '{gap.Topic}' stopped with {gap.StopReason}. Resume it with --accept-gap to continue without "
-                + "the missing records, or delete the topic here to copy it again.");
+                $"Topic '{gap.Topic}' stopped because {gap.StopReason.InWords()}. Resume it with --accept-gap to "
+                + "continue without the missing records, or delete the topic here to copy it again.");
         }
 
         var resumed = open.Where(mirror => mirror.State != MirrorState.Copying && !StaysStopped(mirror))
@@ -90,7 +90,9 @@ internal static class LinkControlRules
         if (open.Find(static mirror => mirror.State == MirrorState.Stopped) is { } stopped)
         {
             return RefuseState(
-                before, $"Topic '{stopped.Topic}' stopped with {stopped.StopReason}. Resume it first, {Failover}.");
+                before,
+                $"Topic '{stopped.Topic}' stopped because {stopped.StopReason.InWords()}. Resume it first, "
+                + $"{Failover}.");
         }
 
         // A repeated request keeps its id.

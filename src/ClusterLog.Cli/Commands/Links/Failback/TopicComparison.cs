@@ -11,6 +11,9 @@ internal sealed class TopicComparison(SiteReader here, SiteReader there)
     /// <summary>Before each fence. More than one, because markers and compacted offsets have no record.</summary>
     private const int ComparedOffsets = 16;
 
+    /// <summary>Records are copied for a moment after the last catch-up. A restore takes longer than this.</summary>
+    private const long LastFetchMs = 5_000;
+
     private const string Differs = "its history differs from the new primary's";
 
     public async Task<StaleTopic> CompareAsync(
@@ -47,7 +50,7 @@ internal sealed class TopicComparison(SiteReader here, SiteReader there)
 
         // Since the failover, this site may have been put back to a copy of its disks, or the other topic re-created.
         var otherRanges = await there.ReadRangesAsync(other, cancellationToken);
-        foreach (var (partition, fence, _, _, _) in mirror.Partitions)
+        foreach (var (partition, fence, _, caughtUpAtMs, _) in mirror.Partitions)
         {
             var ours = ranges.ElementAtOrDefault(partition);
             var theirs = otherRanges.ElementAtOrDefault(partition);
@@ -56,36 +59,43 @@ internal sealed class TopicComparison(SiteReader here, SiteReader there)
                 return Differs;
             }
 
-            var from = Math.Max(fence - ComparedOffsets, Math.Max(ours.Start, theirs.Start));
-            if (!await AreEqualAsync(topic, other, partition, from, fence, cancellationToken))
+            var own = await ReadLastAsync(here, topic, partition, ours.Start, fence, cancellationToken);
+            var copied = await ReadLastAsync(there, other, partition, theirs.Start, fence, cancellationToken);
+            var matches = own.Join(copied, one => one.Offset, one => one.Offset, AreEqual).ToList();
+            if (matches.Contains(false))
             {
                 return Differs;
+            }
+
+            // The new primary deletes the work that it finishes, and then only their age shows that they were copied.
+            var copiedUntilMs = caughtUpAtMs + LastFetchMs;
+            if (matches.Count == 0 && own.Exists(one => one.Timestamp.ToUnixTimeMilliseconds() > copiedUntilMs))
+            {
+                return "its last records cannot be compared with the new primary's";
             }
         }
 
         return null;
     }
 
-    private async Task<bool> AreEqualAsync(
+    private static async Task<List<ConsumedRecord>> ReadLastAsync(
+        SiteReader site,
         DescribedSourceTopic topic,
-        DescribedSourceTopic other,
         int partition,
-        long from,
-        long end,
+        long start,
+        long fence,
         CancellationToken cancellationToken)
     {
         try
         {
-            var ours = await here.ReadAsync(topic, partition, from, end, cancellationToken)
+            var from = Math.Max(fence - ComparedOffsets, start);
+            return await site.ReadAsync(topic, partition, from, fence, cancellationToken)
                 .ToListAsync(cancellationToken);
-            return await there.ReadAsync(other, partition, from, end, cancellationToken).AllAsync(
-                theirs => ours.TrueForAll(one => one.Offset != theirs.Offset || AreEqual(one, theirs)),
-                cancellationToken);
         }
         catch (ClusterLogException error) when (error.Code == ErrorCode.OffsetOutOfRange)
         {
             // Retention has just deleted them, so there is nothing left to compare.
-            return true;
+            return [];
         }
     }
 
