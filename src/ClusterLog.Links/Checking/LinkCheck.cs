@@ -3,6 +3,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Demotions;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Sources;
+using ClusterLog.Links.Status;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Text;
 
@@ -58,7 +59,8 @@ internal sealed class LinkCheck(SourceContext context, LinkInfo? existing, ILink
                 (found, token) => kind.Copier.CheckAsync(cluster, existing, found, token),
                 cancellationToken)),
         ]);
-        var findings = local.Concat(target.Find()).Concat(cluster.Findings).Concat(FindTurnedOff());
+        var losses = existing is null ? [] : MirrorFindings.Of(existing);
+        var findings = local.Concat(target.Find()).Concat(losses).Concat(cluster.Findings).Concat(FindTurnedOff());
         return [.. findings.Concat(steps.SelectMany(static found => found)).Distinct()];
     }
 
