@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Backup;
@@ -12,6 +13,12 @@ internal sealed record BackupManifest(byte[] Metadata, IReadOnlyList<BackupParti
     public byte[]? Schemas { get; init; }
 
     public IEnumerable<string> TopicNames() => Partitions.Select(static partition => partition.Topic).Distinct();
+
+    /// <summary>In the order of <see cref="TopicNames"/>.</summary>
+    public IEnumerable<TopicEnds> Ends() =>
+        from partition in Partitions
+        group partition by partition.Topic into topic
+        select new TopicEnds([.. topic.OrderBy(static one => one.Partition).Select(static one => one.End)]);
 
     public IEnumerable<BackupSegment> Segments() => Partitions.SelectMany(static partition => partition.Segments);
 }

@@ -42,7 +42,7 @@ internal sealed class BackupRestorer(ClusterAccess access, BackupRepository repo
         var schemas = await SelectSchemasAsync(manifest, newName, cancellationToken);
         run.Begin("Restoring", manifest.Partitions.Sum(static partition => partition.End - partition.Start));
         var request = new RestoreClusterRequest(IdOf(manifest, newName), new(manifest.Metadata), [.. manifest.TopicNames()], newName ?? "", replicas, Finish: false);
-        request = request with { RestoresSchemas = schemas is not null };
+        request = request with { RestoresSchemas = schemas is not null, Ends = [.. manifest.Ends()] };
         RestoreClusterResponse begun;
         do
         {

@@ -1,5 +1,6 @@
 using ClusterLog.Client.EntityFrameworkCore.Inboxes;
 using ClusterLog.Client.EntityFrameworkCore.Relaying;
+using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Hosting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
@@ -112,7 +113,9 @@ public static class ClusterLogEntityFramework
         }
 
         builder.Services.TryAddScoped<THandler>();
-        builder.Services.AddScoped(services => new Inbox<TContext, THandler>(services, consumer));
+        builder.Services.TryAddSingleton(static _ => new PositionIds());
+        builder.Services.AddScoped(services => new Inbox<TContext, THandler>(
+            services, ClusterLogServices.Resolve<ClusterLogClient>(services, builder.Key), consumer));
         builder.Services.AddSingleton<IHostedService>(
             services => new InboxCleaner<TContext>(services, consumer, options));
         return builder;

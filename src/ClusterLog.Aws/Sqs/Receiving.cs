@@ -4,6 +4,7 @@ using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Queues;
 using ClusterLog.Gateways;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
@@ -54,7 +55,13 @@ internal sealed class Receiving : IDisposable
             }
         }
 
-        return new() { ["Messages"] = records.Count > 0 ? records.ConvertAll(view.Describe) : null };
+        if (records.Count == 0)
+        {
+            return new() { ["Messages"] = null };
+        }
+
+        var lineage = await call.Broker.GetLineageAsync(queue.Topic, call.Aborted);
+        return new() { ["Messages"] = records.ConvertAll(one => view.Describe(one, lineage)) };
     }
 
     public void Dispose() => _attempts.Dispose();

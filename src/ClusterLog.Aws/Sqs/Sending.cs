@@ -1,5 +1,8 @@
 using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Wire;
+using ClusterLog.Gateways.Sessions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
 
@@ -33,6 +36,10 @@ internal static class Sending
 
     /// <summary>Padded, so that it also sorts as text.</summary>
     public static string SequenceNumber(long offset) => $"1{offset:D19}";
+
+    /// <summary>The generation comes first, so a copy's own numbers are above those of the messages it lost.</summary>
+    public static string SequenceNumber(TopicPartition partition, Offset offset, TopicLineage? lineage) =>
+        $"1{lineage?.GenerationOf(partition.Partition, offset.Value) ?? 0:D4}{offset.Value:D15}";
 
     // These errors fail a whole batch.
     private static void CheckFifo(Queue queue, Parameters input)
@@ -78,13 +85,14 @@ internal static class Sending
         var traced = message.Trace is null && call.Trace is not null ? message with { Trace = call.Trace } : message;
         var stored = await call.Lease.Producer.ProduceAsync(queue.ToRecord(traced, id, call.Lease.User), call.Aborted);
         call.Connection?.Record(ResourceUse.Producer(queue.Topic));
+        var lineage = queue.IsFifo ? await call.Broker.GetLineageAsync(queue.Topic, call.Aborted) : null;
         return new()
         {
             ["MessageId"] = id,
             ["MD5OfMessageBody"] = MessageText.Md5(message.Body.Span),
             ["MD5OfMessageAttributes"] = MessageAttribute.Md5(message.Attributes),
             ["MD5OfMessageSystemAttributes"] = message.Trace is { } trace ? MessageAttribute.Md5([new("AWSTraceHeader", "String", MessageText.Encode(trace))]) : null,
-            ["SequenceNumber"] = queue.IsFifo ? SequenceNumber(stored.Offset.Value) : null,
+            ["SequenceNumber"] = queue.IsFifo ? SequenceNumber(stored.Partition, stored.Offset, lineage) : null,
         };
     }
 }

@@ -31,7 +31,7 @@ internal static class BackupRoutes
         ApiRoute.Async<RestoreClusterRequest>(async (request, body) =>
         {
             var plan = ImportService.Plan(request, body.RestoreId, body.State, body.Topics, body.NewName, body.Replicas);
-            plan = plan with { RestoresSchemas = body.RestoresSchemas };
+            plan = plan.WithEnds(body.Topics, body.Ends) with { RestoresSchemas = body.RestoresSchemas };
             var (pending, version, topics, warnings) = await ImportService.RestoreAsync(request, plan, body.Finish);
             request.Succeed(new RestoreClusterResponse(pending, version, topics, warnings));
         }),

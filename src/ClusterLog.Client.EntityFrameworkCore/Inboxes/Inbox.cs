@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using ClusterLog.Client.EntityFrameworkCore.Model;
+using ClusterLog.Client.FrontEnds;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -16,13 +17,15 @@ internal sealed class Inbox<TContext, THandler>
 {
     private readonly IServiceProvider _services;
     private readonly string _consumer;
+    private readonly ClusterLogClient _client;
     private readonly TContext _context;
     private readonly THandler _handler;
 
     /// <summary>Resolves its dependencies now, so that the host's start-up check finds a missing one.</summary>
-    public Inbox(IServiceProvider services, string consumer)
+    public Inbox(IServiceProvider services, ClusterLogClient client, string consumer)
     {
         (_services, _consumer) = (services, consumer);
+        _client = client;
         _context = services.GetRequiredService<TContext>();
         _handler = services.GetRequiredService<THandler>();
         ClusterLogModel.Require<InboxRow>(_context, nameof(ClusterLogModel.AddClusterLogInbox));
@@ -36,10 +39,8 @@ internal sealed class Inbox<TContext, THandler>
             cancellationToken);
     }
 
-    /// <summary>
-    /// The message id, else the outbox's copy of it, else the position. A recovery can reuse offsets.
-    /// </summary>
-    private static string IdOf(ConsumedRecord record)
+    /// <summary>The message id, else the outbox's copy of it, else null.</summary>
+    private static string? IdOf(ConsumedRecord record)
     {
         if (record.MessageId is { } id)
         {
@@ -49,8 +50,7 @@ internal sealed class Inbox<TContext, THandler>
         var prefix = record.Topic + "/";
         return record.GetHeader(OutboxRecords.IdHeader) is { } copy && copy.StartsWith(prefix, StringComparison.Ordinal)
             ? copy[prefix.Length..]
-            : FormattableString.Invariant(
-                $"@{record.TopicId}/{record.Partition.Partition}/{record.Offset.Value}/{record.Timestamp.UtcTicks}");
+            : null;
     }
 
     /// <summary>
@@ -68,7 +68,8 @@ internal sealed class Inbox<TContext, THandler>
     private async Task AttemptAsync(
         ConsumedRecord record, Func<THandler, Task> handle, CancellationToken cancellationToken)
     {
-        var messageId = IdOf(record);
+        var messageId = IdOf(record) ?? await _services.GetRequiredService<PositionIds>()
+            .GetAsync(_client.Access, record, cancellationToken).ConfigureAwait(false);
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{_consumer}\n{record.Topic}\n{messageId}"));
         var row = new InboxRow
         {

@@ -5,6 +5,7 @@ using System.Text.Unicode;
 using ClusterLog.Client;
 using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Naming;
 
 namespace ClusterLog.Gateways.Messages;
@@ -21,9 +22,9 @@ internal static class PubSubView
 
     /// <summary>
     /// Digits, as at Google: the timestamp, a hash of the topic's name and the partition, and the offset's last digits.
-    /// A backup or mirror keeps all three. The timestamp tells apart records that reuse an offset after a failover.
+    /// A backup or mirror keeps all three. The generation tells apart records that reuse an offset in such a copy.
     /// </summary>
-    public static string IdOf(TopicPartition partition, long offset, DateTimeOffset timestamp)
+    public static string IdOf(TopicPartition partition, long offset, DateTimeOffset timestamp, TopicLineage? lineage)
     {
         // A deleted topic is renamed, and its name may be shortened.
         var name = RetiredTopics.FormerNameOf(partition.Topic) ?? partition.Topic;
@@ -33,13 +34,19 @@ internal static class PubSubView
             hash = BitOperations.Crc32C(hash, character);
         }
 
+        var generation = lineage?.GenerationOf(partition.Partition, offset) ?? 0;
+        if (generation > 0)
+        {
+            hash = BitOperations.Crc32C(hash, (uint)generation);
+        }
+
         var (time, place) = (Math.Max(0, timestamp.ToUnixTimeMilliseconds()), (long)hash + partition.Partition);
         return string.Create(
             CultureInfo.InvariantCulture, $"{time}{place % 100_000_000:D8}{offset % 10_000_000_000:D10}");
     }
 
-    public static string IdOf(in ConsumedRecord record) =>
-        IdOf(record.Partition, record.Offset.Value, record.Timestamp);
+    public static string IdOf(in ConsumedRecord record, TopicLineage? lineage) =>
+        IdOf(record.Partition, record.Offset.Value, record.Timestamp, lineage);
 
     /// <summary>Pub/Sub has only text, so bytes that are not UTF-8 become base64.</summary>
     public static string ToText(ReadOnlyMemory<byte>? bytes)

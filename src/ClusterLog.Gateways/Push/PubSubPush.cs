@@ -6,11 +6,12 @@ using ClusterLog.Client;
 using ClusterLog.Gateways.Messages;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Links;
 
 namespace ClusterLog.Gateways.Push;
 
 /// <summary>Turns a subscription's records into the push requests of Google Pub/Sub.</summary>
-internal sealed class PubSubPush(string subscription, PubSubNames names, ILocalBroker broker)
+internal sealed class PubSubPush(string subscription, PubSubNames names, ILocalBroker broker, TopicLineage lineage)
 {
     /// <summary>
     /// An attribute must not change the request's framing, routing or credentials, nor pose as metadata.
@@ -42,7 +43,7 @@ internal sealed class PubSubPush(string subscription, PubSubNames names, ILocalB
     public void AddHeaders(HttpRequestMessage request, ConsumedRecord record)
     {
         Add("x-goog-pubsub-subscription-name", FullName);
-        Add("x-goog-pubsub-message-id", PubSubView.IdOf(record));
+        Add("x-goog-pubsub-message-id", PubSubView.IdOf(record, lineage));
         Add("x-goog-pubsub-publish-time", TimeOf(record));
         if (record.Key is { IsEmpty: false } key)
         {
@@ -98,7 +99,7 @@ internal sealed class PubSubPush(string subscription, PubSubNames names, ILocalB
         }
 
         // Google sends both spellings.
-        var id = PubSubView.IdOf(record);
+        var id = PubSubView.IdOf(record, lineage);
         json.WriteString("messageId", id);
         json.WriteString("message_id", id);
         json.WriteString("publishTime", TimeOf(record));

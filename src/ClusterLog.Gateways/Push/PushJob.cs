@@ -4,6 +4,7 @@ using ClusterLog.Gateways.Messages;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Push;
 
 namespace ClusterLog.Gateways.Push;
@@ -61,8 +62,10 @@ internal sealed class PushJob(PushDestinations destinations, ILocalBroker broker
         CancellationToken token)
     {
         var subscription = entry.Key.Resource;
-        var id = PushRequest.IdOf(leased.Record, broker.WasRecovered);
-        var google = target.Format == PushFormat.Raw ? null : new PubSubPush(subscription, names, broker);
+        var lineage = await broker.GetLineageAsync(leased.Record.Topic, token)
+            ?? TopicLineage.StartingAt(leased.Record.TopicId, broker.WasRecovered);
+        var id = PushRequest.IdOf(leased.Record, lineage);
+        var google = target.Format == PushFormat.Raw ? null : new PubSubPush(subscription, names, broker, lineage);
         using var request = PushRequest.Create(
             subscription, target, secret.Value.Span, google?.Wrap(leased, target.Format) ?? leased, id,
             time.GetUtcNow());

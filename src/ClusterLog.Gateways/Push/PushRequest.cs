@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Push;
 
 namespace ClusterLog.Gateways.Push;
@@ -10,10 +11,18 @@ namespace ClusterLog.Gateways.Push;
 internal static class PushRequest
 {
     /// <summary>The id by which endpoints drop repeats. A position is not unique after a recovery.</summary>
-    public static string IdOf(ConsumedRecord record, bool wasRecovered)
+    public static string IdOf(ConsumedRecord record, TopicLineage lineage)
     {
-        var position = $"{record.TopicId:N}-{record.Partition.Partition}-{record.Offset.Value}";
-        return wasRecovered ? $"{position}-{record.Timestamp.ToUnixTimeMilliseconds()}" : position;
+        var position = $"{lineage.TopicId:N}-{record.Partition.Partition}-{record.Offset.Value}";
+        var timestamp = record.Timestamp.ToUnixTimeMilliseconds();
+        var generation = lineage.GenerationOf(record.Partition.Partition, record.Offset.Value);
+        if (generation > 0)
+        {
+            // Two restores of one backup have the same generation.
+            return $"{position}-{timestamp}-{generation}";
+        }
+
+        return lineage.WasRecovered ? $"{position}-{timestamp}" : position;
     }
 
     public static HttpRequestMessage Create(

@@ -1,6 +1,7 @@
 using System.Net;
 using ClusterLog.Client;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Transports;
@@ -115,6 +116,9 @@ internal interface ILocalBroker
 
     /// <summary>Why a mirror or a demoted topic refuses writes; null for other topics.</summary>
     string? DescribeReadOnly(string topic);
+
+    /// <summary>Null unless the topic is a copy. For ids, use <see cref="LineageLookup.GetLineageAsync"/>.</summary>
+    TopicLineage? LineageOf(string topic);
 
     /// <summary>A topic's max.record.bytes; null or -1 if it has none.</summary>
     long? MaxRecordBytesOf(string topic);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Sources;
@@ -48,6 +49,19 @@ internal static class NativeSettings
         return config;
 
         void Warn(string message) => findings.Add(new(FindingSeverity.Warning, "setting", topic.Name, message));
+    }
+
+    /// <summary>Makes the mirror derive the same message ids as the source's topic.</summary>
+    public static TopicConfig? WithLineage(
+        TopicConfig? config, DescribeSourceResponse source, DescribedSourceTopic topic, SourceContext context)
+    {
+        if (config is null || context.Services.Metadata.Snapshot.FeatureLevel < FeatureLevel.Failover)
+        {
+            return config;
+        }
+
+        var wasRecovered = source.ClusterId != source.FirstClusterId;
+        return config with { Lineage = topic.Lineage ?? TopicLineage.StartingAt(topic.Id, wasRecovered) };
     }
 
     private static TopicConfig WithStorage(TopicConfig config, SourceContext context, Action<string> warn)

@@ -80,6 +80,7 @@ internal sealed class NativeSource : ILinkSource
             else if (topic.IsReadable || mirrors.ContainsKey(topic.Name))
             {
                 var config = withSettings ? NativeSettings.Reduce(topic, _context, findings) : null;
+                config = NativeSettings.WithLineage(config, source, topic, _context);
                 topics.Add(new(topic.Name, topic.Id, topic.Leaders.Count, config) { MirrorOf = topic.MirrorOf });
             }
         }

@@ -3,6 +3,7 @@ using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Records;
 using ClusterLog.Gateways;
 using ClusterLog.Gateways.Messages;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
@@ -50,7 +51,8 @@ internal sealed class Publishing
                 var (offset, idTime) = await call.Client.ProduceBatchAsync(
                     (partition, topic.Id), batch.ConvertAll(i => records[i]), wantsIdTime: hasAppendTime,
                     Backpressure.Is, call.Aborted);
-                batch.ForEach(i => ids[i] = PubSubView.IdOf(partition, offset++, idTime ?? now));
+                var lineage = await call.Broker.GetLineageAsync(topic.Name, call.Aborted);
+                batch.ForEach(i => ids[i] = PubSubView.IdOf(partition, offset++, idTime ?? now, lineage));
             }
         }));
         call.Connection?.Record(ResourceUse.Producer(stored));

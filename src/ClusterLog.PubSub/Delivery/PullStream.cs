@@ -192,7 +192,7 @@ internal sealed class PullStream(
             if (records.Count > 0)
             {
                 credit.Add(records, seconds);
-                var messages = records.Select(one => Receiving.ToMessage(call, subscription, one, credit.Id));
+                var messages = await Receiving.ToMessagesAsync(call, subscription, records, credit.Id);
                 await WriteAsync(new() { ReceivedMessages = { messages } }, call.Aborted);
             }
         }

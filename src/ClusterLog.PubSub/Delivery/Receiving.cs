@@ -3,7 +3,9 @@ using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Queues;
 using ClusterLog.Gateways.Messages;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.PubSub.Calls;
 using ClusterLog.PubSub.Wire;
@@ -50,7 +52,7 @@ internal sealed class Receiving(TimeProvider time) : IDisposable
                 context.GetHttpContext().Response.RegisterForDispose(memory);
             }
 
-            var messages = records.Select(one => ToMessage(call, subscription, one));
+            var messages = await ToMessagesAsync(call, subscription, records);
             return new PullResponse { ReceivedMessages = { messages } };
         });
     }
@@ -96,14 +98,26 @@ internal sealed class Receiving(TimeProvider time) : IDisposable
     public void Dispose() => _memory.Dispose();
 
     /// <param name="stream">The stream whose flow control counts the message; 0 for none.</param>
-    public static ReceivedMessage ToMessage(
-        PubSubCall call, StoredSubscription subscription, in LeasedRecord leased, int stream = 0)
+    public static async ValueTask<IEnumerable<ReceivedMessage>> ToMessagesAsync(
+        PubSubCall call, StoredSubscription subscription, List<LeasedRecord> records, int stream = 0)
+    {
+        if (records.Count == 0)
+        {
+            return [];
+        }
+
+        var lineage = await call.Broker.GetLineageAsync(subscription.Topic.Name, call.Aborted);
+        return records.Select(one => ToMessage(call, subscription, one, stream, lineage));
+    }
+
+    private static ReceivedMessage ToMessage(
+        PubSubCall call, StoredSubscription subscription, in LeasedRecord leased, int stream, TopicLineage? lineage)
     {
         var record = leased.Record;
         var message = new PubsubMessage
         {
             Data = UnsafeByteOperations.UnsafeWrap(record.Value.GetValueOrDefault()),
-            MessageId = PubSubView.IdOf(record),
+            MessageId = PubSubView.IdOf(record, lineage),
             PublishTime = Timestamp.FromDateTimeOffset(record.Timestamp),
             OrderingKey = PubSubView.ToText(record.Key),
         };

@@ -16,6 +16,7 @@ using ClusterLog.Client;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Transports;
@@ -149,6 +150,9 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
         Services.Metadata.Snapshot.Topics.TryGetValue(topic, out var found) && found.Config.IsReadOnly
             ? found.Partitions[0].DescribeReadOnly()
             : null;
+
+    public TopicLineage? LineageOf(string topic) =>
+        Services.Metadata.Snapshot.Topics.GetValueOrDefault(topic)?.Config.Lineage;
 
     public long? MaxRecordBytesOf(string topic) =>
         Services.Metadata.Snapshot.Topics.GetValueOrDefault(topic)?.Config.MaxRecordBytes;

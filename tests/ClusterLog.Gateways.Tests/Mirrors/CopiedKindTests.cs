@@ -22,17 +22,43 @@ public sealed class CopiedKindTests
         "clusterlog.push-failure", "clusterlog.redrive", "kafka.broker.throttle", "sqs.move",
     ];
 
-    /// <summary>It finds the constants whose names end in "Kind".</summary>
+    private static readonly string[] NotRestored =
+    [
+        "clusterlog.attachment", "clusterlog.backup-history", "clusterlog.broker-session", "clusterlog.push-failure",
+        "clusterlog.redrive", "kafka.broker.throttle", "sqs.move",
+    ];
+
+    private static readonly string[] Restored =
+    [
+        "amqp.auto-delete", "amqp.binding", "amqp.dead-letters", "amqp.exchange", "amqp.operator-policy", "amqp.policy",
+        "amqp.policy-version", "amqp.queue", "amqp.vhost", "clusterlog.access-key", "clusterlog.group-settings",
+        "clusterlog.password", "clusterlog.topic-owner", "kinesis.consumer", "kinesis.shards", "kinesis.stream",
+        "pubsub.detached", "pubsub.snapshot", "pubsub.subscription", "pubsub.topic", "push", "queue.name",
+        "redis.expiry", "redis.stream", "sns.detached", "sns.subscription", "sns.topic", "sqs.queue",
+
+        // Waiting notifications were signed by the former brokers.
+        "sns.certificate",
+    ];
+
+    [Fact]
+    public void EveryKind_IsListedAsRestoredOrNot_AndAnApplicationsOwnIsRestored()
+    {
+        const string Own = "shop.settings";
+        var kinds = FindKinds().Append(Own).ToList();
+        var entries = kinds.Select(static kind => Entry(kind, "{}"));
+        var catalog = entries.Aggregate(CatalogSnapshot.Empty, static (all, entry) => all.With(entry));
+
+        var restored = RestoredEntries.Of(MetadataSnapshot.Empty with { Catalog = catalog }, static _ => true)
+            .Select(static entry => entry.Key.Kind).ToList();
+
+        Assert.Equal(Restored.Append(Own).Order(StringComparer.Ordinal), restored.Order(StringComparer.Ordinal));
+        Assert.Equal(NotRestored, kinds.Except(restored).Order(StringComparer.Ordinal));
+    }
+
     [Fact]
     public void EveryKind_IsCopiedByLinks_OrListedAsNotCopied()
     {
-        var constants =
-            from project in Projects
-            from type in Assembly.Load($"ClusterLog.{project}").GetTypes()
-            from member in type.GetFields(Statics)
-            where member.IsLiteral && member.Name.EndsWith("Kind", StringComparison.Ordinal)
-            select member.GetRawConstantValue();
-        var kinds = constants.OfType<string>().ToHashSet();
+        var kinds = FindKinds();
 
         // Whether an SNS subscription is copied depends on its value.
         var others = kinds.Where(kind => kind != "sns.subscription" && !QueueSelection.IsCopied(Entry(kind, "{}")));
@@ -53,6 +79,18 @@ public sealed class CopiedKindTests
         var saved = BackupSecrets.Remove(snapshot).Snapshot.Catalog.Find(entry.Key);
 
         Assert.Equal((isKept, isKept), (saved is not null, QueueSelection.IsCopied(entry)));
+    }
+
+    /// <summary>It finds the constants whose names end in "Kind".</summary>
+    private static HashSet<string> FindKinds()
+    {
+        var constants =
+            from project in Projects
+            from type in Assembly.Load($"ClusterLog.{project}").GetTypes()
+            from member in type.GetFields(Statics)
+            where member.IsLiteral && member.Name.EndsWith("Kind", StringComparison.Ordinal)
+            select member.GetRawConstantValue();
+        return [.. constants.OfType<string>()];
     }
 
     private static CatalogEntry Entry(string kind, string value) =>

@@ -4,6 +4,7 @@ using ClusterLog.Client;
 using ClusterLog.Gateways.Push;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Security;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
 
@@ -31,7 +32,7 @@ public sealed class PushTests(SecureCluster secure) : IAsyncLifetime
     {
         var (id, time) = (Guid.NewGuid(), DateTimeOffset.FromUnixTimeMilliseconds(5));
         var record = new ConsumedRecord(new("t", 3), new(7), time, null, null, []) { TopicId = id };
-        Assert.Equal($"{id:N}{suffix}", PushRequest.IdOf(record, wasRecovered));
+        Assert.Equal($"{id:N}{suffix}", PushRequest.IdOf(record, TopicLineage.StartingAt(id, wasRecovered)));
     }
 
     [Fact]

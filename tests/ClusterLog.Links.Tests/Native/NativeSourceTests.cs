@@ -26,7 +26,8 @@ public sealed class NativeSourceTests(TwoSites sites)
         var cluster = await source.DescribeAsync(Cancelled);
 
         var stored = sites.Source.Hosts[0].Metadata.Snapshot.Topics[topic];
-        Assert.Equal([new SourceTopic(topic, stored.Id, 1, stored.Config)], cluster.Topics);
+        var config = stored.Config with { Lineage = TopicLineage.StartingAt(stored.Id, wasRecovered: false) };
+        Assert.Equal([new SourceTopic(topic, stored.Id, 1, config)], cluster.Topics);
         Assert.Empty(cluster.Findings);
         Assert.Equal((false, true), (cluster.IsSelf, (await itself.DescribeAsync(Cancelled)).IsSelf));
         Assert.Equal(cluster.Id, (await source.LocateAsync([], Cancelled)).ClusterId);

@@ -53,6 +53,10 @@ internal static partial class GoldenMessages
                 ErrorCode.InvalidBatch),
             new GoldenRequest<RestoreClusterRequest>(
                 "RestoreClusterRequest.Schemas", 60, new(7, new(one), ["t"], "u", 3, true) { RestoresSchemas = true }),
+            new GoldenRequest<RestoreClusterRequest>(
+                "RestoreClusterRequest.Schemas.Ends",
+                60,
+                new(7, new(one), ["t"], "u", 3, true) { RestoresSchemas = true, Ends = [new([5])] }),
         ];
     }
 

@@ -352,6 +352,7 @@ for key, (api, request, response) in enumerate([
 FRAMES["RegisterSchemaRequest.Guid"] = FRAMES["RegisterSchemaRequest"] + [b"\xff" * 16]
 FRAMES["ErrorBody.Leader.Violations"] = [12, 21, "m", 0, [-1, 0, "", 0], [[2, 3, "r"]]]
 FRAMES["RestoreClusterRequest.Schemas"] = FRAMES["RestoreClusterRequest"] + [True]
+FRAMES["RestoreClusterRequest.Schemas.Ends"] = FRAMES["RestoreClusterRequest.Schemas"] + [[[[5]]]]
 
 LINK = ["l", 1, ["h:1"], ["t*"], ["tx"], ["*"], [], 5, 3, False, True, True, b"ca", b"c", "u", "PLAIN", "r", "ru"]
 LINK_SECRETS = ["p", b"k", "rp"]

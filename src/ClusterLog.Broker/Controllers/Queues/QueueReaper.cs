@@ -49,7 +49,11 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
         {
             if (queue.Settings.Policy.IdleMs is { } idleMs && QueueRules.CanExpire(snapshot, queue))
             {
-                yield return new(QueueActivity.IdOf(queue), queue.Name, idleMs, new DeleteQueueCommand(queue.Name, queue.Id, IfIdle: true));
+                var removal = new DeleteQueueCommand(queue.Name, queue.Id, IfIdle: true);
+                yield return new(QueueActivity.IdOf(queue), queue.Name, idleMs, removal)
+                {
+                    KeptUntilMs = ExpiryRules.IdleGraceEndOf(snapshot, queue),
+                };
             }
         }
     }
@@ -79,9 +83,10 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
         {
             var since = _watching is { } known && askedAt - known.Last <= GapMsMax ? known.Since : askedAt;
             _watching = (since, askedAt);
+            var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
 
             // Judged as of the question: a heartbeat may have reached a peer after its answer.
-            var overdue = _watched.All.Where(one =>
+            var overdue = _watched.All.Where(one => one.KeptUntilMs <= nowMs).Where(one =>
                 Math.Min(peers.Activity.AgeOf(one.Id) - (time.GetMilliseconds() - askedAt), askedAt - since) > one.TimeoutMs);
             await Task.WhenAll(overdue.Take(RemovalsPerRoundMax).Select(one => RemoveAsync(one, cancellationToken)));
         }
@@ -135,5 +140,8 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
     {
         /// <summary>Whether it is an attachment whose broker session has ended.</summary>
         public bool IsAbandoned { get; init; }
+
+        /// <inheritdoc cref="ExpiryRules.IdleGraceEndOf"/>
+        public long KeptUntilMs { get; init; }
     }
 }

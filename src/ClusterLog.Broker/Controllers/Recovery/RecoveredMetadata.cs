@@ -41,7 +41,7 @@ internal static class RecoveredMetadata
             FeatureLevel = Math.Max(before.FeatureLevel, FeatureLevel.ObjectStorage),
             FeatureLevelSince = before.FeatureLevel < FeatureLevel.ObjectStorage ? version : before.FeatureLevelSince,
         };
-        return WithSubscriptions(after, rewind);
+        return WithSubscriptions(LineageRules.Recover(after), rewind);
     }
 
     // A queue that lost entries repeats dead-letter numbers. Under the old producer ids, those letters would be dropped as duplicates.

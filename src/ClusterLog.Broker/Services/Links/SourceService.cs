@@ -135,14 +135,17 @@ internal sealed class SourceService(ClientServices services)
         request.Access.Mode != AuthorizationMode.Enforce
             || request.Access.Allows(AclResourceType.Topic, topic.Name, AclOperation.Read),
         topic.Config.RecordBytesMax(services.Options.Limits),
-        withSettings
-            ? new ReadOnlySequence<byte>(TopicConfigCodec.Encode(topic.Config with { Demotion = "" }))
-            : default)
+        withSettings ? new ReadOnlySequence<byte>(EncodeSettings(topic.Config)) : default)
     {
         MirrorOf = LinkRules.SourceClusterOf(services.Metadata.Snapshot, topic),
+        Lineage = topic.Config.Lineage,
         MayDemote = DemotionService.Allows(request, topic.Name),
         IsDemoted = topic.Config.IsDemoted,
     };
+
+    // An older standby would report these as settings that it cannot copy.
+    private static ReadOnlyMemory<byte> EncodeSettings(TopicConfig config) =>
+        TopicConfigCodec.Encode(config with { Demotion = "", Lineage = null, IdleGraceEndMs = 0 });
 
     private int[] LeadersOf(TopicInfo topic) =>
         [.. topic.Partitions.Select(partition => services.Leaders.LeaderOf(partition.Group).Leader.Value)];

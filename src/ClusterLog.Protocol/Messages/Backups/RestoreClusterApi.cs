@@ -1,4 +1,5 @@
 using System.Buffers;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
@@ -22,6 +23,10 @@ internal sealed partial record RestoreClusterRequest(
     /// <summary>Whether the client restores the backup's schemas, with RestoreSchemas.</summary>
     [WireOptional]
     public bool RestoresSchemas { get; init; }
+
+    /// <summary>Where each of <c>topics</c> ends in the backup. Without them, derived message ids change.</summary>
+    [WireOptional]
+    public IReadOnlyList<TopicEnds> Ends { get; init; } = [];
 }
 
 /// <summary>The progress of a restore in the metadata.</summary>

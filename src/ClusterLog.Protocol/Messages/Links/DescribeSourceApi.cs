@@ -1,4 +1,5 @@
 using System.Buffers;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Messages;
@@ -54,6 +55,10 @@ internal sealed partial record DescribedSourceTopic(
     /// <summary>Whether it is demoted. The settings leave that out.</summary>
     [WireOptional]
     public bool IsDemoted { get; init; }
+
+    /// <summary>For a topic that is or was a mirror, or was restored, what its message ids are derived from.</summary>
+    [WireOptional]
+    public TopicLineage? Lineage { get; init; }
 }
 
 /// <summary>What the caller may see, so that it need not provoke denials.</summary>

@@ -1,4 +1,5 @@
 using System.Reflection;
+using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Accounts;
@@ -6,6 +7,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Redrives;
 using ClusterLog.Protocol.Security;
 
@@ -104,6 +106,61 @@ public sealed class RestoreCoverageTests
         Assert.Equal(
             ["Redrive job 2 of 'q' is not resumed. Its remaining dead letters stay."],
             Restore(plan, Cluster(brokers: 3)).Where(static line => line.Contains("edrive", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Restore_WithAMoveTaskOfAnOldRelease_NamesItAndDoesNotResumeIt()
+    {
+        var task = new CatalogEntry(new("sqs.move", AclResourceType.Subscription, "q", "1"), default);
+        var catalog = CatalogSnapshot.Empty.With(task with { OwnerSubscription = "q" });
+        var source = Source(FeatureLevel.Gateways) with { Catalog = catalog };
+        var plan = new RestorePlan(1, source, new HashSet<string> { "t" }, "", 0);
+
+        Assert.Empty(plan.Pending(Cluster(brokers: 3)).OfType<AlterCatalogCommand>());
+        Assert.Contains(
+            "The SQS move tasks of 'q' are not restored. Its remaining messages stay.",
+            Restore(plan, Cluster(brokers: 3)));
+    }
+
+    [Theory]
+    [InlineData("", FeatureLevel.Failover, true)]
+    [InlineData("t", FeatureLevel.Failover, true)]
+    [InlineData("copy", FeatureLevel.Failover, false)]
+    [InlineData("", FeatureLevel.Failover - 1, false)]
+    public void Restore_OfAnOldBackup_KeepsIdsUnderTheSameNameIfTheLevelAllows(string name, int level, bool keepsIds)
+    {
+        var source = Source(FeatureLevel.Gateways);
+        var plan = new RestorePlan(1, source, new HashSet<string> { "t" }, name, 0).WithEnds(["t"], [new([5])]);
+
+        var commands = plan.Pending(Cluster(brokers: 3) with { FeatureLevel = level });
+
+        var expected = new TopicLineage(source.Topics["t"].Id, WasRecovered: false, Generation: 1, [new([5])]);
+        Assert.Equal(keepsIds ? expected : null, commands.OfType<CreateTopicCommand>().First().Config.Lineage);
+    }
+
+    [Fact]
+    public void Restore_WithoutEndsWarns_AndWithInvalidOnesFails()
+    {
+        var plan = new RestorePlan(1, Source(FeatureLevel.Gateways), new HashSet<string> { "t" }, "", 0);
+
+        var warnings = Restore(plan, Cluster(brokers: 3) with { FeatureLevel = FeatureLevel.Failover });
+
+        Assert.Contains(warnings, static line => line.Contains("webhook-id", StringComparison.Ordinal));
+        Assert.Throws<BrokerException>(() => plan.WithEnds(["t"], [new([1]), new([1])]));
+        Assert.Throws<BrokerException>(() => plan.WithEnds(["t"], [new([1, 1])]));
+        Assert.Throws<BrokerException>(() => plan.WithEnds(["t"], [new([-1])]));
+    }
+
+    [Fact]
+    public void Lineage_AfterARecovery_SaysSoAndSurvivesASnapshot()
+    {
+        var lineage = TopicLineage.StartingAt(Guid.NewGuid(), wasRecovered: false).ContinuedAt(new([5]));
+        var config = new TopicConfig { Lineage = lineage, IdleGraceEndMs = 7 };
+        var before = Apply(Cluster(brokers: 1), new CreateTopicCommand("t", 1, 1, 5, []) { Config = config });
+
+        var after = MetadataSnapshotCodec.Decode(MetadataSnapshotCodec.Encode(LineageRules.Recover(before)));
+
+        Assert.Equal(config with { Lineage = lineage with { WasRecovered = true } }, after.Topics["t"].Config);
     }
 
     private static string[] Restore(RestorePlan plan, MetadataSnapshot target) =>

@@ -32,6 +32,8 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
             .. plan.Topics.SelectMany(OfTopic),
             .. OfSubscriptions(),
             .. OfRedrives(),
+            .. OfMoveTasks(),
+            .. OfMessageIds(),
             .. OfSchemas(),
             .. plan.IsWhole ? OfOtherTopics().Concat(OfAccounts()).Concat(OfCatalog()) : OfCluster(),
         ];
@@ -81,7 +83,7 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
             var letters = one.Settings.DeadLetterTopic;
             if (!planned.Contains(name))
             {
-                if (plan.IsWhole ? !IsTemporary(one.Topic) : plan.Names.Any(one.Includes))
+                if (!QueueRules.IsTemporary(Source, one) && (plan.IsWhole || plan.Names.Any(one.Includes)))
                 {
                     yield return $"Subscription '{name}' is not restored: it is for '{one.Topic}'.";
                 }
@@ -115,6 +117,20 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
             && plan.Subscriptions.Any(one => one.Name == entry.OwnerSubscription)
         select $"Redrive job {entry.Key.Name} of '{entry.Key.Resource}' is not resumed. "
             + "Its remaining dead letters stay.";
+
+    private IEnumerable<string> OfMoveTasks() => Source.Catalog.List(RestoredEntries.MoveTaskKind)
+        .Select(static entry => entry.OwnerSubscription)
+        .Intersect(plan.Subscriptions.Select(static one => one.Name))
+        .Select(static queue => $"The SQS move tasks of '{queue}' are not restored. Its remaining messages stay.");
+
+    private IEnumerable<string> OfMessageIds()
+    {
+        if (target.FeatureLevel >= FeatureLevel.Failover && plan.Ends.Count < plan.Names.Count)
+        {
+            yield return "Message ids that are derived from a record's position, such as webhook-id, can change: "
+                + "keeping them needs a CLI that is newer than version 0.3.0.";
+        }
+    }
 
     private IEnumerable<string> OfSchemas() =>
         Source.Schemas.NextId == 1 || (plan.RestoresSchemas && plan.IsWhole) ? []
@@ -156,8 +172,7 @@ internal sealed class RestoreOmissions(RestorePlan plan, MetadataSnapshot target
     }
 
     private IEnumerable<string> OfCatalog() => plan.Definitions
-        .Where(entry => !IsTemporary(entry.OwnerTopic)
-            && !IsTemporary(Source.Subscriptions.GetValueOrDefault(entry.OwnerSubscription)?.Topic ?? ""))
+        .Where(entry => !IsTemporary(entry.OwnerTopic))
         .Where(entry => target.Catalog.Find(entry.Key)?.Value.Span.SequenceEqual(entry.Value.Span) != true)
         .Select(entry => target.Catalog.Find(entry.Key) is null
             ? $"Catalog entry {entry.Key} is not restored: its topic or subscription is not."

@@ -1,13 +1,13 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Naming;
-using ClusterLog.Protocol.Push;
-using ClusterLog.Protocol.Redrives;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Raft;
 
@@ -30,22 +30,16 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
     /// <summary>Whether the client restores the schemas, which <see cref="Source"/> does not hold.</summary>
     public bool RestoresSchemas { get; init; }
 
+    /// <summary>Where each topic ends in the backup. Empty if the client is of release 0.3.0 or earlier.</summary>
+    public IReadOnlyDictionary<string, TopicEnds> Ends { get; private init; } = new Dictionary<string, TopicEnds>();
+
     public bool IsWhole => NewName.Length == 0;
 
     public IEnumerable<TopicInfo> Topics => Names.Order(StringComparer.Ordinal).Select(name => Source.Topics[name]);
 
-    public IEnumerable<SubscriptionInfo> Subscriptions =>
-        Source.Subscriptions.Values.Where(one => one.Patterns is null ? Names.Contains(one.Topic) : IsWhole);
+    public IEnumerable<SubscriptionInfo> Subscriptions => Source.Subscriptions.Values.Where(Restores);
 
-    /// <summary>
-    /// The catalog without redrive jobs and reports on the former cluster. A restore must not start to deliver dead
-    /// letters by itself.
-    /// </summary>
-    public IEnumerable<CatalogEntry> Definitions =>
-        Source.Catalog.Entries.Where(static entry => entry.Key.Kind is not (StoredRedrive.Kind or LiveSessions.Kind))
-            .Where(static entry => entry.Key.Kind is not (BackupHistory.Kind or PushFailure.Kind))
-            .Where(static entry => !BackupSecrets.IsNote(entry))
-            .UnionBy(BackupSecrets.DetachedQueues(Source), static entry => entry.Key);
+    public IEnumerable<CatalogEntry> Definitions => RestoredEntries.Of(Source, HasOwner);
 
     /// <summary>The id that a restored subscription had in the backup.</summary>
     public static LogIndex OriginalId(TopicInfo topic, SubscriptionInfo subscription) => new((ulong)(subscription.CreationId ^ topic.CreationId));
@@ -64,6 +58,30 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
         {
             throw new BrokerException(ErrorCode.InvalidArgument, "A restore needs a positive id and topics of the backup, exactly one with a new name.");
         }
+    }
+
+    /// <param name="ends">One for each of the topics, or none.</param>
+    public RestorePlan WithEnds(IReadOnlyList<string> topics, IReadOnlyList<TopicEnds> ends)
+    {
+        if (ends.Count > 0 && ends.Count != topics.Count)
+        {
+            throw new BrokerException(
+                ErrorCode.InvalidArgument, $"Expected the end offsets of {topics.Count} topics; found {ends.Count}.");
+        }
+
+        Dictionary<string, TopicEnds> byName = [];
+        foreach (var (name, end) in topics.Zip(ends))
+        {
+            if (end.Offsets.Count > Source.Topics[name].Partitions.Length || end.Offsets.Any(static one => one < 0))
+            {
+                throw new BrokerException(
+                    ErrorCode.InvalidArgument, $"Expected one end offset of 0 or more per partition of '{name}'.");
+            }
+
+            byName[name] = end;
+        }
+
+        return this with { Ends = byName };
     }
 
     /// <summary>A whole restore starts only in an empty cluster. No restore touches a topic that is in use.</summary>
@@ -96,6 +114,7 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
                 {
                     IsRestoring = true,
                     RetiredFrom = IsWhole ? topic.Config.RetiredFrom : "",
+                    Lineage = LineageOf(topic, target),
                 },
             });
         var subscriptions = Subscriptions.Where(one => !target.Subscriptions.ContainsKey(one.Name)).ToList();
@@ -114,6 +133,30 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
     public long CreationIdOf(SubscriptionInfo original) => Id ^ (long)original.Id.Value;
 
     public string NameOf(string topic) => IsWhole ? topic : NewName;
+
+    private bool Restores(SubscriptionInfo one) =>
+        (one.Patterns is null ? Names.Contains(one.Topic) : IsWhole) && !QueueRules.IsTemporary(Source, one);
+
+    private bool HasOwner(CatalogEntry entry) =>
+        (entry.OwnerTopic.Length == 0 || Names.Contains(entry.OwnerTopic))
+        && (!Source.Subscriptions.TryGetValue(entry.OwnerSubscription, out var queue) || Restores(queue));
+
+    /// <summary>Null under another name: that topic can exist beside its original, so it has its own ids.</summary>
+    private TopicLineage? LineageOf(TopicInfo topic, MetadataSnapshot target)
+    {
+        if (target.FeatureLevel < FeatureLevel.Failover || NameOf(topic.Name) != topic.Name)
+        {
+            return null;
+        }
+
+        // It comes back as a mirror, whose own records begin at its promotion.
+        if (IsWhole && topic.Config.IsMirror)
+        {
+            return topic.Config.Lineage;
+        }
+
+        return Ends.TryGetValue(topic.Name, out var ends) ? LineageRules.Of(Source, topic).ContinuedAt(ends) : null;
+    }
 
     // The restored records may carry any id of the source. A lost cluster may have assigned more after the backup.
     private IEnumerable<MetadataCommand> PendingSchemaIds(MetadataSnapshot target)

@@ -113,7 +113,8 @@ internal static class MirrorRules
                 + $"found {fenced.Length}.");
         }
 
-        var writable = TopicConfigRules.WithConfig(before, topic, topic.Config with { MirrorLink = "" });
+        var config = topic.Config with { MirrorLink = "", Lineage = LineageRules.Promote(before, topic, fenced) };
+        var writable = TopicConfigRules.WithConfig(before, topic, config);
         writable = ExpiryRules.Postpone(writable, topic.Name, command.NowMs);
         mirror = mirror with { State = MirrorState.Promoted, Fenced = fenced, Transactions = command.Transactions };
         if (link.Definition.FencesSource)

@@ -37,7 +37,7 @@ internal sealed class QueueSelection
         var all = named.Concat(patterns)
             .DistinctBy(static one => one.Name)
             .OrderBy(static one => one.Name, StringComparer.Ordinal)
-            .ToLookup(IsTemporary);
+            .ToLookup(one => QueueRules.IsTemporary(snapshot, one));
         (Subscriptions, Temporary) = ([.. all[false]], [.. all[true]]);
         _queues = [.. Subscriptions.Select(static one => one.Name)];
         List<CatalogEntry> entries = [.. OfQueues(), .. OfAmqp(allRoutes), .. OfSns(allRoutes)];
@@ -76,9 +76,6 @@ internal sealed class QueueSelection
         SnsSubscriptionDefinition subscription => subscription.Destination,
         _ => entry.Key.Kind == SnsSubscriptionDefinition.DetachedKind ? entry.OwnerSubscription : null,
     };
-
-    private bool IsTemporary(SubscriptionInfo one) => _catalog.OwnerOf(one.Name) is not null
-        || (one.Settings.Policy.AutoDeletes is true && QueueNames.IsReader(one.Name, one.Topic));
 
     private bool FeedsQueue(CatalogEntry entry) => QueueBehind(entry) is { } queue && _queues.Contains(queue);
 

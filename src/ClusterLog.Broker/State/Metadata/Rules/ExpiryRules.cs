@@ -16,8 +16,37 @@ internal static class ExpiryRules
     public static long TimeFor(MetadataSnapshot snapshot, long nowMs) =>
         snapshot.FeatureLevel >= FeatureLevel.StreamLifecycle ? Math.Max(0, nowMs) : 0;
 
+    /// <summary>Gives the applications of a topic time to come back.</summary>
+    public static MetadataSnapshot Postpone(MetadataSnapshot before, string topic, long nowMs) =>
+        PostponeExpiry(PostponeIdleQueues(before, before.Topics[topic], nowMs), topic, nowMs);
+
+    /// <summary>The Unix time before which a queue is not deleted for being idle.</summary>
+    public static long IdleGraceEndOf(MetadataSnapshot snapshot, SubscriptionInfo queue)
+    {
+        if (queue.Patterns is null)
+        {
+            return snapshot.Topics.TryGetValue(queue.Topic, out var own) ? EndOf(own) : 0;
+        }
+
+        return snapshot.Topics.Values.Where(topic => queue.Includes(topic.Name)).Select(EndOf).DefaultIfEmpty().Max();
+
+        static long EndOf(TopicInfo topic) =>
+            topic.Config.IsRestoring || topic.Config.IsMirror ? long.MaxValue : topic.Config.IdleGraceEndMs;
+    }
+
+    private static MetadataSnapshot PostponeIdleQueues(MetadataSnapshot before, TopicInfo topic, long nowMs)
+    {
+        if (before.FeatureLevel < FeatureLevel.Failover
+            || topic.Subscriptions.All(static one => one.Settings.Policy.IdleMs is null))
+        {
+            return before;
+        }
+
+        return TopicConfigRules.WithConfig(before, topic, topic.Config with { IdleGraceEndMs = nowMs + GraceMs });
+    }
+
     /// <summary>Replaces an expiry time that has passed. The entry keeps its writer and its rights.</summary>
-    public static MetadataSnapshot Postpone(MetadataSnapshot before, string topic, long nowMs)
+    private static MetadataSnapshot PostponeExpiry(MetadataSnapshot before, string topic, long nowMs)
     {
         var entry = before.Catalog.Find(ExpiryEntry.KeyOf(topic));
         if (Expiry.Of(entry) is not { } expiry || expiry.AtMs >= nowMs)

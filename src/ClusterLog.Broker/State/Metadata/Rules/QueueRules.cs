@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
@@ -16,6 +17,11 @@ internal static class QueueRules
         topic.Subscriptions.Where(static one => one.Patterns is null).ToList() is [var queue]
         && snapshot.Catalog.OwnerOf(queue.Name) is not null
         && OwnsTopic(snapshot, queue);
+
+    /// <summary>Whether the subscription ends with one client's connection. Restores and links omit it.</summary>
+    public static bool IsTemporary(MetadataSnapshot snapshot, SubscriptionInfo queue) =>
+        snapshot.Catalog.OwnerOf(queue.Name) is not null
+        || (queue.Settings.Policy.AutoDeletes is true && QueueNames.IsReader(queue.Name, queue.Topic));
 
     /// <summary>Whether the subscription's topic was created together with it.</summary>
     public static bool OwnsTopic(MetadataSnapshot snapshot, SubscriptionInfo queue) => snapshot.Catalog.Find(OwnershipOf(queue.Name).Key) is not null;
@@ -103,11 +109,17 @@ internal static class QueueRules
             ? Drop(before, queue)
             : Applied.Done(before with { Catalog = before.Catalog.Without(held.Key) });
 
-    // The consumers of a demoted queue leave for the other site, which may lack its last records.
     private static bool AutoDeletes(MetadataSnapshot snapshot, SubscriptionInfo queue)
     {
-        var isDemoted = snapshot.Topics.GetValueOrDefault(queue.Topic) is { Config.IsDemoted: true };
-        return queue.Settings.Policy.AutoDeletes is true && !(isDemoted && OwnsTopic(snapshot, queue));
+        // The consumers of a demoted queue leave for the other site, which may lack its last records.
+        var config = snapshot.Topics.GetValueOrDefault(queue.Topic)?.Config ?? TopicConfig.Default;
+        var isLeftBehind = config.IsDemoted && OwnsTopic(snapshot, queue);
+
+        // A consumer that comes and goes before the promotion, or during the restore, could not receive anything.
+        var isWaiting = snapshot.FeatureLevel >= FeatureLevel.Failover
+            && (config.IsMirror || config.IsRestoring)
+            && !IsTemporary(snapshot, queue);
+        return queue.Settings.Policy.AutoDeletes is true && !isLeftBehind && !isWaiting;
     }
 
     private static Applied Drop(MetadataSnapshot before, SubscriptionInfo queue) => CatalogRules.RemoveOrphans(

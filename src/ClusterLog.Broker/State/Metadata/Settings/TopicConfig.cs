@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Links;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -134,6 +135,12 @@ internal sealed record TopicConfig
 
     /// <summary>Whether the topic was deleted, and is kept under another name only for its subscriptions.</summary>
     public bool IsRetired => RetiredFrom.Length > 0;
+
+    /// <summary>The topic that this one is a copy of; null if it is none. Read-only.</summary>
+    public TopicLineage? Lineage { get; init; }
+
+    /// <summary>The Unix time before which none of its queues is deleted for being idle. Read-only.</summary>
+    public long IdleGraceEndMs { get; init; }
 
     /// <summary>Whether only a link writes to the topic.</summary>
     public bool IsMirror => MirrorLink.Length > 0;

@@ -274,7 +274,8 @@ internal static class TopicDescriptors
         new(MirrorLink),
         new(HiddenRetentionTime),
         new(RetentionAcked, RetiredFrom),
-        new(Demoted));
+        new(Demoted),
+        new(CopyDescriptors.Lineage, CopyDescriptors.IdleGraceEnd));
 
     private static int LevelOfRetention(long limit) => limit == 0 ? FeatureLevel.KafkaTools : FeatureLevel.First;
 }
