@@ -101,12 +101,15 @@ internal sealed partial class BrokerLife : IShardSet, IColdReads
         var letters = NewLetterBox();
         _courier = NewCourier(letters, loggers);
         Transactions = new(new(broker.Id, this, Mesh, Leaders, () => Metadata.Snapshot, Time), this, Time);
-        Services = new(this, broker, _pauses, loggers.Logger);
+        Services = new(this, broker, _pauses, loggers);
         _levels = new(this, broker, loggers.Logger);
-        Questions =
-            new PeerQuestions(MetadataService, Admission, keeper, letters: letters, transactions: Transactions.Link)
+        Questions = new PeerQuestions(
+            MetadataService, Admission, keeper, letters: letters, shards: this, transactions: Transactions.Link)
         {
             Clocks = _clocks,
+            Links = Services.Shared.Links,
+            Shares = new(Services.Shared),
+            OffsetCopies = new(Services.Shared),
             Catalog = Sessions.Peers,
             Silence = Sessions.Keeper.Vote,
             Uploads = store is null ? null : new(store, broker.Id, Mesh, () => Metadata.Snapshot),

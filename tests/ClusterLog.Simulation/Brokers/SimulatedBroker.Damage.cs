@@ -1,3 +1,4 @@
+using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Brokers;
@@ -12,6 +13,9 @@ internal sealed partial class SimulatedBroker
 
     /// <summary>The plan has damaged what is on this disk: the product may find that, and stop.</summary>
     public bool IsDamaged { get; set; }
+
+    /// <summary>The frames of these processes belong to a lost history, and never arrive.</summary>
+    public int StartsBeforeRollback { get; private set; }
 
     /// <summary>The disk is taken out, with all that was on it; the process comes back over a blank one.</summary>
     public void ReplaceDisk()
@@ -31,6 +35,14 @@ internal sealed partial class SimulatedBroker
         Disk = NewDisk();
         (Damage, IsSuspect, IsDamaged) = (null, true, false);
         World.After(_restarts.Between(1, 5_000) * WorldSettings.Millisecond, Start);
+    }
+
+    /// <summary>Ends the process, and replaces its disk with an earlier <see cref="SimulatedDisk.Copy"/>.</summary>
+    public void RollBack(SimulatedDisk copy)
+    {
+        Crash(powerLost: false, losesAll: false);
+        Disk = copy;
+        StartsBeforeRollback = Starts;
     }
 
     /// <summary>The product has found the damage, and sees to it by itself.</summary>

@@ -1,3 +1,5 @@
+using ClusterLog.Simulation.Invariants;
+using ClusterLog.Simulation.Worlds;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Simulation.Brokers;
@@ -10,6 +12,9 @@ internal sealed class SimulatedLoggers(BrokerLife life, SimulatedBroker broker) 
 {
     private const int ReplicaFailed = 5001;
 
+    /// <summary>The unexpected exceptions that a native request or a link catches and logs.</summary>
+    private static readonly string[] Defects = ["RequestFaulted", "LinkFailed", "StepFailed", "CopyFaulted"];
+
     public ILogger Logger => this;
 
     public ILogger CreateLogger(string categoryName) => this;
@@ -20,7 +25,7 @@ internal sealed class SimulatedLoggers(BrokerLife life, SimulatedBroker broker) 
         where TState : notnull => null;
 
     public bool IsEnabled(LogLevel logLevel) =>
-        logLevel >= LogLevel.Critical || (broker.World.Trace.IsReadable && logLevel >= LogLevel.Debug);
+        logLevel >= LogLevel.Error || (broker.World.Trace.IsReadable && logLevel >= LogLevel.Debug);
 
     public void Log<TState>(
         LogLevel logLevel,
@@ -37,6 +42,12 @@ internal sealed class SimulatedLoggers(BrokerLife life, SimulatedBroker broker) 
         if (eventId.Id == ReplicaFailed && !life.IsDead)
         {
             broker.OnReplicaFailed(exception);
+        }
+
+        if (Defects.Contains(eventId.Name) && !life.IsDead && !broker.Disk.IsDown)
+        {
+            throw new ViolationException(
+                nameof(Invariant.NoInternalError), $"{broker} logs: {formatter(state, exception)}: {exception}");
         }
     }
 

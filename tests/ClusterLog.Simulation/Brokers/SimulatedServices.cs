@@ -5,7 +5,6 @@ using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.Services.Queues;
-using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Simulation.Brokers;
 
@@ -15,7 +14,7 @@ internal sealed class SimulatedServices
     /// <summary>Longer than any world, so that a lost wakeup stalls a poll instead of delaying it.</summary>
     public const int WaitForeverMs = 24 * 60 * 60 * 1000;
 
-    public SimulatedServices(BrokerLife life, SimulatedBroker broker, Random random, ILogger logger)
+    public SimulatedServices(BrokerLife life, SimulatedBroker broker, Random random, SimulatedLoggers loggers)
     {
         Broker = broker;
         var options = new BrokerOptions { BrokerId = broker.Id };
@@ -28,10 +27,11 @@ internal sealed class SimulatedServices
             Metadata = life.Metadata,
             MetadataService = life.MetadataService,
             Leaders = life.Leaders,
+            Peers = life.Mesh,
             Storage = life.Directories,
             ProduceWindow = new ProduceWindow(options.Limits.ProduceWindowBytes, static () => { }, life.Time),
             Payloads = life.Payloads,
-            Metrics = SharedMetrics.Instance,
+            Metrics = broker.World.Metrics,
             BytesWaiting = new ByteBudget(options.Limits.BytesWaitingMax),
             BytesBuffered = new ByteBudget(options.Limits.BytesBufferedMax),
             ColdFetches = new ColdFetches(life, new()) { Remote = life.Leases.Remote, Scheduler = new DiskReads(life) },
@@ -43,16 +43,16 @@ internal sealed class SimulatedServices
             RandomOf = _ => random,
             Time = life.Time,
             Clock = life.Clock,
-            Logger = logger,
+            Logger = loggers.Logger,
             StartedAt = life.Time.GetTimestamp(),
 
-            // These need sockets or threads. Only connections, links and other services use them.
-            Peers = null!,
+            // These need sockets or threads. Only connections and other services use them.
             Watches = null!,
             Throttle = null!,
             Keys = null!,
             Groups = null!,
         };
+        Shared.Links = new(Shared, loggers, broker.OnStorageFailed);
         Produce = new ProduceService(Shared);
         Fetch = new FetchService(Shared);
         Receive = new ReceiveService(Shared);

@@ -4,6 +4,7 @@ using ClusterLog.Simulation.Mirrors;
 using ClusterLog.Simulation.Plans;
 using ClusterLog.Simulation.Recovery;
 using ClusterLog.Simulation.Shrinking;
+using ClusterLog.Simulation.Sites;
 using ClusterLog.Simulation.Snapshots;
 using ClusterLog.Simulation.Tiering;
 using ClusterLog.Simulation.Transactions;
@@ -35,6 +36,7 @@ internal static class WorldTable
         new(RecordIdWorkload.Name, 7, 0, RecordIdWorkload.Run),
         new(SchemaWorkload.Name, 7, 1, SchemaWorkload.Run),
         new(SessionWorkload.Name, 7, 2, SessionWorkload.Run),
+        new(SitesWorld.Name, 7, 3, SitesWorld.Run),
         new(TieredWorld.Name, 11, 0, static (seed, text) => Cluster.RunTiered(seed, text).Result),
         new("accounts", 11, 2, Long(static world => new AccountsWorkload(world))),
         new("classic-groups", 11, 4, Long(static world => new ClassicGroupWorkload(world))),

@@ -84,6 +84,24 @@ internal sealed partial class SimulatedDisk : IStorageDisk
         (IsDown, HasFailed, _callsUntilCrash, _syncsUntilFailure) = (false, false, null, null);
     }
 
+    /// <summary>A disk that has every file as a reader sees it now, fully synced.</summary>
+    public SimulatedDisk Copy()
+    {
+        var copy = new SimulatedDisk(_random, _writesAreDirect);
+        copy._folders.UnionWith(_folders);
+        foreach (var (path, inode) in _names)
+        {
+            var bytes = new byte[inode.Length];
+            inode.Read(0, bytes);
+            var copied = new SimulatedInode(copy._pool);
+            copied.Write(0, bytes);
+            copied.Sync();
+            copy._names[path] = copy._storedNames[path] = copied;
+        }
+
+        return copy;
+    }
+
     public IStorageFile Open(string path, FileUse use)
     {
         CheckPower();

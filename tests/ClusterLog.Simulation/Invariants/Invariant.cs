@@ -223,6 +223,21 @@ internal enum Invariant
     /// <summary>Only the stopped mirror that a command names becomes an old copy, and its records stay.</summary>
     OldCopiesKeepTheirRecords,
 
+    /// <summary>A copied input that the standby has committed, acked or deleted has its output there.</summary>
+    DoneInputsHaveOutput,
+
+    /// <summary>
+    /// A mirror holds the start of one history of its source. It stops once the source has another, and never stops
+    /// without a rollback.
+    /// </summary>
+    MirrorsArePrefixes,
+
+    /// <summary>After a failover, a transaction is whole, absent, or named in the link's findings.</summary>
+    SplitTransactionsAreNamed,
+
+    /// <summary>A topic that a link reports as demoted acknowledges no write, even after a restart.</summary>
+    DemotedTopicsRefuseWrites,
+
     /// <summary>Once faults have stopped, the logs of a group become equal.</summary>
     Convergence,
 

@@ -77,6 +77,9 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
 
     public bool IsConnected(ReplicaId peer) => peer.Value < _isUp.Length && _isUp[peer.Value];
 
+    public TimeSpan? SilenceOf(ReplicaId peer) =>
+        IsConnected(peer) ? TimeSpan.FromMicroseconds(_world.Now - _lastHeard[peer.Value]) : null;
+
     public void Send(ReplicaId to, GroupId group, RaftMessage message)
     {
         _world.OnMessage(_broker, group, message);
@@ -132,7 +135,7 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
 
     public void OnFrame(Frame frame)
     {
-        if (frame.Session < _sessions[frame.From])
+        if (frame.Session < _sessions[frame.From] || frame.Session <= _world.Broker(frame.From).StartsBeforeRollback)
         {
             return;
         }

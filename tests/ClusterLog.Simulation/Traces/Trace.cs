@@ -10,6 +10,8 @@ namespace ClusterLog.Simulation.Traces;
 internal sealed class Trace
 {
     private readonly TextWriter? _text;
+    private Trace? _trunk;
+    private string _prefix = "";
     private long _now;
 
     public Trace(TextWriter? text)
@@ -21,6 +23,9 @@ internal sealed class Trace
     public bool IsReadable => _text is not null;
 
     public ulong Hash { get; private set; } = 0xCBF29CE484222325;
+
+    /// <summary>A second cluster's trace. It shares the time and the text, and has a hash of its own.</summary>
+    public Trace Branch(string name) => new(_text) { _trunk = this, _prefix = $"{name}: " };
 
     public void At(long now)
     {
@@ -46,7 +51,8 @@ internal sealed class Trace
     {
         if (_text is not null)
         {
-            _text.Write(string.Create(CultureInfo.InvariantCulture, $"{_now / 1_000_000.0,12:F6}  "));
+            var now = (_trunk ?? this)._now;
+            _text.Write(string.Create(CultureInfo.InvariantCulture, $"{now / 1_000_000.0,12:F6}  {_prefix}"));
             _text.WriteLine(text.ToString());
         }
     }

@@ -7,16 +7,25 @@ namespace ClusterLog.Simulation.Worlds;
 /// </summary>
 internal sealed class Scheduler
 {
+    private readonly int _thread = Environment.CurrentManagedThreadId;
     private Item[] _items = new Item[1024];
     private long _nextSequence;
+    private volatile string? _stray;
 
     public int Count { get; private set; }
 
-    /// <summary>The moment of the next event; only while there is one.</summary>
-    public long NextTime => _items[0].Time;
+    /// <summary>The moment of the event that was taken last.</summary>
+    public long Now { get; private set; }
 
     public void Add(long time, IScheduled scheduled)
     {
+        if (Environment.CurrentManagedThreadId != _thread)
+        {
+            // The product might catch an exception here, so the simulation's thread throws it.
+            _stray ??= $"An event was scheduled from another thread:\n{Environment.StackTrace}";
+            return;
+        }
+
         if (Count == _items.Length)
         {
             Array.Resize(ref _items, Count * 2);
@@ -41,6 +50,12 @@ internal sealed class Scheduler
 
     public IScheduled Take()
     {
+        if (_stray is { } stray)
+        {
+            throw new InvalidOperationException(stray);
+        }
+
+        Now = _items[0].Time;
         var taken = _items[0].Scheduled;
         var last = _items[--Count];
         _items[Count] = default;

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Faults;
@@ -16,14 +17,21 @@ namespace ClusterLog.Simulation.Worlds;
 /// </summary>
 internal sealed partial class World
 {
-    private readonly Scheduler _scheduler = new();
+    private readonly Scheduler _scheduler;
     private readonly SimulatedSynchronizationContext _context = new();
     private readonly List<IObserver> _observers = [];
+    private World? _secondCluster;
     private bool _isEnding;
 
     public World(ulong seed, WorldSettings settings, FaultPlan plan, Trace trace)
+        : this(seed, PlanScope.Resolve(settings), PlanScope.Resolve(plan), trace, new Scheduler())
     {
-        (Seed, Settings, Plan, Trace) = (seed, PlanScope.Resolve(settings), PlanScope.Resolve(plan), trace);
+    }
+
+    private World(ulong seed, WorldSettings settings, FaultPlan plan, Trace trace, Scheduler scheduler)
+    {
+        (Seed, Settings, Plan, Trace) = (seed, settings, plan, trace);
+        _scheduler = scheduler;
         Clock = new SimulatedClock(this);
         Network = new SimulatedNetwork(this);
         Clients = new ClientLinks(this);
@@ -65,7 +73,7 @@ internal sealed partial class World
     public Predicate<SimulatedBroker> StartsAtOnce { get; init; } = static _ => true;
 
     /// <summary>Virtual microseconds since the start.</summary>
-    public long Now { get; private set; }
+    public long Now => _scheduler.Now;
 
     /// <summary>Events so far.</summary>
     public long Step { get; private set; }
@@ -75,6 +83,13 @@ internal sealed partial class World
 
     /// <summary>Null in a world without an object store.</summary>
     public TieredWorld? Tiered { get; set; }
+
+    public BrokerMetrics Metrics { get; init; } = SharedMetrics.Instance;
+
+    /// <summary>Adds a cluster with its own network and faults, which starts, heals and ends with this one.</summary>
+    /// <param name="name">Precedes its lines in the trace.</param>
+    public World AddCluster(string name, ulong seed, WorldSettings settings, FaultPlan plan) =>
+        _secondCluster = new(seed, settings, plan, Trace.Branch(name), _scheduler);
 
     public SimulatedBroker Broker(int id) => Brokers[id - 1];
 
@@ -107,7 +122,10 @@ internal sealed partial class World
         try
         {
             ViolationException.Forget();
+            _secondCluster?.Start(workload: null);
             Start(workload);
+            At(Settings.SafetyTime, new ScheduledAction(EndFaults));
+            _context.Drain();
             while (!_isEnding && _scheduler.Count > 0)
             {
                 RunOne();
@@ -130,7 +148,7 @@ internal sealed partial class World
         }
         finally
         {
-            foreach (var broker in Brokers)
+            foreach (var broker in Brokers.Concat(_secondCluster?.Brokers ?? []))
             {
                 broker.Discard();
             }
@@ -163,21 +181,26 @@ internal sealed partial class World
         Faults.Start();
         Operator.Start();
         workload?.Start(this);
-        At(Settings.SafetyTime, new ScheduledAction(Heal));
-        _context.Drain();
     }
 
     private void RunOne()
     {
-        Now = _scheduler.NextTime;
+        var next = _scheduler.Take();
         Step++;
         Trace.At(Now);
-        _scheduler.Take().Run();
+        next.Run();
         _context.Drain();
         if (ViolationException.First is { } swallowed)
         {
             throw swallowed;
         }
+    }
+
+    private void EndFaults()
+    {
+        _secondCluster?.Heal();
+        Heal();
+        After(WorldSettings.Second, new ScheduledAction(CheckLiveness));
     }
 
     private void Heal()
@@ -186,7 +209,6 @@ internal sealed partial class World
         Trace.Note($"the faults end");
         Faults.Heal();
         Tell(static (observer, world) => observer.OnHealed(world), this);
-        After(WorldSettings.Second, new ScheduledAction(CheckLiveness));
     }
 
     private void CheckLiveness()

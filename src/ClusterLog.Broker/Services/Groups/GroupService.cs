@@ -211,8 +211,8 @@ internal sealed partial class GroupService(ClientServices services)
 
         var coordinators = services.Metadata.Snapshot.Coordinators()?.Partitions ?? [];
         var held = coordinators.Where(partition => !partition.RunningOn(services.Options.BrokerId).IsNone);
-        var listed = await Task.WhenAll(held.Select(partition => services.Shards.AskAsync(partition.Group, shard =>
-            (Coordinator: partition.Partition, Groups: List(shard, partition, summarize)))));
+        var listed = await Task.WhenAll(held.Select(async partition => await services.Shards.AskAsync(
+            partition.Group, shard => (Coordinator: partition.Partition, Groups: List(shard, partition, summarize)))));
         var led = listed.Where(static coordinator => coordinator.Groups is not null).ToArray();
         return (
             coordinators.Length,
