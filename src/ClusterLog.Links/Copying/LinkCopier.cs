@@ -103,7 +103,8 @@ internal sealed class LinkCopier
     {
         var (services, stopper) = (_context.Services, new TopicStopper(_context));
         var router = _source is null ? null : new SourceRouter(_context, _source, stopper);
-        var poller = _source is null ? null : new SourceEndPoller(_context, _source, stopper);
+        var poller = _source is null ? null : new SourceEndPoller(_context, _source);
+        var paused = _source is null ? null : new PausedHistory(_context, _source, stopper);
         var writes = new PartitionWrites(_context, router, stopper, Append);
         if (router is not null)
         {
@@ -139,6 +140,7 @@ internal sealed class LinkCopier
 
                 router?.Tick(nowMs);
                 poller?.Tick(nowMs, cancellationToken);
+                paused?.Tick(cancellationToken);
             }
         }
         while (await timer.WaitForNextTickAsync(cancellationToken));

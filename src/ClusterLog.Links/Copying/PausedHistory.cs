@@ -5,39 +5,112 @@ using ClusterLog.Protocol.Links;
 
 namespace ClusterLog.Links.Copying;
 
-/// <summary>Stops the topics of a paused link whose source has come back with another history.</summary>
+/// <summary>
+/// Stops the topics of a paused link whose source has come back with another history. It keeps a connection to each
+/// source leader, and compares that leader's partitions whenever the connection is new.
+/// </summary>
 internal sealed class PausedHistory(CopyContext context, ILinkSource source, TopicStopper stopper)
 {
     private const int FetchBytes = 64 << 10;
 
     private static readonly TimeSpan FetchWait = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
-    /// <exception cref="SourceException">The source cannot be read.</exception>
-    public async Task CompareAsync(List<PartitionCopy> copies, CancellationToken cancellationToken)
+    private readonly Dictionary<int, ISourceReader> _readers = [];
+    private Task _watching = Task.CompletedTask;
+
+    /// <summary>Needs the gate.</summary>
+    public void Tick(CancellationToken cancellationToken)
     {
-        var doubted = copies.FindAll(IsDue);
-        if (doubted.Count == 0)
+        if (context.Link.IsPaused && _watching.IsCompleted)
+        {
+            _watching = context.Start(() => RunAsync(cancellationToken), cancellationToken);
+        }
+    }
+
+    private async Task RunAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            while (context.Link.IsPaused)
+            {
+                await Task.Delay(Interval, context.Services.Time, cancellationToken);
+                await WatchAsync(cancellationToken);
+            }
+        }
+        finally
+        {
+            foreach (var reader in _readers.Values)
+            {
+                await reader.DisposeAsync();
+            }
+
+            _readers.Clear();
+        }
+    }
+
+    private async Task WatchAsync(CancellationToken cancellationToken)
+    {
+        List<PartitionCopy> copies;
+        lock (context.Gate)
+        {
+            copies = [.. context.Partitions.All.Where(IsDue)];
+        }
+
+        if (copies.Count == 0)
         {
             return;
         }
 
-        var topics = doubted.Select(static copy => copy.Info.Topic).ToHashSet();
-        var routes = await source.LocateAsync(topics, cancellationToken);
-        foreach (var copy in doubted)
+        try
         {
-            if (SourceIdentity.FindOtherIds(context.Link, copy.Mirror, routes) is { } change)
+            var topics = copies.Select(static copy => copy.Info.Topic).ToHashSet();
+            var routes = await source.LocateAsync(topics, cancellationToken);
+            foreach (var copy in copies)
             {
-                Stop(copy, new(MirrorStopReason.SourceRecreated, change), cancellationToken);
+                if (SourceIdentity.FindOtherIds(context.Link, copy.Mirror, routes) is { } change)
+                {
+                    Stop(copy, new(MirrorStopReason.SourceRecreated, change), cancellationToken);
+                }
+            }
+
+            foreach (var led in copies.GroupBy(copy => LeaderOf(copy, routes)))
+            {
+                await WatchLeaderAsync(led.Key, [.. led], cancellationToken);
             }
         }
-
-        foreach (var led in doubted.GroupBy(copy => LeaderOf(copy, routes)).Where(static led => led.Key >= 0))
+        catch (SourceException)
         {
-            await using var reader = source.OpenReader(led.Key);
-            foreach (var copy in led.Where(IsDue))
-            {
-                await CompareAsync(reader, copy, cancellationToken);
-            }
+            // Links are often paused because the source is down.
+            SetDoubt(copies, static _ => true);
+        }
+    }
+
+    private async Task WatchLeaderAsync(int leader, List<PartitionCopy> copies, CancellationToken cancellationToken)
+    {
+        if (leader < 0)
+        {
+            SetDoubt(copies, static _ => true);
+            return;
+        }
+
+        // A fetch at the source's end tests the connection, and brings few records or none.
+        var reader = _readers[leader] = _readers.GetValueOrDefault(leader) ?? source.OpenReader(leader);
+        var end = Math.Max(0, copies[0].Progress!.SourceEnd);
+        var position = new SourcePosition(copies[0].Key, copies[0].Mirror.SourceTopicId, end, MirrorCheckpoint.NoMark);
+        using var probe = await reader.FetchAsync([position], bytesMax: 1, TimeSpan.Zero, cancellationToken);
+        SetDoubt(copies, copy => copy.ComparedOn != probe.Connection);
+        foreach (var copy in copies.Where(copy => copy.IsHistoryInDoubt && IsDue(copy)))
+        {
+            await CompareAsync(reader, copy, cancellationToken);
+        }
+    }
+
+    private void SetDoubt(List<PartitionCopy> copies, Func<PartitionCopy, bool> isInDoubt)
+    {
+        lock (context.Gate)
+        {
+            copies.FindAll(IsDue).ForEach(copy => copy.IsHistoryInDoubt = isInDoubt(copy));
         }
     }
 
@@ -45,7 +118,7 @@ internal sealed class PausedHistory(CopyContext context, ILinkSource source, Top
     {
         lock (context.Gate)
         {
-            return context.Link.IsPaused && copy.IsLoaded && copy.IsHistoryInDoubt
+            return context.Link.IsPaused && copy.IsLoaded
                 && copy.Mirror.State is MirrorState.Copying or MirrorState.Promoting;
         }
     }
@@ -88,6 +161,7 @@ internal sealed class PausedHistory(CopyContext context, ILinkSource source, Top
         {
             lock (context.Gate)
             {
+                copy.ComparedOn = atEnd.Connection;
                 copy.IsHistoryInDoubt = false;
             }
         }

@@ -3,11 +3,8 @@ using ClusterLog.Protocol.Links;
 
 namespace ClusterLog.Links.Copying;
 
-/// <summary>
-/// Keeps the source's end current for paused and stopped partitions, which no fetch covers. If the source has been
-/// away, it has the paused ones compared with it.
-/// </summary>
-internal sealed class SourceEndPoller(CopyContext context, ILinkSource source, TopicStopper stopper)
+/// <summary>Keeps the source's end current for paused and stopped partitions, which no fetch covers.</summary>
+internal sealed class SourceEndPoller(CopyContext context, ILinkSource source)
 {
     private const long IntervalMs = 2_000;
 
@@ -39,26 +36,15 @@ internal sealed class SourceEndPoller(CopyContext context, ILinkSource source, T
             var ranges = await source.ReadRangesAsync(copies.ConvertAll(static copy => copy.Key), cancellationToken);
             lock (context.Gate)
             {
-                foreach (var copy in copies.Where(IsWatched))
+                foreach (var copy in copies.Where(copy => IsWatched(copy) && ranges.ContainsKey(copy.Key)))
                 {
-                    var isKnown = ranges.TryGetValue(copy.Key, out var range);
-                    copy.IsHistoryInDoubt |= !isKnown || range.End < copy.Progress!.SourceEnd;
-                    if (isKnown)
-                    {
-                        copy.Progress!.SourceEnd = range.End;
-                    }
+                    copy.Progress!.SourceEnd = ranges[copy.Key].End;
                 }
             }
-
-            await new PausedHistory(context, source, stopper).CompareAsync(copies, cancellationToken);
         }
         catch (SourceException)
         {
             // Links are often paused because the source is down. The last known ends remain.
-            lock (context.Gate)
-            {
-                copies.FindAll(IsWatched).ForEach(static copy => copy.IsHistoryInDoubt = true);
-            }
         }
         finally
         {

@@ -5,7 +5,7 @@ namespace ClusterLog.Protocol.Links;
 /// <summary>Something of the source that does not carry over as it is.</summary>
 /// <param name="Severity">How much it matters.</param>
 /// <param name="Kind">
-/// What it concerns: source, topic, setting, group, acl, user, schema, queue, route or transaction.
+/// What it concerns: source, topic, setting, group, acl, user, schema, queue, route, client or transaction.
 /// </param>
 /// <param name="Name">The name of that thing; empty if it concerns all of its kind.</param>
 /// <param name="Message">What happens, and what to do about it.</param>
