@@ -24,6 +24,7 @@ internal static class LinkParts
         List<StateKind> kinds =
         [
             new("group", "group offsets", offsets) { OffsetsReadAtMs = () => offsets.OffsetsReadAtMs },
+            new("group", "deletions of groups", new GroupDeletions(context, source)),
             new("acl", "ACLs", new AclCopier(context, source)) { FollowsOthers = true },
             new("schema", "schemas", new SchemaCopier(context, source)),
         ];

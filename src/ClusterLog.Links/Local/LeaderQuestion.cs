@@ -14,13 +14,19 @@ internal enum LeaderAction : byte
     ListGroups,
     ListTransactionalIds,
     ListOffsets,
+    ForgetGroups,
 }
 
 /// <summary>A request to the leader of one Raft group of this cluster.</summary>
 /// <param name="LinkId">0 for a link that is only planned, and where the action needs none.</param>
 [WireRecord]
 internal sealed partial record LeaderRequest(
-    GroupId Group, [WireField(Defined = true)] LeaderAction Action, long LinkId) : IPeerMessage<LeaderRequest>;
+    GroupId Group, [WireField(Defined = true)] LeaderAction Action, long LinkId) : IPeerMessage<LeaderRequest>
+{
+    /// <summary>Only for <see cref="LeaderAction.ForgetGroups"/>.</summary>
+    [WireOptional]
+    public IReadOnlyList<string> Groups { get; init; } = [];
+}
 
 [WireRecord]
 internal sealed partial record LeaderResponse(ErrorCode Error, string Message, IReadOnlyList<LocalName> Names)

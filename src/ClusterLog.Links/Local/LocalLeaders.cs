@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Backups;
 using ClusterLog.Broker.State.Groups;
@@ -7,6 +8,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Links.Local;
@@ -18,6 +20,7 @@ namespace ClusterLog.Links.Local;
 internal sealed class LocalLeaders(ClientServices services)
 {
     private const int RequestsMax = 16;
+    private const int GroupsPerRequest = 100;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
@@ -43,6 +46,20 @@ internal sealed class LocalLeaders(ClientServices services)
         return [.. answers.SelectMany(static answer => answer.Offsets)];
     }
 
+    /// <summary>Removes those of the groups that have only a link's offsets, and are past their retention.</summary>
+    public async Task ForgetGroupsAsync(long linkId, IEnumerable<string> groups, CancellationToken cancellationToken)
+    {
+        var coordinators = FindInternal(InternalTopics.Groups);
+        foreach (var ofCoordinator in groups.GroupBy(group => coordinators!.CoordinatorOf(group)))
+        {
+            var request = new LeaderRequest(ofCoordinator.Key.Group, LeaderAction.ForgetGroups, linkId);
+            foreach (var names in ofCoordinator.Chunk(GroupsPerRequest))
+            {
+                await AskAsync(ofCoordinator.Key, request with { Groups = names }, cancellationToken);
+            }
+        }
+    }
+
     /// <summary>Answers another broker.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(LeaderRequest request)
     {
@@ -65,6 +82,27 @@ internal sealed class LocalLeaders(ClientServices services)
             group.Topics.Keys.Concat(subscribed).Any(topic => snapshot.Topics.ContainsKey(topic) && !IsLinked(topic)));
 
         bool IsLinked(string topic) => link?.Mirrors.ContainsKey(topic) == true;
+    }
+
+    private void Forget(GroupCoordinator coordinator, IReadOnlyList<string> names, LinkInfo? link, Proposal proposal)
+    {
+        var cutoffMs = services.Clock.ConfirmedMs - (long)services.Options.Groups.OffsetsRetention.TotalMilliseconds;
+        foreach (var name in names)
+        {
+            if (coordinator.Groups.TryGetValue(name, out var group)
+                && group is { Members.Count: 0, IsPaused: false }
+                && group.UsedAt <= cutoffMs
+                && group.Topics.Values.All(IsOnlyCopied))
+            {
+                coordinator.Propose(new ForgetCommand(name, group.UsedAt));
+            }
+        }
+
+        proposal.Complete();
+
+        bool IsOnlyCopied(GroupTopic topic) =>
+            link?.Mirrors.GetValueOrDefault(topic.Name)?.State == MirrorState.Copying
+            && topic.Partitions.All(static one => one.IsCopied || one.Offset == GroupPartition.NoOffset);
     }
 
     private TopicInfo? FindInternal(string name) =>
@@ -139,6 +177,8 @@ internal sealed class LocalLeaders(ClientServices services)
                 partition, static _ => [], static (one, proposal) => one.Mirror.Claim(proposal)),
             LeaderAction.ListGroups => services.AskLeaderAsync<GroupCoordinator, LocalName[]>(
                 partition, one => [.. one.Groups.Values.Select(group => Describe(group, snapshot, link))]),
+            LeaderAction.ForgetGroups => services.AskLeaderAsync<GroupCoordinator, LocalName[]>(
+                partition, static _ => [], (one, proposal) => Forget(one, request.Groups, link, proposal)),
             _ => services.AskLeaderAsync<TransactionCoordinator, LocalName[]>(
                 partition,
                 static one => [.. one.Table.Ids.Values.Select(id => new LocalName(id.Id, false, id.Last.IsCommitted))]),

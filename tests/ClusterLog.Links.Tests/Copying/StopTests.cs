@@ -118,6 +118,7 @@ public sealed class StopTests(CopierSite site)
         await using var link = await StartAsync();
         link.Source.BeforeRecords = async () =>
         {
+            link.Source.BeforeRecords = static () => Task.CompletedTask;
             await link.ControlAsync(LinkAction.Pause);
             link.Log.Append(1, start: 5);
         };
