@@ -105,7 +105,8 @@ internal static class QueueRules
         snapshot.Subscriptions.TryGetValue(name, out var queue) && (id == LogIndex.Zero || id == queue.Id) ? queue : null;
 
     private static Applied Detach(MetadataSnapshot before, SubscriptionInfo queue, Attachment held) =>
-        held.Role == AttachmentRole.Owner || (AutoDeletes(before, queue) && before.Catalog.CountConsumers(queue.Name) == 1)
+        held.Role == AttachmentRole.Owner
+        || (AutoDeletes(before, queue) && before.Catalog.CountConsumers(queue.Name) == 1)
             ? Drop(before, queue)
             : Applied.Done(before with { Catalog = before.Catalog.Without(held.Key) });
 
