@@ -9,6 +9,12 @@ if (args is ["pipeline", var brokers, var rate])
     return 1;
 }
 
+if (args is ["relay", var site, var prefix])
+{
+    await Relay.RunAsync(site, prefix);
+    return 0;
+}
+
 if (args.Length != 5)
 {
     Console.Error.WriteLine(
@@ -18,6 +24,7 @@ if (args.Length != 5)
         attempt. Each that is done is a line of the file before it counts as done: what was written is there after kill -9. The line
         has the number, when the task was begun and ended by the machine's monotonic clock, and 1 if that began before it was due.
         Or: ClusterLog.TaskWorker pipeline BROKERS ORDERS_PER_SECOND, the load of the backup scenario.
+        Or: ClusterLog.TaskWorker relay BROKERS PREFIX, the native load of the failover scenario.
         """);
     return 2;
 }

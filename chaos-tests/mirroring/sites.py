@@ -7,8 +7,8 @@ from base64 import urlsafe_b64encode
 import cluster as harness
 from wire import Wire
 
-# Offsets from a broker's first port. A site has no AMQP, AWS or registry listener.
-KAFKA, LINK_NATIVE, LINK_KAFKA, WIRE_NATIVE, WIRE_KAFKA = 3, 4, 5, 6, 7
+# Offsets from a broker's first port. Links use the usual ports of the other protocols.
+KAFKA, LINK_NATIVE, LINK_KAFKA, WIRE_NATIVE, WIRE_KAFKA, AMQP, AWS = 3, 4, 5, 6, 7, 8, 9
 
 
 class Site(harness.Cluster):
@@ -33,6 +33,16 @@ class Site(harness.Cluster):
             advertised = ",".join(f"{i}=127.0.0.1:{self.port(i) + outer}" for i in self.ids())
             arguments += ["--set", f"External.{name}.Listen=127.0.0.1:{self.port(broker) + inner}"]
             arguments += ["--set", f"External.{name}.Advertised={advertised}"]
+        return arguments
+
+
+class GatewaySite(Site):
+    """A site that also serves AMQP and SQS."""
+
+    def listeners_of(self, broker: int) -> list[str]:
+        arguments = super().listeners_of(broker)
+        for name, offset in (("Amqp", AMQP), ("Aws", AWS)):
+            arguments += ["--set", f"{name}.Listen=127.0.0.1:{self.port(broker) + offset}"]
         return arguments
 
 

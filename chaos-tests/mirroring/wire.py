@@ -6,14 +6,16 @@ import time
 
 
 class Wire:
-    """Forwards each listening port to its target port."""
+    """Forwards each listening port to its target port, while `connected` and that port's route are set."""
 
     def __init__(self, targets: dict[int, int]) -> None:
         self.listeners = {socket.create_server(("127.0.0.1", port)): target for port, target in targets.items()}
         self.connected = threading.Event()
         self.connected.set()
         self.sockets: set[socket.socket] = set()
+        self.routes = {target: threading.Event() for target in targets.values()}
         for listener, target in self.listeners.items():
+            self.routes[target].set()
             threading.Thread(target=self.accept, args=(listener, target), daemon=True).start()
 
     def cut(self, seconds: float, resets: bool) -> None:
@@ -35,11 +37,12 @@ class Wire:
             for source, sink in ((near, far), (far, near)):
                 self.sockets.add(source)
                 source.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-                threading.Thread(target=self.forward, args=(source, sink), daemon=True).start()
+                threading.Thread(target=self.forward, args=(source, sink, target), daemon=True).start()
 
-    def forward(self, source: socket.socket, sink: socket.socket) -> None:
+    def forward(self, source: socket.socket, sink: socket.socket, target: int) -> None:
         with contextlib.suppress(OSError):
             while data := source.recv(1 << 16):
+                self.routes[target].wait()
                 self.connected.wait()
                 sink.sendall(data)
         self.close(source, sink)
