@@ -19,6 +19,9 @@ internal sealed class MetadataState
     /// <summary>The state after the last entry applied. Safe to read on any thread.</summary>
     public MetadataSnapshot Snapshot => Volatile.Read(ref _snapshot);
 
+    /// <summary>The last entry that this process has applied to demote a topic, or to undo that.</summary>
+    public LogIndex LastDemotion { get; private set; }
+
     /// <summary>Applies the command of the entry at <paramref name="index"/>, which rises from call to call.</summary>
     public MetadataResult Apply(LogIndex index, ReadOnlyMemory<byte> command)
     {
@@ -34,6 +37,11 @@ internal sealed class MetadataState
         {
             MetadataLog.CommandNotRead(_logger, index, error);
             return Publish(Applied.Refuse(before, ErrorCode.Internal, $"Metadata entry {index} cannot be read: {error}"));
+        }
+
+        if (decoded is DemoteTopicCommand)
+        {
+            LastDemotion = index;
         }
 
         return Publish(Apply(before, decoded));

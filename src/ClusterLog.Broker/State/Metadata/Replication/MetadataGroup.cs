@@ -109,6 +109,9 @@ internal sealed partial class MetadataGroup : IMetadataGroup, IStateMachine
             var before = Snapshot;
             _lastResult = _state.Apply(entry.Index, entry.Payload);
             _isToBeSaved |= Snapshot.ByGroup.Count < before.ByGroup.Count || Snapshot.FeatureLevel > before.FeatureLevel;
+
+            // A restarted broker serves writes with its saved state, before it has caught up.
+            _isToBeSaved |= _state.LastDemotion == entry.Index;
             RequireSpoken();
         }
         else
