@@ -235,7 +235,7 @@ internal enum Invariant
     /// <summary>After a failover, a transaction is whole, absent, or named in the link's findings.</summary>
     SplitTransactionsAreNamed,
 
-    /// <summary>A topic that a link reports as demoted acknowledges no write, even after a restart.</summary>
+    /// <summary>Once every broker has a demotion, its topic acknowledges no write, even after a restart.</summary>
     DemotedTopicsRefuseWrites,
 
     /// <summary>Once faults have stopped, the logs of a group become equal.</summary>

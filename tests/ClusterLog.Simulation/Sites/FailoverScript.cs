@@ -1,6 +1,7 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Worlds;
 using static ClusterLog.Simulation.Transactions.TransactionHistory;
@@ -18,6 +19,9 @@ internal sealed class FailoverScript : IWorkload
 
     /// <summary>How long a link may take to notice another history, once nothing fails any more.</summary>
     private const long NoticeTimeMax = 60 * Second;
+
+    /// <summary>How long a healthy broker may take to make a demotion durable.</summary>
+    private const long SaveTimeMax = 2 * Second;
 
     private readonly Site _source;
     private readonly Site _standby;
@@ -206,9 +210,13 @@ internal sealed class FailoverScript : IWorkload
     {
         var link = await _link.WaitAsync(one => one.IsEnding
             && (!_plan.FencesSource || one.Mirrors.All(static mirror => mirror.SourceDemotion == SourceDemotion.Done)));
-        if (_plan.FencesSource && Random.Chance(500))
+        if (_plan.FencesSource)
         {
-            RestartSource();
+            await WaitForDemotionAsync(link);
+            if (Random.Chance(500))
+            {
+                RestartSource();
+            }
         }
 
         var application = new Application(_source, _plan.PauseMsMax);
@@ -221,5 +229,19 @@ internal sealed class FailoverScript : IWorkload
                 await _source.PauseAsync(200);
             }
         }));
+    }
+
+    // A broker that lacks the demotion, or has lost it in a crash, accepts writes until its metadata has caught up.
+    private async Task WaitForDemotionAsync(LinkDescription link)
+    {
+        while (!World.IsHealed || !_source.World.Brokers.All(HasApplied))
+        {
+            await _source.PauseAsync(200);
+        }
+
+        await World.Delay(SaveTimeMax);
+
+        bool HasApplied(SimulatedBroker broker) => link.Mirrors.All(mirror =>
+            broker.Life?.Metadata.Snapshot.Topics.GetValueOrDefault(mirror.Topic) is { Config.IsDemoted: true });
     }
 }
