@@ -181,7 +181,18 @@ internal sealed class FailoverScript : IWorkload
     {
         _missing = "the failover does not end";
         _checker.CheckStops(await _link.WaitAsync(static _ => true));
-        _link.Network.IsCut = Random.Chance(600);
+        var cuts = Random.Chance(600);
+        if (cuts && !_plan.Settles && !_plan.RollsBack)
+        {
+            // A cut at a random time rarely falls between the two records of a transaction.
+            var deadline = World.Now + (5 * Second);
+            while (!_checker.HasSplitTransaction && World.Now < deadline)
+            {
+                await World.Delay(5 * Millisecond);
+            }
+        }
+
+        _link.Network.IsCut = cuts;
         await _standby.PauseAsync(2_000);
         await _link.ControlAsync(LinkAction.Failover);
         var link = await _link.WaitAsync(

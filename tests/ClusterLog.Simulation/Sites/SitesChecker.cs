@@ -26,6 +26,9 @@ internal sealed class SitesChecker(World source, SitesPlan plan) : IObserver
     public bool IsDrained => _standby.GroupOffset == _standby[Events].Count
         && _standby[Jobs].Index().All(job => job.Item is null || _standby.DoneJobs.Contains(job.Index));
 
+    /// <summary>Whether the standby has only one of a transaction's two records.</summary>
+    public bool HasSplitTransaction => FindSplitTransactions().Count > 0;
+
     public void OnRolledBack(SiteHistory copy) => _histories.Add(copy);
 
     public void OnStep(SimulatedBroker broker)
@@ -62,10 +65,8 @@ internal sealed class SitesChecker(World source, SitesPlan plan) : IObserver
 
     public void CheckTransactions(LinkDescription failedOver)
     {
-        var split = _standby[Ledger[0]].OfType<long>().ToHashSet();
-        split.SymmetricExceptWith(_standby[Ledger[1]].OfType<long>());
         var names = failedOver.Findings.Where(static one => one.Kind == "transaction").Select(static one => one.Name);
-        foreach (var name in split.Select(Application.NameTransaction))
+        foreach (var name in FindSplitTransactions().Select(Application.NameTransaction))
         {
             source.Trace.Note($"the failover has split the transaction of {name}");
             if (!names.Contains(name))
@@ -75,6 +76,13 @@ internal sealed class SitesChecker(World source, SitesPlan plan) : IObserver
                     $"Only one record of {name} is here; findings name [{string.Join(", ", names)}].");
             }
         }
+    }
+
+    private HashSet<long> FindSplitTransactions()
+    {
+        var split = _standby[Ledger[0]].OfType<long>().ToHashSet();
+        split.SymmetricExceptWith(_standby[Ledger[1]].OfType<long>());
+        return split;
     }
 
     private void CheckPrefixes()
