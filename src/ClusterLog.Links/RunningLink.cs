@@ -35,7 +35,10 @@ internal sealed class RunningLink : IAsyncDisposable
         }
 
         _source = _context is null ? null : LinkParts.OpenSource(_context);
-        _copier = new(link, _source, environment.Services, environment.Loggers);
+        _copier = new(link, _source, environment.Services, environment.Loggers)
+        {
+            LeavesOutTopic = () => _controller?.LeavesOutTopic ?? false,
+        };
         _progressErrors = new(link.Name, environment.Time, environment.Logger);
         if (_source is NativeSource native)
         {

@@ -19,8 +19,8 @@ internal static class LinkRoutes
         ApiRoute.Command<AlterLinkRequest, AlterLinkResponse>(async (request, body) =>
         {
             await Task.Yield();
-            await links.AlterAsync(
-                request, body.ChangeId, body.Definition, body.Secrets, body.NextRevision, body.TimeoutMs);
+            var definition = body.KnowsFencing ? body.Definition : links.WithStoredFencing(body.Definition);
+            await links.AlterAsync(request, body.ChangeId, definition, body.Secrets, body.NextRevision, body.TimeoutMs);
         }),
         ApiRoute.Async<CheckLinkRequest>(async (request, body) =>
         {

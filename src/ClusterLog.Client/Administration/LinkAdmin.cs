@@ -45,7 +45,8 @@ public sealed class LinkAdmin
     {
         ArgumentNullException.ThrowIfNull(definition);
         return CallAsync<AlterLinkRequest, AlterLinkResponse>(
-            new(NewId(), definition, secrets ?? new(), _access.BrokerTimeoutMs), cancellationToken);
+            new(NewId(), definition, secrets ?? new(), _access.BrokerTimeoutMs) { KnowsFencing = true },
+            cancellationToken);
     }
 
     /// <summary>Changes part of a link's definition, without overwriting a concurrent change.</summary>
@@ -69,7 +70,8 @@ public sealed class LinkAdmin
             try
             {
                 await CallAsync<AlterLinkRequest, AlterLinkResponse>(
-                    request with { NextRevision = link.Revision + 1 }, cancellationToken).ConfigureAwait(false);
+                    request with { NextRevision = link.Revision + 1, KnowsFencing = true },
+                    cancellationToken).ConfigureAwait(false);
                 return;
             }
             catch (ClusterLogException error) when (error.Code == ErrorCode.InvalidLinkState

@@ -36,6 +36,8 @@ internal sealed class LinkController : IDisposable
         _promotions = new(_link, _discovery, _progress, _rounds);
     }
 
+    public bool LeavesOutTopic => _discovery.Latest?.LeftOut is not null;
+
     /// <summary>Runs until it is cancelled, and then returns without waiting for the source.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => Task.WhenAll(
         _link.RepeatAsync(

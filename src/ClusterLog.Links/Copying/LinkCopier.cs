@@ -55,6 +55,9 @@ internal sealed class LinkCopier
         set => _fences.BeforeFence = value;
     }
 
+    /// <summary>Whether a selected topic has no mirror. Only the broker with the controller knows that.</summary>
+    public Func<bool> LeavesOutTopic { get; init; } = static () => false;
+
     /// <summary>Runs until it is cancelled, and then returns normally. Call it once.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -162,13 +165,18 @@ internal sealed class LinkCopier
     {
         var link = _context.Link;
         var lags = Report().Partitions
+            .Where(partition => link.Mirrors.GetValueOrDefault(partition.Topic) is not { IsOfDeletedTopic: true })
             .GroupBy(static partition => partition.Topic, static partition => partition.Position)
             .Select(topic => new MirrorLag(
                 link.Name,
                 topic.Key,
                 topic.Sum(static position => position.LagRecords ?? 0),
                 Math.Max(0, topic.Max(static position => position.LagMs)) / 1000.0));
-        var stopped = link.Mirrors.Values.Count(static mirror => mirror.State == MirrorState.Stopped);
-        return new(link.Name, stopped, [.. lags]);
+
+        // With a retention for them, deletions are routine and need no operator.
+        var expiresDeleted = _context.Services.Options.Links.OldCopyRetention > TimeSpan.Zero;
+        var stopped = link.Mirrors.Values.Count(
+            mirror => mirror.State == MirrorState.Stopped && !(expiresDeleted && mirror.IsOfDeletedTopic));
+        return new(link.Name, Math.Max(stopped, LeavesOutTopic() ? 1 : 0), [.. lags]);
     }
 }

@@ -54,5 +54,6 @@ public sealed partial record LinkDescription(
 
     private IEnumerable<MirrorPartition> Counted => Mirrors
         .Where(HasEnded ? static mirror => mirror.IsFailover : static mirror => mirror.State != MirrorState.Promoted)
+        .Where(static mirror => mirror is not { IsFailover: false, StopReason: MirrorStopReason.SourceDeleted })
         .SelectMany(static mirror => mirror.Partitions);
 }

@@ -45,6 +45,7 @@ public sealed class DeletedTopicTests(TwoSites sites)
         await link.CatchUpAsync(live);
         Assert.Equal([topics[1], live], target.Snapshot.Topics.Keys.Order(StringComparer.Ordinal));
 
+        await link.UntilAsync(static one => one.LagRecords == 0);
         target.Hosts[0].Options.Links.OldCopyRetention = TimeSpan.FromMilliseconds(1);
         await UntilAsync(() => target.Snapshot.Topics.Count == 1);
         await link.AssertSameAsync(live);

@@ -77,6 +77,7 @@ public sealed class DiscoveryTests(TwoSites sites)
         await link.UntilAsync(one => one.Findings.Any(found => found.Name == taken && found.Kind == "topic"));
         await link.UntilAsync(free, one => one.Message.StartsWith($"Topic '{taken}' is not", StringComparison.Ordinal));
         Assert.Single(await Target.DumpAsync(taken));
+        Assert.Matches($@"link_stopped_topics\{{link=""{link.Name}""\}} 1", Target.Services[1].Exporter!.Scrape());
         await Target.Native.Admin.DeleteTopicAsync(taken, Cancelled);
 
         Assert.Equal([free, taken], (await promotion).Mirrors.Select(static mirror => mirror.Topic));

@@ -1,5 +1,6 @@
 using ClusterLog.Client;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Messages;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
 
 namespace ClusterLog.Links.Tests.Demotions;
@@ -51,5 +52,21 @@ public sealed class SourceDemoterTests(TwoSites sites)
 
         await link.UntilAsync(recreated, static one => one.SourceDemotion == SourceDemotion.Spared);
         Assert.All([drill, undone, recreated], one => Assert.False(sites.Source.Snapshot.Topics[one].Config.IsDemoted));
+    }
+
+    [Fact]
+    public async Task Alter_ByAClientThatKnowsNoFencing_KeepsIt()
+    {
+        await using var link = new TestLink(sites.Source, sites.Target, LinkProtocol.ClusterLog);
+        var plain = link.Definition;
+        link.Definition = plain with { FencesSource = true };
+        await link.StartAsync();
+
+        await sites.Target.Native.Access.CallAnyOnceAsync<AlterLinkRequest, AlterLinkResponse>(
+            new(1, plain, new(), TimeoutMs: 0), Cancelled);
+        Assert.True(sites.Target.Snapshot.Links[link.Name] is { Revision: 1, Definition.FencesSource: true });
+
+        await link.Admin.AlterAsync(plain, null, Cancelled);
+        Assert.False(sites.Target.Snapshot.Links[link.Name].Definition.FencesSource);
     }
 }

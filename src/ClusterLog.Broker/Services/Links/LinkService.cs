@@ -44,6 +44,12 @@ internal sealed class LinkService(ClientServices services)
         await CommitAsync(request, command, timeoutMs);
     }
 
+    /// <summary>A client of release 0.3.0 drops the option from the definitions that it changes.</summary>
+    public LinkDefinition WithStoredFencing(LinkDefinition definition) =>
+        services.Metadata.Snapshot.Links.GetValueOrDefault(definition.Name) is { Definition.FencesSource: true }
+            ? definition with { FencesSource = true }
+            : definition;
+
     /// <summary>Needs neither the source, the allow-list nor the secrets. Returns the metadata version.</summary>
     /// <param name="topics">Empty for the whole link.</param>
     public async Task<long> ControlAsync(

@@ -14,6 +14,10 @@ internal sealed partial record AlterLinkRequest(
     /// <summary>The described revision plus 1, or 0 for any. InvalidLinkState if another change came first.</summary>
     [WireOptional]
     public int NextRevision { get; init; }
+
+    /// <summary>Whether the caller knows <c>fencesSource</c>. If not, a link that fences keeps doing so.</summary>
+    [WireOptional]
+    public bool KnowsFencing { get; init; }
 }
 
 /// <summary>The change is committed.</summary>
