@@ -22,9 +22,13 @@ internal sealed class LinkEngine : ILinkEngine
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _following;
 
-    public LinkEngine(ClientServices services, ILoggerFactory loggers, LinkTimings? timings = null)
+    public LinkEngine(
+        ClientServices services,
+        ILoggerFactory loggers,
+        LinkTimings? timings = null,
+        Func<string, int, ISourceTransport>? openTransport = null)
     {
-        _environment = new(services, loggers, timings ?? new());
+        _environment = new(services, loggers, timings ?? new()) { OpenTransport = openTransport };
         _status = new(services, Answer);
         _following = LinkTasks.RunAsync(() => FollowAsync(_stopping.Token));
     }
@@ -41,7 +45,7 @@ internal sealed class LinkEngine : ILinkEngine
     public async Task<IReadOnlyList<LinkFinding>> CheckAsync(
         LinkDefinition definition, LinkSecrets secrets, LinkInfo? existing, CancellationToken cancellationToken)
     {
-        var context = new SourceContext(definition, secrets, _environment.Services);
+        var context = _environment.ContextOf(definition, secrets);
         await using var source = LinkParts.OpenSource(context);
         var kinds = LinkParts.CreateStateCopiers(context, source);
         try

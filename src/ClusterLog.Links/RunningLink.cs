@@ -31,7 +31,7 @@ internal sealed class RunningLink : IAsyncDisposable
         (_link, _environment, _status) = (link, environment, status);
         if (link.Secrets is { } secrets)
         {
-            _context = new(link.Definition, secrets, environment.Services);
+            _context = environment.ContextOf(link.Definition, secrets);
         }
 
         _source = _context is null ? null : LinkParts.OpenSource(_context);

@@ -19,8 +19,9 @@ internal static class LinkRoutes
         ApiRoute.Command<AlterLinkRequest, AlterLinkResponse>(async (request, body) =>
         {
             await Task.Yield();
-            var definition = body.KnowsFencing ? body.Definition : links.WithStoredFencing(body.Definition);
-            await links.AlterAsync(request, body.ChangeId, definition, body.Secrets, body.NextRevision, body.TimeoutMs);
+            var (changeId, definition, secrets, timeoutMs) = body;
+            await links.AlterAsync(
+                request, changeId, definition, secrets, body.NextRevision, body.KnowsFencing, timeoutMs);
         }),
         ApiRoute.Async<CheckLinkRequest>(async (request, body) =>
         {

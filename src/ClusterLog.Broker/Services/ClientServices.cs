@@ -111,9 +111,6 @@ internal sealed class ClientServices
     /// <summary>Set while the broker is built.</summary>
     public LinkHost Links { get; set; } = null!;
 
-    /// <summary>Replaces the sockets of links to a ClusterLog source. Only the simulator sets it.</summary>
-    public Func<string, int, ISourceTransport>? OpenSourceTransport { get; set; }
-
     /// <summary>Null without tiered storage.</summary>
     public OrphanCollector? Collector { get; init; }
 

@@ -3,6 +3,7 @@ using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Sources;
+using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Text;
 using Microsoft.Extensions.Logging;
 
@@ -26,6 +27,12 @@ internal sealed class LinkEnvironment(ClientServices services, ILoggerFactory lo
     public TimeProvider Time => services.Time;
 
     public MetadataSnapshot Snapshot => services.Metadata.Snapshot;
+
+    /// <inheritdoc cref="SourceContext.OpenTransport"/>
+    public Func<string, int, ISourceTransport>? OpenTransport { get; init; }
+
+    public SourceContext ContextOf(LinkDefinition definition, LinkSecrets secrets) =>
+        new(definition, secrets, services) { OpenTransport = OpenTransport };
 
     /// <summary>The link in a snapshot; null if it was deleted or has another revision.</summary>
     public static LinkInfo? Find(MetadataSnapshot snapshot, LinkInfo link) =>

@@ -93,7 +93,9 @@ internal sealed class FetchLoop(CopyContext context, int broker, AsyncSignal rea
         var hasNews = await DeliverAsync(fetch, new(askedAtMs, clock.LatestMs), cancellationToken);
 
         // The pause after an empty answer protects against a source that does not wait.
-        var intervalMs = hasNews ? positions.Count / PartitionsPerPauseMs : Math.Clamp(waitMs, WaitMsMin, PromotionWaitMs);
+        var intervalMs = hasNews
+            ? positions.Count / PartitionsPerPauseMs
+            : Math.Clamp(waitMs, WaitMsMin, PromotionWaitMs);
         if (!_hasBacklog && startMs + intervalMs - context.NowMs is > 0 and var pauseMs)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), time, cancellationToken);

@@ -64,11 +64,7 @@ internal sealed class FetchResults(CopyContext context, PartitionWrites writes)
 
         var append = copy.Queued ??= new();
         append.Add(fetched.Outcome == FetchOutcome.Read ? fetched.Batches : [], fetch);
-        foreach (var span in fetched.Transactions ?? [])
-        {
-            append.Transactions.Add(new(span, times.AnsweredAtMs));
-        }
-
+        append.AddTransactions(fetched.Transactions ?? [], times.AnsweredAtMs);
         append.NeedsIdentityCheck |= copy.Mirror.SourceTopicId != Guid.Empty && !fetch.ChecksTopicIds;
         copy.Turn = ++_turn;
         writes.Begin(copy, cancellationToken);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Links.Copying;
 
@@ -51,6 +52,14 @@ internal sealed class PendingAppend
             Bytes += batch.Length;
             Records += header.RecordCount;
             LastTimestampMs = header.MaxTimestamp;
+        }
+    }
+
+    public void AddTransactions(IReadOnlyList<TransactionSpan> spans, long seenAtMs)
+    {
+        foreach (var span in spans)
+        {
+            Transactions.Add(new(span, seenAtMs));
         }
     }
 

@@ -26,7 +26,7 @@ internal sealed class SourceDemoter(LinkInfo first, LinkEnvironment environment)
     /// <summary>Returns when it is cancelled, has no work left, or the link was deleted or has changed.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var source = new NativeSource(new(first.Definition, first.Secrets!, environment.Services));
+        var source = new NativeSource(environment.ContextOf(first.Definition, first.Secrets!));
         var lastFailure = "";
         while (!cancellationToken.IsCancellationRequested && FindWork() is { } link)
         {

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Services;
 using ClusterLog.Client;
 using ClusterLog.Client.Connections;
 using ClusterLog.Links.Sources;
@@ -30,7 +29,7 @@ internal sealed class SourceChannel : IAsyncDisposable
     {
         (Address, Time) = (address, context.Services.Time);
         _pool = new(OptionsOf(context, dialer, OnReceived), NullLogger.Instance);
-        _transport = context.Services.OpenSourceTransport?.Invoke(address.Host, address.Port);
+        _transport = context.OpenTransport?.Invoke(address.Host, address.Port);
     }
 
     public BrokerAddress Address { get; }

@@ -37,7 +37,7 @@ internal sealed class ClusterCopies : IAsyncDisposable
         return cluster;
     }
 
-    /// <param name="steps">Each starts from the result of the one before, such as "link restore failover".</param>
+    /// <summary>Each step starts from the result of the one before, as in "link restore failover".</summary>
     public async Task<GatewayCluster> CopyAsync(GatewayCluster cluster, string steps)
     {
         foreach (var step in steps.Split(' '))

@@ -100,7 +100,7 @@ public sealed class CopiedMessageIdTests : IAsyncDisposable
         var ids = await ReadStoredAsync(await _copies.CopyAsync(original, steps));
 
         Assert.Equal(await ReadStoredAsync(original), ids);
-        Assert.Equal(["given", sent.MessageId], ids[..2]);
+        Assert.Equal(("given", sent.MessageId), (ids[0], ids[1]));
         Assert.Contains(notified.MessageId, ids[2], StringComparison.Ordinal);
     }
 

@@ -32,12 +32,12 @@ internal static partial class GoldenMessages
         [
             .. Pair(new CreateLinkRequest(7, link, secrets, 9), new CreateLinkResponse()),
             .. Pair(new AlterLinkRequest(7, link, secrets, 9) { NextRevision = 2 }, new AlterLinkResponse()),
-            new GoldenRequest<AlterLinkRequest>(
-                "AlterLinkRequest.Fencing", 207, new(7, link, secrets, 9) { NextRevision = 2, KnowsFencing = true }),
             .. Pair(new ControlLinkRequest("l", LinkAction.Resume, ["t"], true, 9), new ControlLinkResponse(8)),
             .. Pair(new ListLinksRequest(), new ListLinksResponse(["l"])),
             .. Pair(new DescribeLinkRequest("l", 8), new DescribeLinkResponse(description)),
             .. Pair(new CheckLinkRequest("l", null, secrets), new CheckLinkResponse([finding])),
+            new GoldenRequest<AlterLinkRequest>(
+                "AlterLinkRequest.Fencing", 207, new(7, link, secrets, 9) { NextRevision = 2, KnowsFencing = true }),
         ];
     }
 }

@@ -368,6 +368,7 @@ for key, (api, request, response) in enumerate([
 ], start=206):
     FRAMES[f"{api}Request"] = [key, 1, key, *request]
     FRAMES[f"{api}Response"] = [key, 0, *response]
+FRAMES["AlterLinkRequest.Fencing"] = FRAMES["AlterLinkRequest"] + [True]
 FRAMES.update({
     "DescribeSourceRequest": [214, 1, 214, ["t*"], ["n"], ["g"], True],
     "DescribeSourceResponse": [
@@ -411,7 +412,6 @@ FRAMES["ListPendingRequest"] = [226, 1, 226, ["s", "t", 2], [7, 8, 9, 10, "c", T
 FRAMES["ListPendingResponse"] = [226, 0, [1, 2, 3, 4, 5, 6, 7], [["c", 8, 9]], [[7, 2, 3, 9, False, "c"]]]
 FRAMES["AlterPendingRequest"] = [227, 1, 227, ["s", "t", 2], 7, 5, [3, "", 8, 9]]
 FRAMES["AlterPendingResponse"] = [227, 0, 8]
-FRAMES["AlterLinkRequest.Fencing"] = FRAMES["AlterLinkRequest"] + [True]
 
 if __name__ == "__main__":
     for name, fields in FRAMES.items():

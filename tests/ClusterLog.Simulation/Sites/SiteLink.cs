@@ -25,9 +25,9 @@ internal sealed class SiteLink(Site source, Site standby, SitesPlan plan) : IObs
     public void OnBrokerStarted(SimulatedBroker broker)
     {
         var life = broker.Life!;
-        var services = life.Services.Shared;
-        services.OpenSourceTransport = (_, port) => Network.Connect(life, port);
-        LinkHost.AddTo(services.Options, static (shared, loggers) => new LinkEngine(shared, loggers, Timings));
+        LinkHost.AddTo(
+            life.Services.Shared.Options,
+            (shared, loggers) => new LinkEngine(shared, loggers, Timings, (_, port) => Network.Connect(life, port)));
     }
 
     public void OnStep(SimulatedBroker broker) =>

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Services;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Simulation.Brokers;

@@ -28,27 +28,28 @@ internal sealed class LinkService(ClientServices services)
     }
 
     /// <param name="nextRevision">The revision that the change must create; 0 for any.</param>
+    /// <param name="knowsFencing">False for a client of release 0.3.0, which drops that option.</param>
     public async Task AlterAsync(
         ServiceRequest request,
         long changeId,
         LinkDefinition definition,
         LinkSecrets secrets,
         int nextRevision,
+        bool knowsFencing,
         int timeoutMs)
     {
         Authorize(request, definition.Name, "alter the link");
         RequireId(changeId);
         var link = Find(definition.Name);
+        if (!knowsFencing && link.Definition.FencesSource)
+        {
+            definition = definition with { FencesSource = true };
+        }
+
         Admit(request, "alter", definition, secrets, keepsSecrets: true);
         var command = new AlterLinkCommand(link.Id, changeId, definition, secrets) { NextRevision = nextRevision };
         await CommitAsync(request, command, timeoutMs);
     }
-
-    /// <summary>A client of release 0.3.0 drops the option from the definitions that it changes.</summary>
-    public LinkDefinition WithStoredFencing(LinkDefinition definition) =>
-        services.Metadata.Snapshot.Links.GetValueOrDefault(definition.Name) is { Definition.FencesSource: true }
-            ? definition with { FencesSource = true }
-            : definition;
 
     /// <summary>Needs neither the source, the allow-list nor the secrets. Returns the metadata version.</summary>
     /// <param name="topics">Empty for the whole link.</param>

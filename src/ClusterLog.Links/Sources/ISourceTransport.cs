@@ -1,6 +1,6 @@
 using ClusterLog.Protocol.Messages;
 
-namespace ClusterLog.Broker.Services;
+namespace ClusterLog.Links.Sources;
 
 /// <summary>Carries a link's requests to one broker of its source, in the place of a socket.</summary>
 internal interface ISourceTransport
