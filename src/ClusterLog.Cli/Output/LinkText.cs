@@ -94,12 +94,12 @@ internal static class LinkText
             from mirror in mirrors
             where mirror.StopReason is not null
             let reason = Enum.Parse<MirrorStopReason>(mirror.StopReason!).InWords()
-            select PrintableText.Escape($"Topic {mirror.Topic} stopped because {reason}. {mirror.Message}") + "\n";
+            select PrintableText.Escape($"Topic {mirror.Topic} stopped because {reason}.") + "\n";
         var lost = MirrorDescription.DescribeLoss(
             [.. mirrors.SelectMany(static mirror => mirror.Partitions).Select(static one => one.LagRecords)]);
         var deleted = mirrors.Any(static mirror =>
             mirror.StopReason is nameof(MirrorStopReason.SourceDeleted) or nameof(MirrorStopReason.SourceRecreated))
-            ? " If the source created a deleted topic again, the new topic's records were not copied."
+            ? " If the source has created a stopped topic again, the new topic's records were not copied."
             : "";
         return $"{Write(table, palette)}\n{string.Concat(stops)}Missing: {lost}. Anything that the source "
             + $"accepted after the times above may be missing too.{deleted}\n";

@@ -147,10 +147,11 @@ internal sealed class FetchResults(CopyContext context, PartitionWrites writes)
     private void Skip(PartitionCopy copy, CopyProgress progress, SourceRange range)
     {
         var isRoutine = StopRules.DeletesFinishedWork(copy.Info);
-        if (!isRoutine && !progress.IsFresh)
+        var isFirstGap = copy.Mirror.FirstGap.Length == 0;
+        if (!isRoutine && !progress.IsFresh && (isFirstGap || !copy.IsStream))
         {
             context.Logger.GapSkipped(context.Link.Name, copy.Info, progress.Next, range.Start - 1);
-            if (progress.CaughtUpAtMs == 0 && copy.Mirror.FirstCopyLoss.Length == 0)
+            if (isFirstGap)
             {
                 copy.Queued ??= new();
                 copy.Queued.Loss ??= $"offsets {progress.Next} to {range.Start - 1} of {copy.Info}";

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Naming;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Links.Copying;
@@ -10,6 +11,7 @@ internal sealed class LedPartitions(LinkInfo link, ClientServices services)
 {
     private readonly Dictionary<GroupId, PartitionCopy> _led = [];
     private Dictionary<GroupId, (PartitionInfo Info, MirrorInfo Mirror)> _local = [];
+    private HashSet<string> _streams = [];
     private MetadataSnapshot? _snapshot;
 
     /// <summary>The link as of the last refresh. It has no mirrors once it is deleted.</summary>
@@ -41,6 +43,11 @@ internal sealed class LedPartitions(LinkInfo link, ClientServices services)
         if (!ReferenceEquals(snapshot.Links, _snapshot?.Links) || !ReferenceEquals(snapshot.Topics, _snapshot?.Topics))
         {
             FindLocal(snapshot);
+        }
+
+        if (!ReferenceEquals(snapshot.Catalog, _snapshot?.Catalog))
+        {
+            _streams = [.. snapshot.Catalog.List(QueueNameEntry.StreamKind).Select(static one => one.Key.Resource)];
         }
 
         _snapshot = snapshot;
@@ -82,6 +89,7 @@ internal sealed class LedPartitions(LinkInfo link, ClientServices services)
             _led[info.Group] = copy = new(info, mirror);
         }
 
+        copy.IsStream = _streams.Contains(info.Topic);
         var isCopying = !Link.IsPaused && mirror.State is MirrorState.Copying or MirrorState.Promoting;
 
         // Another leader may have appended between two terms of this one.

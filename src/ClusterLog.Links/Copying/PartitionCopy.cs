@@ -21,6 +21,9 @@ internal sealed class PartitionCopy(PartitionInfo info, MirrorInfo mirror)
 
     public MirrorInfo Mirror { get; set; } = mirror;
 
+    /// <summary>Whether it is a Redis stream, whose producers may trim it with every write.</summary>
+    public bool IsStream { get; set; }
+
     public TopicPartition Key => new(Info.Topic, Info.Partition);
 
     /// <summary>The term in which this broker leads.</summary>

@@ -160,7 +160,7 @@ internal sealed class PartitionWrites(
             if (pending.Loss is not null && context.Services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Failover)
             {
                 await new LinkStore(context.Services)
-                    .RecordFirstCopyLossAsync(context.Link, copy.Info.Topic, pending.Loss, cancellationToken);
+                    .RecordFirstGapAsync(context.Link, copy.Info.Topic, pending.Loss, cancellationToken);
             }
 
             await AppendAsync(copy, pending, append, cancellationToken);

@@ -14,7 +14,7 @@ internal sealed class PendingAppend
 
     public List<CopiedTransaction> Transactions { get; } = [];
 
-    /// <summary>Offsets that the first copy skips, in words; null if there are none.</summary>
+    /// <summary>Offsets that the copy skips, in words; null if there are none.</summary>
     public string? Loss { get; set; }
 
     public long Bytes { get; private set; }

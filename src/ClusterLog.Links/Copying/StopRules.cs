@@ -29,7 +29,7 @@ internal static class StopRules
         var mayHaveGap = progress.IsFresh || copy.AcceptsGap;
 
         // A first copy starts at the oldest records, which are the next that the source's retention deletes.
-        var maySkip = mayHaveGap || progress.CaughtUpAtMs == 0 || DeletesFinishedWork(partition);
+        var maySkip = mayHaveGap || progress.CaughtUpAtMs == 0 || copy.IsStream || DeletesFinishedWork(partition);
         return fetched.Outcome switch
         {
             FetchOutcome.Truncated => Truncated(partition, next, fetched.Message),

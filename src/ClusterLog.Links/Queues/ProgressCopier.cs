@@ -30,7 +30,7 @@ internal sealed class ProgressCopier(
     TimeSpan interval,
     ProgressErrors errors)
 {
-    private const string NoLeader = "The source has no leader for it.";
+    private const string NoLeader = "The source has deleted it, or has no leader for it.";
 
     /// <summary>A partition with a large state is read less often: 256 KiB per second.</summary>
     private const int BytesPerMs = 256;

@@ -119,7 +119,8 @@ internal sealed class LinkStatus
                 : (snapshot.Topics.GetValueOrDefault(mirror.Topic)?.Partitions ?? []).Select(ProgressErrorOf);
             if (errors.Index().FirstOrDefault(static one => one.Item.Length > 0) is (var partition, { } error))
             {
-                var message = $"The queue progress of partition {partition} is out of date, so finished work may be "
+                var state = mirror.State == MirrorState.Promoted ? "was out of date at the switch" : "is out of date";
+                var message = $"The queue progress of partition {partition} {state}, so finished work may be "
                     + $"delivered again. {error}";
                 findings.Add(new(FindingSeverity.Warning, "queue", mirror.Topic, message));
             }

@@ -8,16 +8,16 @@ internal static class MirrorFindings
 {
     private const int PlacesPerFinding = 8;
 
-    public static IEnumerable<LinkFinding> Of(LinkInfo link) => FindFirstCopyLosses(link).Concat(FindInDoubt(link));
+    public static IEnumerable<LinkFinding> Of(LinkInfo link) => FindGaps(link).Concat(FindInDoubt(link));
 
-    private static IEnumerable<LinkFinding> FindFirstCopyLosses(LinkInfo link) =>
+    private static IEnumerable<LinkFinding> FindGaps(LinkInfo link) =>
         from mirror in link.Mirrors.Values
-        where mirror.FirstCopyLoss.Length > 0
+        where mirror.FirstGap.Length > 0
         select new LinkFinding(
             FindingSeverity.Warning,
             "topic",
             mirror.Topic,
-            $"The source deleted records before the first copy reached them, starting with {mirror.FirstCopyLoss}. "
+            $"The source deleted records before they were copied, starting with {mirror.FirstGap}. "
             + "The copy continued at the source's oldest record.");
 
     // A Kafka producer keeps its epoch, so one name can stand for several of its transactions.

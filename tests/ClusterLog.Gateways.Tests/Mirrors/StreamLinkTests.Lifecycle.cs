@@ -13,6 +13,27 @@ namespace ClusterLog.Gateways.Tests.Mirrors;
 public sealed partial class StreamLinkTests
 {
     [Fact]
+    public async Task CappedStream_TrimmedDuringAPause_KeepsCopyingAndReportsTheGap()
+    {
+        using RespClient there = new(await RespClient.OpenAsync(_source));
+        using RespClient here = new(await RespClient.OpenAsync(_target));
+        await there.RunAsync("XADD cap * n 0");
+        await LinkAsync();
+        await UntilAsync(async () => await here.RunAsync("KEYS *") == "[cap]" && await CaughtUpAsync(1));
+        var links = _target.Client.Admin.Links;
+        var name = Standby.Links.Keys.Single();
+
+        await links.PauseAsync(name, Cancellation);
+        await there.PipeAsync("XADD cap * n 1", "XADD cap * n 2", "XADD cap MAXLEN 1 * n 3");
+        await UntilAsync(async () => (await links.DescribeAsync(name, Cancellation)).LagRecords == 3);
+        await links.ResumeAsync(name, cancellationToken: Cancellation);
+
+        var expected = await there.RunAsync("XRANGE cap - +");
+        await UntilAsync(async () => await here.RunAsync("XRANGE cap - +") == expected);
+        Assert.Equal("offsets 1 to 2 of cap/0", Standby.Links[name].Mirrors["cap"].FirstGap);
+    }
+
+    [Fact]
     public async Task DeletedStreamsAndTopics_AreFollowed_AndTheirRecordsKept()
     {
         const string Name = "projects/shop/topics/later", Old = "projects/shop/subscriptions/old";

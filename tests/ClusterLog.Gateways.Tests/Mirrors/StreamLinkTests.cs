@@ -46,7 +46,7 @@ public sealed partial class StreamLinkTests : IAsyncLifetime
             options.Links.AllowedSources = Host;
         });
         await _source.Brokers[0].WaitForFeatureLevelAsync(FeatureLevel.Streams, Cancellation);
-        await _target.Brokers[0].WaitForFeatureLevelAsync(FeatureLevel.StreamLifecycle, Cancellation);
+        await _target.Brokers[0].WaitForFeatureLevelAsync(FeatureLevel.Failover, Cancellation);
     }
 
     public async ValueTask DisposeAsync()

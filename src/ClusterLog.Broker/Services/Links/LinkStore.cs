@@ -87,8 +87,8 @@ internal sealed class LinkStore(ClientServices services)
     }
 
     /// <summary>Needs <see cref="FeatureLevel.Failover"/>.</summary>
-    public Task RecordFirstCopyLossAsync(LinkInfo link, string topic, string loss, CancellationToken token) =>
-        CommitAsync(new RecordFirstCopyLossCommand(link.Id, topic, loss), token);
+    public Task RecordFirstGapAsync(LinkInfo link, string topic, string loss, CancellationToken token) =>
+        CommitAsync(new RecordFirstGapCommand(link.Id, topic, loss), token);
 
     /// <summary>Makes a mirror an old copy. Refused unless it is stopped.</summary>
     public Task RetireAsync(LinkInfo link, TopicInfo topic, DateTimeOffset now, CancellationToken cancellationToken) =>

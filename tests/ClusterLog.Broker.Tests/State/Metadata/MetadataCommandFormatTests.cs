@@ -54,7 +54,7 @@ public sealed class MetadataCommandFormatTests
             "29 AdoptTopic AlterLink BeginFencing ConfigureMirror ControlLink CopyAcls CopyDefinitions CreateLink "
             + "CreateMirror FinishPromotion GrowMirror RecordLinkSource RecordOffsetsTime StopMirror",
             "31 RetireMirror",
-            "32 DemoteTopic RecordDemotion RecordFirstCopyLoss",
+            "32 DemoteTopic RecordDemotion RecordFirstGap",
         ];
         Assert.Equal(expected, gated);
     }

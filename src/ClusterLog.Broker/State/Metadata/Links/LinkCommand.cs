@@ -135,18 +135,18 @@ internal sealed partial record StopMirrorCommand(long LinkId, string Topic, Mirr
     protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) => MirrorRules.Stop(before, link, this);
 }
 
-/// <summary>Sets <see cref="MirrorInfo.FirstCopyLoss"/>, unless the mirror has one.</summary>
-[Command(230, Level = FeatureLevel.Failover, Feature = "reporting what a first copy has missed")]
-internal sealed partial record RecordFirstCopyLossCommand(long LinkId, string Topic, string Loss) : LinkCommand
+/// <summary>Sets <see cref="MirrorInfo.FirstGap"/>, unless the mirror has one.</summary>
+[Command(230, Level = FeatureLevel.Failover, Feature = "reporting the records that a link has missed")]
+internal sealed partial record RecordFirstGapCommand(long LinkId, string Topic, string Loss) : LinkCommand
 {
     protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link)
     {
-        if (!link.Mirrors.TryGetValue(Topic, out var mirror) || mirror.FirstCopyLoss.Length > 0)
+        if (!link.Mirrors.TryGetValue(Topic, out var mirror) || mirror.FirstGap.Length > 0)
         {
             return Applied.Done(before);
         }
 
-        return Applied.Done(LinkRules.With(before, link.With([mirror with { FirstCopyLoss = Loss }])));
+        return Applied.Done(LinkRules.With(before, link.With([mirror with { FirstGap = Loss }])));
     }
 }
 

@@ -40,9 +40,9 @@ internal sealed partial record MirrorInfo(string Topic, Guid SourceTopicId)
     [WireOptional]
     public long StoppedAtMs { get; init; }
 
-    /// <summary>The first offsets that the source deleted before the first copy reached them, in words.</summary>
+    /// <summary>The first offsets that the source deleted before the link had copied them, in words.</summary>
     [WireOptional]
-    public string FirstCopyLoss { get; init; } = "";
+    public string FirstGap { get; init; } = "";
 
     /// <summary>The transactions that its failover may have left incomplete.</summary>
     [WireOptional]
