@@ -7,7 +7,8 @@ internal sealed record FailbackJson(
     string Link, IReadOnlyList<SavedTopicJson> Topics, string? SchemasFile, string? DefinitionsFile);
 
 /// <summary>A topic that a failback has deleted. It has no file if the new primary has all of its records.</summary>
-internal sealed record SavedTopicJson(string Topic, long Records, string? File);
+internal sealed record SavedTopicJson(
+    string Topic, long Records, string? File, string? ReviewFile, string? ReviewReason);
 
 /// <summary>A schema version that only the old site had.</summary>
 internal sealed record SavedSchemaJson(

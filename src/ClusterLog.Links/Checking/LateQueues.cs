@@ -24,7 +24,7 @@ internal sealed class LateQueues(
             if (own is null || DefinitionHash.OfValue(own) != DefinitionHash.OfValue(entry))
             {
                 var problem = own is null ? Missing : Differs;
-                Warn(DefinitionCheck.KindOf(entry), entry.Key.Resource, $"The catalog entry {entry.Key} {problem}");
+                Warn(DefinitionCheck.KindOf(entry), entry.Key.Resource, $"{DefinitionCheck.NameOf(entry)} {problem}");
             }
         }
 

@@ -79,7 +79,7 @@ internal static class DefinitionCheck
             where !Owns(name, DefinitionHash.OfValue(own))
             let isTakenOver = QueueSelection.IsOfQueue(own) || StreamEntries.TopicOf(wanted) is not null
             where !isTakenOver || existing?.Definitions.ContainsKey(name) == true
-            select Warn(KindOf(own), own.Key.Resource, $"The catalog entry {own.Key} {Message}");
+            select Warn(KindOf(own), own.Key.Resource, $"{NameOf(own)} {Message}");
         return subscriptions.Concat(entries);
 
         bool Owns(long name, long value) => existing?.Definitions.GetValueOrDefault(name) == value;
@@ -93,6 +93,18 @@ internal static class DefinitionCheck
         _ when QueueSelection.IsOfQueue(entry) => "queue",
         _ => "route",
     };
+
+    /// <summary>The subject of such a finding. The key of a route is a hash, so it names the queue instead.</summary>
+    public static string NameOf(CatalogEntry entry)
+    {
+        if (QueueSelection.QueueBehind(entry) is { } queue)
+        {
+            return $"The route to queue '{queue}'";
+        }
+
+        var name = entry.Key.Name.Length > 0 ? $" '{entry.Key.Name}'" : "";
+        return $"The {entry.Key.Kind.Replace('.', ' ')} definition{name}";
+    }
 
     private static LinkFinding Warn(string kind, string name, string message) =>
         new(FindingSeverity.Warning, kind, name, message);

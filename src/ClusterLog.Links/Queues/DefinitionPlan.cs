@@ -171,7 +171,7 @@ internal sealed class DefinitionPlan
             : CopiedDefinitionRules.Apply(_snapshot with { Version = _snapshot.Version.Next }, change);
         if (!result.IsOk)
         {
-            var what = change.Entries is [var entry] ? $"The catalog entry {entry.Key}" : "The subscription";
+            var what = change.Entries is [var entry] ? DefinitionCheck.NameOf(entry) : "The subscription";
             Findings.Add(new(FindingSeverity.Warning, kind, name, $"{what} is not copied. {result.Message}"));
         }
         else if (after.Catalog != _snapshot.Catalog

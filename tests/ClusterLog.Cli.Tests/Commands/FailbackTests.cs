@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using ClusterLog.Cli.Tests.Support;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Schemas;
 
 namespace ClusterLog.Cli.Tests.Commands;
@@ -65,6 +67,7 @@ public sealed class FailbackTests : IAsyncLifetime
         await UntilAsync(async () =>
             (await _old.Admin.DescribeGroupAsync("g", Token)).Partitions is [{ CommittedOffset.Value: 1 }]);
         Assert.Contains("dr.late", await ReadAsync("definitions.yaml"), StringComparison.Ordinal);
+        Assert.DoesNotContain("local", await ReadAsync("definitions.yaml"), StringComparison.Ordinal);
         Assert.DoesNotContain("demoted", await ReadAsync("definitions.yaml"), StringComparison.Ordinal);
         await _sites.RunAsync("produce local -b SOURCE", input: "y\n");
     }
@@ -120,6 +123,37 @@ public sealed class FailbackTests : IAsyncLifetime
         Assert.Equal(expected, await FailBackAsync());
     }
 
+    [Theory]
+    [InlineData("--config cleanup=compact", "compacted")]
+    [InlineData("--partitions 2", "1 of its 2 partitions")]
+    public async Task Failback_RecordsThatCannotSimplyBeSent_AreSetAside(string option, string reason)
+    {
+        await _sites.RunAsync("link failover dr --yes");
+        await _sites.RunAsync("topic create dr.x --partitions 1");
+        await _sites.RunAsync($"topic create dr.x {option} -b SOURCE");
+        await _sites.RunAsync("produce dr.x --format json -b SOURCE", input: """{"key":"k","value":"old"}""");
+
+        Assert.Contains(reason, (await _sites.RunAsync($"{Failback} --yes")).Output, StringComparison.Ordinal);
+
+        Assert.Empty(Directory.GetFiles(_saved));
+        Assert.Equal("old", (string?)JsonNode.Parse(await ReadAsync("review/dr.x.jsonl"))!["value"]);
+    }
+
+    [Fact]
+    public async Task Failback_StreamWithADeletedEntry_SetsOnlyThatAside()
+    {
+        await _sites.RunAsync("link failover dr --yes");
+        await _old.Admin.Catalog.ChangeAsync([CatalogChange.Put(QueueNameEntry.ForStream("dr"))], Token);
+        await _sites.RunAsync("produce dr -b SOURCE", input: "deleted\nkept\n");
+        var log = _old.GetLog("dr");
+        await log.HideAsync([(await log.GetIdsAsync([2], Token))[0]!.Value], Token);
+
+        Assert.Equal("dr=2", await FailBackAsync());
+
+        Assert.Equal("kept", (string?)JsonNode.Parse(await ReadAsync("dr.jsonl"))!["value"]);
+        Assert.Equal("deleted", (string?)JsonNode.Parse(await ReadAsync("review/dr.jsonl"))!["value"]);
+    }
+
     [Fact]
     public async Task Failback_InterruptedWhileSavingAndWhileDeleting_Continues()
     {
@@ -141,7 +175,7 @@ public sealed class FailbackTests : IAsyncLifetime
         Assert.Equal("dr.late=1", await FailBackAsync());
 
         Assert.Equal(
-            ["definitions.yaml", "dr.jsonl", "dr.late.jsonl"],
+            ["definitions.yaml", "dr.jsonl", "dr.late.jsonl", "review"],
             Directory.GetFileSystemEntries(_saved).Select(Path.GetFileName).Order(StringComparer.Ordinal));
     }
 

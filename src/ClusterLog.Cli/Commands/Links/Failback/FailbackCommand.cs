@@ -3,7 +3,6 @@ using ClusterLog.Cli.Commands.Accounts;
 using ClusterLog.Cli.Output;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Text;
-using ClusterLog.Storage.Disk;
 
 namespace ClusterLog.Cli.Commands.Links.Failback;
 
@@ -43,13 +42,14 @@ internal static class FailbackCommand
             var here = await SiteReader.OpenAsync(run.Client, run.Cancel);
             var there = await SiteReader.OpenAsync(client, run.Cancel);
             var plan = await new FailbackPlanner(here, there).PlanAsync(login, parse.GetValue(from), run.Cancel);
-            var directory = new SaveDirectory(Path.GetFullPath(HomePath.Expand(parse.GetRequiredValue(saveTo)!)));
+            var path = Path.GetFullPath(HomePath.Expand(parse.GetRequiredValue(saveTo)!));
+            var saver = new TailSaver(run.Client, here, there, path);
             if (!await CheckAsync(run, plan, secrets) || !await ConfirmAsync(run, plan, parse.GetValue(yes)))
             {
                 return ExitCode.Failed;
             }
 
-            return await ReportAsync(run, await new FailbackRun(run, here, plan, directory).RunAsync(secrets));
+            return await ReportAsync(run, await new FailbackRun(run, here, plan, saver).RunAsync(secrets));
         });
     }
 
@@ -80,7 +80,7 @@ internal static class FailbackCommand
     private static Task<int> ReportAsync(AccountRun run, FailbackJson result)
     {
         var lines = result.Topics.Where(static topic => topic.File is not null)
-            .Select(static topic => $"Saved {HumanFormat.Count(topic.Records, "record")} in {topic.File}")
+            .Select(static topic => $"Saved {HumanFormat.Count(topic.Records, "record")}; see {topic.File}")
             .ToList();
         if (lines.Count > 0)
         {
@@ -95,9 +95,13 @@ internal static class FailbackCommand
 
         if (result.DefinitionsFile is not null)
         {
-            lines.Add($"Saved this cluster's former set-up in {result.DefinitionsFile}");
+            lines.Add($"First create the new topics there: clusterlog apply -f {result.DefinitionsFile}");
         }
 
+        lines.AddRange(
+            from topic in result.Topics
+            where topic.ReviewFile is not null
+            select $"Review {topic.ReviewFile} before you send any of it: {topic.ReviewReason}.");
         lines.Add($"This cluster is the standby. Watch it: clusterlog link describe {result.Link}");
 
         // The files have the stored names of queues.

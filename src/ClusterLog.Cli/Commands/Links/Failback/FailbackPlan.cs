@@ -48,7 +48,7 @@ internal sealed record FailbackPlan(
 /// <param name="Fences">By partition, the first offset that was not copied. A partition without one is new.</param>
 /// <param name="WhyWhole">Why all of it is saved; null if only the records beyond the fences are.</param>
 internal sealed record StaleTopic(
-    DescribedSourceTopic Topic, IReadOnlyList<long> Fences, string? WhyWhole, long UncopiedOffsets);
+    DescribedSourceTopic Topic, IReadOnlyList<long> Fences, string? WhyWhole, long UncopiedOffsets, bool WasCopied);
 
 /// <summary>A schema version that the new primary lacks.</summary>
 /// <param name="Conflicts">Whether it must make room for the new primary's version with its number.</param>

@@ -1,6 +1,6 @@
+using System.Text.Json.Nodes;
 using ClusterLog.Cli.Commands.Accounts;
 using ClusterLog.Cli.Output;
-using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
 using ClusterLog.Client.Provisioning.Declarations;
 using ClusterLog.Client.Provisioning.Exporting;
@@ -9,7 +9,6 @@ using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Text;
-using ClusterLog.Storage.Disk;
 
 namespace ClusterLog.Cli.Commands.Links.Failback;
 
@@ -17,7 +16,7 @@ namespace ClusterLog.Cli.Commands.Links.Failback;
 /// Carries out a plan. Invariant: nothing is deleted before everything is demoted and saved. Topics are changed by
 /// their ids, so that a late request spares their mirrors.
 /// </summary>
-internal sealed class FailbackRun(AccountRun run, SiteReader here, FailbackPlan plan, SaveDirectory directory)
+internal sealed class FailbackRun(AccountRun run, SiteReader here, FailbackPlan plan, TailSaver saver)
 {
     private readonly Dictionary<Guid, SourceRangeResult[]> _savedRanges = [];
 
@@ -25,7 +24,8 @@ internal sealed class FailbackRun(AccountRun run, SiteReader here, FailbackPlan 
 
     public async Task<FailbackJson> RunAsync(LinkSecrets secrets)
     {
-        directory.Create();
+        saver.Directory.Create();
+        saver.Review.Create();
         var topics = plan.Topics.Select(static stale => stale.Topic).ToList();
         var reason = $"this cluster is becoming the standby of {plan.Reverse.Bootstrap[0]}";
         foreach (var topic in topics.Where(static topic => !topic.IsDemoted))
@@ -36,7 +36,8 @@ internal sealed class FailbackRun(AccountRun run, SiteReader here, FailbackPlan 
         List<SavedTopicJson> saved = [];
         foreach (var stale in plan.Topics)
         {
-            saved.Add(await SaveRecordsAsync(stale));
+            var ranges = _savedRanges[stale.Topic.Id] = await here.ReadRangesAsync(stale.Topic, run.Cancel);
+            saved.Add(await saver.SaveAsync(stale, ranges, run.Cancel));
         }
 
         var result = new FailbackJson(plan.Reverse.Name, saved, await SaveSchemasAsync(), await SaveDefinitionsAsync());
@@ -64,37 +65,6 @@ internal sealed class FailbackRun(AccountRun run, SiteReader here, FailbackPlan 
         return result;
     }
 
-    private async Task<SavedTopicJson> SaveRecordsAsync(StaleTopic stale)
-    {
-        var topic = stale.Topic;
-        var ranges = await here.ReadRangesAsync(topic, run.Cancel);
-        var count = 0L;
-        var path = await directory.SaveAsync($"{topic.Name}.jsonl", WriteAsync, run.Cancel);
-        _savedRanges[topic.Id] = ranges;
-        return new(topic.Name, count, path);
-
-        async Task WriteAsync(Stream file)
-        {
-            var output = new OutputBuffer(file);
-            using var writer = new JsonRecordWriter(output);
-            foreach (var (partition, range) in ranges.Index())
-            {
-                var from = Math.Max(range.Start, stale.Fences.ElementAtOrDefault(partition));
-                await foreach (var record in here.ReadAsync(topic, partition, from, range.End, run.Cancel))
-                {
-                    writer.Write(record);
-                    count++;
-                    if (output.IsFull)
-                    {
-                        await output.FlushAsync(run.Cancel);
-                    }
-                }
-            }
-
-            await output.FlushAsync(run.Cancel);
-        }
-    }
-
     private async Task<string?> SaveSchemasAsync()
     {
         List<SavedSchemaJson> saved = [];
@@ -105,7 +75,9 @@ internal sealed class FailbackRun(AccountRun run, SiteReader here, FailbackPlan 
             saved.Add(new(subject, version, id, guid, format, schema.References, schema.Metadata, schema.Text));
         }
 
-        return saved.Count == 0 ? null : await directory.SaveAsync("schemas.json", CliJson.Write(saved), run.Cancel);
+        return saved.Count == 0
+            ? null
+            : await saver.Directory.SaveAsync("schemas.json", CliJson.Write(saved), run.Cancel);
     }
 
     // The new primary may lack a topic's settings, or the queues that were declared last.
@@ -119,7 +91,30 @@ internal sealed class FailbackRun(AccountRun run, SiteReader here, FailbackPlan 
         var exporter = new Exporter(here.Admin, prefix: "");
         var document = await exporter.ExportAsync(Sections.All, run.Cancel);
         exporter.Warnings.ForEach(run.Context.Warn);
-        return await directory.SaveAsync("definitions.yaml", YamlWriter.Write(document), run.Cancel);
+        await saver.Review.SaveAsync("definitions.yaml", YamlWriter.Write(document), run.Cancel);
+        if (saver.NewTopics.Count == 0)
+        {
+            return null;
+        }
+
+        // Applying the rest would undo what has changed on the new primary.
+        var missing = new JsonObject();
+        foreach (var section in new[] { Sections.Topics, Sections.Queues })
+        {
+            var items = (document[section]?.AsArray() ?? []).Where(item => saver.NewTopics.Contains(TopicOf(item!)));
+            missing[section] = new JsonArray([.. items.Select(static item => item!.DeepClone())]);
+        }
+
+        return await saver.Directory.SaveAsync("definitions.yaml", YamlWriter.Write(missing), run.Cancel);
+    }
+
+    private string TopicOf(JsonNode item)
+    {
+        var name = (string)(item["topic"] ?? item["name"])!;
+        var virtualHost = (string?)item["vhost"];
+        return virtualHost is null && here.Topics.ContainsKey(name)
+            ? name
+            : new QueueName(name, virtualHost ?? QueueNames.DefaultVirtualHost).ToStoredName();
     }
 
     private async Task DeleteTopicAsync(DescribedSourceTopic topic)

@@ -23,7 +23,7 @@ internal sealed class TopicComparison(SiteReader here, SiteReader there)
         var whyWhole = await FindDifferenceAsync(topic, ranges, mirror, cancellationToken);
         long[] fences = whyWhole is null ? [.. mirror!.Partitions.Select(static one => one.EndOffset)] : [];
         var uncopied = ranges.Select((range, at) => range.End - Math.Max(range.Start, fences.ElementAtOrDefault(at)));
-        return new(topic, fences, whyWhole, uncopied.Sum());
+        return new(topic, fences, whyWhole, uncopied.Sum(), WasCopied: mirror?.SourceTopicId == topic.Id);
     }
 
     private async Task<string?> FindDifferenceAsync(
