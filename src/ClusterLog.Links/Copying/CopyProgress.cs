@@ -77,7 +77,7 @@ internal sealed class CopyProgress(MirrorPosition position)
             (_beganAtMs, FirstHorizon) = (times.AskedAtMs, fetched.TombstoneHorizon ?? 0);
         }
 
-        if (fetched.NextOffset > Next)
+        if (fetched.NextOffset >= Next)
         {
             (Next, Mark) = (fetched.NextOffset, fetched.Mark);
         }
@@ -88,8 +88,7 @@ internal sealed class CopyProgress(MirrorPosition position)
     }
 
     /// <summary>Moves past records that the source has deleted.</summary>
-    public void Skip(SourceRange range) =>
-        (Next, Mark, SourceEnd) = (range.Start, MirrorCheckpoint.NoMark, range.End);
+    public void Skip(SourceRange range, long mark) => (Next, Mark, SourceEnd) = (range.Start, mark, range.End);
 
     /// <summary>Whether the log remembers a transaction that the link has copied whole by now.</summary>
     public bool HasWholeTransactions(long wholeAtMs) =>
@@ -111,7 +110,7 @@ internal sealed class CopyProgress(MirrorPosition position)
 
         // When the answers end, the last time is stored once, so that a failover reports it even after a restart.
         var hasStalled = unstoredMs > AnswerAgeMsMax && nowMs - CaughtUpAtMs > 2 * AnswerAgeMsMax;
-        return unstoredMs >= intervalMs || endsExemption || hasStalled;
+        return unstoredMs >= intervalMs || endsExemption || hasStalled || Mark != Committed.Checkpoint.Mark;
     }
 
     /// <summary>How long the oldest record that may be missing has waited; -1 if nothing is known.</summary>

@@ -44,7 +44,7 @@ internal sealed class FetchResults(CopyContext context, PartitionWrites writes)
         var startBefore = copy.StartOffset;
         if (fetched.Outcome == FetchOutcome.OutOfRange)
         {
-            Skip(copy, progress, fetched.Range);
+            Skip(copy, progress, fetched.Range, fetched.Mark);
         }
         else
         {
@@ -144,7 +144,7 @@ internal sealed class FetchResults(CopyContext context, PartitionWrites writes)
         return reader.TryReadLittleEndian(out long offset) ? offset : fetched.NextOffset;
     }
 
-    private void Skip(PartitionCopy copy, CopyProgress progress, SourceRange range)
+    private void Skip(PartitionCopy copy, CopyProgress progress, SourceRange range, long mark)
     {
         var isRoutine = StopRules.DeletesFinishedWork(copy.Info);
         var isFirstGap = copy.Mirror.FirstGap.Length == 0;
@@ -165,7 +165,7 @@ internal sealed class FetchResults(CopyContext context, PartitionWrites writes)
 
         // The first copy begins only once the empty log has moved to the source's start.
         copy.IsHeld = progress.IsFresh;
-        progress.Skip(range);
+        progress.Skip(range, mark);
     }
 
     private void FollowStart(PartitionCopy copy, long sourceStart, FetchTimes times)

@@ -283,6 +283,6 @@ internal sealed class KafkaSourceReader(BrokerDirectory brokers, SourceLeaders l
         public void Retry(string message) => Fail(FetchOutcome.Retry, message);
 
         public void Fail(FetchOutcome outcome, string message, SourceRange range = default) =>
-            Result = new(outcome, range, [], position.Offset, position.Mark) { Message = message };
+            Result = new(outcome, range, [], position.Offset, Mark: -1) { Message = message };
     }
 }

@@ -17,7 +17,9 @@ internal static class NativeResults
     {
         var (error, start, stable, end) = result.Range;
         var (partition, offset) = (position.Partition, position.Offset);
-        var empty = new FetchedPartition(FetchOutcome.Read, new(start, stable, end), [], offset, position.Mark)
+        var keptMark = error == ErrorCode.OffsetOutOfRange ? MirrorCheckpoint.NoMark : position.Mark;
+        var mark = result.Mark > 0 && result.Batches.Count == 0 ? result.Mark : keptMark;
+        var empty = new FetchedPartition(FetchOutcome.Read, new(start, stable, end), [], offset, mark)
         {
             TombstoneHorizon = Math.Max(0, result.TombstoneHorizon),
             IsWithheld = error == ErrorCode.AccessDenied && end > 0,

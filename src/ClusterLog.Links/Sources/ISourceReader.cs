@@ -45,7 +45,7 @@ internal sealed record SourceFetch(IReadOnlyList<FetchedPartition> Partitions, i
 /// <param name="NextOffset">The source has no other committed record between the position and this offset.</param>
 /// <param name="Mark">
 /// Identifies the source's history up to <paramref name="NextOffset"/>, such as by a leader epoch. A later fetch
-/// detects with it that those offsets now hold other records.
+/// detects with it that those offsets now hold other records. With OutOfRange, it is for the source's start.
 /// </param>
 internal readonly record struct FetchedPartition(
     FetchOutcome Outcome, SourceRange Range, IReadOnlyList<ReadOnlySequence<byte>> Batches, long NextOffset, long Mark)

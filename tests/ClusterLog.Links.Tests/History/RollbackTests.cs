@@ -13,10 +13,11 @@ public sealed class RollbackTests(TwoSites sites)
     [InlineData(LinkProtocol.ClusterLog, false, false)]
     [InlineData(LinkProtocol.ClusterLog, true, false)]
     [InlineData(LinkProtocol.ClusterLog, false, true)]
+    [InlineData(LinkProtocol.ClusterLog, false, false, true)]
     [InlineData(LinkProtocol.Kafka, false, false)]
     [InlineData(LinkProtocol.Kafka, true, true)]
     public async Task Link_SourceRegrewAfterARollback_StopsOnlyTheTopicThatDiffers(
-        LinkProtocol protocol, bool isPaused, bool isDrained)
+        LinkProtocol protocol, bool isPaused, bool isDrained, bool isPurgedLater = false)
     {
         await using var source = new Site();
         await source.InitializeAsync();
@@ -46,6 +47,11 @@ public sealed class RollbackTests(TwoSites sites)
         await source.StartAsync(1);
         await source.WriteAsync(changed, "a", "b", "c", "d", "e", "f");
         await source.WriteAsync(same, "more");
+        if (isPurgedLater)
+        {
+            await source.Native.Admin.PurgeTopicAsync(changed, cancellationToken: Cancelled);
+        }
+
         if (isPaused)
         {
             await link.Admin.PauseAsync(link.Name, Cancelled);

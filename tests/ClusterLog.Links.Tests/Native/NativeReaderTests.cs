@@ -36,7 +36,9 @@ public sealed class NativeReaderTests(TwoSites sites) : IAsyncDisposable
         var ranges = await _source.ReadRangesAsync([new(topic, 0), new(topic, 1)], Cancelled);
         Assert.Equal(fetched.Range, Assert.Single(ranges).Value);
         var again = await _source.FetchAsync(topic, 4, fetched.Mark);
-        Assert.Equal((FetchOutcome.Read, 4, fetched.Mark), (again.Outcome, again.NextOffset, again.Mark));
+        Assert.Equal((FetchOutcome.Read, 4), (again.Outcome, again.NextOffset));
+        Assert.Equal(FetchOutcome.Read, (await _source.FetchAsync(topic, 4, again.Mark)).Outcome);
+        Assert.Equal(FetchOutcome.Truncated, (await _source.FetchAsync(topic, 4, again.Mark ^ 1)).Outcome);
     }
 
     [Fact]

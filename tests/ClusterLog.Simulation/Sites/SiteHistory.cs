@@ -21,9 +21,6 @@ internal sealed class SiteHistory
     /// <summary>The offsets of the jobs that are acked or deleted.</summary>
     public HashSet<int> DoneJobs { get; } = [];
 
-    /// <summary>The jobs below this offset are deleted.</summary>
-    public long JobsStart { get; private set; }
-
     /// <summary>Where each mirror partition's copied records start and end.</summary>
     public Dictionary<TopicPartition, MirrorPosition> Mirrors { get; } = [];
 
@@ -93,10 +90,9 @@ internal sealed class SiteHistory
         if (key == Jobs)
         {
             var queue = partition.OpenQueues.SingleOrDefault();
-            JobsStart = partition.StartOffset;
             DoneJobs.Clear();
             DoneJobs.UnionWith(Enumerable.Range(0, records.Count).Where(
-                offset => offset < JobsStart || queue?.HasUnfinished(offset, offset + 1) == false));
+                offset => offset < partition.StartOffset || queue?.HasUnfinished(offset, offset + 1) == false));
         }
     }
 

@@ -108,14 +108,7 @@ internal sealed class SitesChecker(World source, SitesPlan plan) : IObserver
         }
 
         var deletesAcked = partition == Jobs && plan.DeletesAcked;
-        var first = deletesAcked ? (int)position.Start : 0;
-        if (deletesAcked && history != _histories[0])
-        {
-            // A link cannot compare the jobs that a restored source has already deleted.
-            first = Math.Max(first, (int)history.JobsStart);
-        }
-
-        for (var offset = first; offset < position.End; offset++)
+        for (var offset = deletesAcked ? (int)position.Start : 0; offset < position.End; offset++)
         {
             // The source may delete an acked job before the link has read it.
             var isDeleted = deletesAcked && here[offset] is null && _histories.Exists(IsDone);

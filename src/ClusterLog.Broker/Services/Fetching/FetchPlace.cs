@@ -194,7 +194,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
 
             _batches.Add(new ReadOnlySequence<byte>(batch));
             ConvertedBytesMax += converted;
-            mark = _isForLink ? HistoryMark.Of(entry) : mark;
+            mark = _isForLink ? MarkOf(entry) : mark;
         }
 
         return Describe(mark);
@@ -211,6 +211,13 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
         (_history, _tombstoneHorizon) = (default, 0);
     }
 
+    // A link checks an Unchecked mark against that of a fetch without one, so both must have the same form.
+    private long MarkOf(LogEntry entry) =>
+        HistoryMark.Of(_wanted.Mark > HistoryMark.None ? _read.Terms : null, entry.NextOffset) ?? HistoryMark.Of(entry);
+
+    private long MarkWithoutBatches() =>
+        HistoryMark.Of(_read.Terms, Math.Max(_wanted.Offset, _read.FirstOffset)) ?? HistoryMark.None;
+
     private FetchedPartition Describe(long mark) =>
         new(_wanted.Topic, _wanted.Partition, _read.Code, _read.HighWatermark, _read.FirstOffset, _batches)
         {
@@ -219,7 +226,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
             OpenFrom = _read.Code == ErrorCode.None && _read.StableOffset < _read.HighWatermark
                 ? _read.StableOffset
                 : null,
-            Mark = mark,
+            Mark = _batches.Count > 0 ? mark : MarkWithoutBatches(),
             TombstoneHorizon = _tombstoneHorizon,
             Transactions = _isForLink && _batches.Count > 0 ? TransactionSpans.Of(_read, _batches.Count) : null,
 

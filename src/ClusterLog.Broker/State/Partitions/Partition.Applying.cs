@@ -45,6 +45,7 @@ internal sealed partial class Partition
         Ids?.Marks.Append(entry, (SizeBytes, SizeBytes + producedBytes), keepsRecent: !Address.Config.IsMirror);
         SizeBytes += producedBytes;
         Checksum = Crc32C.Append(Checksum, identity);
+        Terms = Terms?.After(entry, Checksum);
         _retention.Count(batch.Length);
         Delays.OnApplied(entry, header);
         HighWatermark = entry.NextOffset;
@@ -159,6 +160,9 @@ internal sealed partial class Partition
                 break;
             case TrackIdsCommand track:
                 Ids ??= new PartitionIds(this, track.ToMarks(StartOffset));
+                break;
+            case TrackTermsCommand:
+                Terms ??= TermHistory.Begin(Checksum);
                 break;
             case HideCommand hide:
                 Ids?.Apply(hide);

@@ -72,6 +72,9 @@ internal sealed partial class Partition
     /// <inheritdoc cref="PartitionMirror.Progress"/>
     public MirrorProgress? MirrorProgress => _mirror?.Progress;
 
+    /// <summary>Null until a link has read the partition.</summary>
+    public TermHistory? Terms { get; private set; }
+
     /// <inheritdoc/>
     public long SizedOffsets => HighWatermark - (MirrorProgress?.Origin ?? 0);
 

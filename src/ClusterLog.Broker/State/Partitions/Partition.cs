@@ -184,6 +184,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
             AppendTimes = Ages.Times,
             Empty = Records.Empty,
             Mirror = MirrorProgress,
+            Terms = Terms,
             Ids = Ids?.Capture(),
             Transactions = Transactions is { Ledger.IsEmpty: false } used ? used : null,
         });
@@ -206,6 +207,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         RestoreQueues(state.Queues);
         RestoreMessageIds(state.MessageIds);
         RestoreMirror(state.Mirror);
+        Terms = state.Terms;
         Ids = state.Ids is { } ids ? PartitionIds.Restore(this, ids) : null;
         (Ages.Times, Delays) = (state.AppendTimes, new DelayIndex(this));
         state.Producers.Capacity = _appender.Producers.Capacity;

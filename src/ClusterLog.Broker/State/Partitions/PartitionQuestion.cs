@@ -122,7 +122,9 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
         {
             StableOffset = partition.StableOffset,
             TransactionalProducers = partition.Transactions?.Ledger.Producers,
+            Terms = partition.Terms,
         };
+        TrackTermsCommand.ProposeIfNeeded(partition);
         return (read, history, horizon);
     }
 

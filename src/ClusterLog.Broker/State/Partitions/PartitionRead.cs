@@ -28,6 +28,9 @@ internal readonly record struct PartitionRead(
     /// <summary>The entries include aborted batches and markers, which this hides.</summary>
     public AbortedOffsets Aborted { get; init; }
 
+    /// <summary>For a link: what its marks are made from.</summary>
+    public TermHistory? Terms { get; init; }
+
     /// <summary>For a link: the producers that write in transactions; null if there are none.</summary>
     public IReadOnlySet<long>? TransactionalProducers { get; init; }
 

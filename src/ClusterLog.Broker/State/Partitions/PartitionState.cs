@@ -55,6 +55,8 @@ internal readonly record struct PartitionState(
     /// <summary>Null unless the partition is or was a mirror.</summary>
     public MirrorProgress? Mirror { get; init; }
 
+    public TermHistory? Terms { get; init; }
+
     /// <summary>Null before the partition's <see cref="TrackIdsCommand"/>.</summary>
     public StoredIds? Ids { get; init; }
 }

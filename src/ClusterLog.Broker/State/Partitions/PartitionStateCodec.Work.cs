@@ -86,6 +86,26 @@ internal static partial class PartitionStateCodec
         StoredIds.Write(ref writer, ids);
     }
 
+    private static void WriteTerms(ref WireWriter writer, in PartitionState state)
+    {
+        if (state.Terms is null)
+        {
+            return;
+        }
+
+        if (state.Ids is null && state.Mirror is null)
+        {
+            writer.WriteNil();
+        }
+
+        if (state.Ids is null)
+        {
+            writer.WriteNil();
+        }
+
+        TermHistory.Write(ref writer, state.Terms);
+    }
+
     private static PartitionState ReadWhatIsWork(ref WireReader reader, int count, PartitionState state, ref int known)
     {
         if (count >= FieldCountWithQueues)
@@ -168,7 +188,15 @@ internal static partial class PartitionStateCodec
 
         if (count >= FieldCountWithIds)
         {
-            (state, known) = (state with { Ids = StoredIds.Read(ref reader) }, FieldCountWithIds);
+            var isNone = count > FieldCountWithIds && reader.TryReadNil();
+            state = state with { Ids = isNone ? null : StoredIds.Read(ref reader) };
+            known = FieldCountWithIds;
+        }
+
+        if (count >= FieldCountWithTerms)
+        {
+            state = state with { Terms = TermHistory.Read(ref reader) };
+            known = FieldCountWithTerms;
         }
 
         return state;

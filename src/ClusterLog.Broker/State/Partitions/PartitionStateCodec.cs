@@ -32,7 +32,9 @@ namespace ClusterLog.Broker.State.Partitions;
 ///                                                           or nil where more follows
 ///  mirror,                                                  <see cref="MirrorProgress"/>; absent if it never was one,
 ///                                                           or nil where more follows
-///  ids]                                                     <see cref="StoredIds"/>; absent until they are used
+///  ids,                                                     <see cref="StoredIds"/>; absent until they are used,
+///                                                           or nil where more follows
+///  terms]                                                   <see cref="TermHistory"/>; absent until a link reads
 /// </code>
 /// </summary>
 internal static partial class PartitionStateCodec
@@ -55,6 +57,7 @@ internal static partial class PartitionStateCodec
     private const int FieldCountWithEmpty = 20;
     private const int FieldCountWithMirror = 21;
     private const int FieldCountWithIds = 22;
+    private const int FieldCountWithTerms = 23;
 
     /// <summary>A replica must be able to read whatever it has written, however long its lists are.</summary>
     private static readonly WireLimits Limits = new() { CollectionCountMax = int.MaxValue };
@@ -65,14 +68,15 @@ internal static partial class PartitionStateCodec
         var writer = new WireWriter(output);
         var hasRetention = state.Holds is not null || state.Remote is not null || state.Transactions is not null || state.ExpiredTo > 0 || state.AppendTimes is not null
             || state.Queues is { ExpiriesEnd: > 0 } || state.Empty is not null || state.Mirror is not null
-            || state.Ids is not null;
+            || state.Ids is not null || state.Terms is not null;
         var hasFreed = hasRetention || state.Queues is { Freed.IsEmpty: false };
         var hasMessageIds = hasFreed || state.MessageIds is { IsEmpty: false };
         var hasDeliveries = hasMessageIds || state.DeliveriesFrom < long.MaxValue;
         var hasQueues = hasDeliveries || state.Queues is { Count: > 0 };
         var hasDurability = hasQueues || state.Durability.At != LogIndex.Zero;
         var isAssigned = hasDurability || state.AssignedAt != LogIndex.Zero;
-        var count = state.Ids is not null ? FieldCountWithIds
+        var count = state.Terms is not null ? FieldCountWithTerms
+            : state.Ids is not null ? FieldCountWithIds
             : state.Mirror is not null ? FieldCountWithMirror
             : state.Empty is not null ? FieldCountWithEmpty
             : state.Holds is not null ? FieldCountWithHolds
@@ -107,6 +111,7 @@ internal static partial class PartitionStateCodec
         }
 
         WriteWhatIsWork(ref writer, count, state);
+        WriteTerms(ref writer, state);
         writer.Flush();
         return output.Seal(StateEnvelope.Partition, Version);
     }

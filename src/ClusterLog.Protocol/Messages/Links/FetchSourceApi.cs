@@ -32,7 +32,7 @@ internal sealed partial record FetchSourceResponse(IReadOnlyList<SourceFetchResu
 /// <summary>One partition in a link's fetch.</summary>
 /// <param name="Range">Its offsets are also set with OffsetOutOfRange.</param>
 /// <param name="History">The result of checking the request's mark.</param>
-/// <param name="Mark">Opaque. Identifies the log up to the last batch; 0 without batches.</param>
+/// <param name="Mark">Opaque. Identifies the log up to where the copy continues; may be 0 without batches.</param>
 /// <param name="TombstoneHorizon">Tombstones below it may have been removed; -1 if it was never compacted.</param>
 /// <param name="Batches">As in Fetch: aborted batches and markers are empty.</param>
 [WireRecord]
