@@ -25,7 +25,7 @@ internal sealed class KeyHistory
 
     /// <summary>A worker is given a record of it.</summary>
     /// <returns>What is wrong with that, in words; null where nothing is.</returns>
-    public string? Give(long offset, in QueueLease lease, GivenWork given)
+    public string? Give(long offset, in QueueLease lease, GivenWork given, bool wasRedriven)
     {
         var (first, last, receive) = _leases.GetValueOrDefault(lease.Token, (offset, offset, given));
         _leases[lease.Token] = (first, offset, receive);
@@ -34,9 +34,9 @@ internal sealed class KeyHistory
             return $"together with offset {last} of its key";
         }
 
-        // A dead record does not hold back those before it in its batch.
+        // A dead record does not hold back those before it in its batch. A redrive restarts their delivery count.
         var isBlocked = _parked.KnownAt < given.AskedAt && _parked.Offset >= given.StartOffset
-            && (offset > _parked.Offset || (offset < _parked.Offset && lease.Deliveries == 1));
+            && (offset > _parked.Offset || (offset < _parked.Offset && lease.Deliveries == 1 && !wasRedriven));
         return isBlocked ? $"though offset {_parked.Offset} of its key is dead, and nobody has seen to that" : null;
     }
 

@@ -60,7 +60,7 @@ internal sealed class QueueHistory(PlannedSubscription subscription, GroupId gro
             if (subscription.Settings.IsByKey && sent.Key is { } key)
             {
                 record.Key = FindKey(key);
-                var wrong = record.Key.Give(offset, lease, given)
+                var wrong = record.Key.Give(offset, lease, given, wasRedriven: record.Lives > 1)
                     ?? (isFirst ? record.Key.GiveFirst(offset, lease, given) : null)
                     ?? (record.Lives == 1 && !IsSought(offset) ? record.Key.GiveInOrder(offset, lease.Token) : null);
                 if (wrong is not null)
