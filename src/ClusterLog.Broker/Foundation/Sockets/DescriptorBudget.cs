@@ -30,7 +30,10 @@ internal sealed class DescriptorBudget(int limit)
     {
         lock (_gate)
         {
-            _peak = Math.Max(_peak, _reserved + descriptors);
+            // Dozens of brokers in one process, as in a test suite, never reach their peaks together. Their whole
+            // reserves would leave nothing for connections.
+            var shared = Math.Min(_reserved + descriptors, limit / 4 * 3);
+            _peak = Math.Max(_peak, Math.Max(shared, descriptors));
         }
     }
 
@@ -38,8 +41,8 @@ internal sealed class DescriptorBudget(int limit)
     {
         lock (_gate)
         {
+            Expect(descriptors);
             _reserved += descriptors;
-            _peak = Math.Max(_peak, _reserved);
         }
     }
 

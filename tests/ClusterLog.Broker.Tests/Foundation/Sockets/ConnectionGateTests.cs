@@ -33,4 +33,19 @@ public sealed class ConnectionGateTests
         _budget.Reserve(200);
         Assert.Equal(400, _budget.FirstReserved);
     }
+
+    [Theory]
+    [InlineData(40, 700, 5_000)]
+    [InlineData(1, 18_000, 2_000)]
+    public void FirstReserved_LeavesAQuarter_UnlessOneBrokerNeedsIt(int brokers, int reserve, int left)
+    {
+        var budget = new DescriptorBudget(20_000);
+
+        for (var i = 0; i < brokers; i++)
+        {
+            budget.Reserve(reserve);
+        }
+
+        Assert.Equal(left - DescriptorBudget.RuntimeReserve, budget.FirstReserved);
+    }
 }
