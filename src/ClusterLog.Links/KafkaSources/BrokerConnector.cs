@@ -36,6 +36,8 @@ internal sealed class BrokerConnector(SourceContext context)
         string[]? offered = null;
         foreach (var mechanism in Candidates().Where(mechanism => offered?.Contains(mechanism) != false))
         {
+            // Before connecting, so that a slow token endpoint does not use up the broker's time for a login.
+            var token = mechanism == SaslMechanisms.OAuthBearer ? await _tokens.GetAsync(cancellationToken) : null;
             var connection = await GreetAsync(address, cancellationToken);
             try
             {
@@ -44,7 +46,7 @@ internal sealed class BrokerConnector(SourceContext context)
                 offered = handshake.Mechanisms;
                 if (handshake.Error == KafkaError.None)
                 {
-                    var lifetimeMs = await LogInAsync(connection, mechanism, cancellationToken);
+                    var lifetimeMs = await LogInAsync(connection, mechanism, token, cancellationToken);
                     (var accepted, connection, _lastAccepted) = (connection, null, mechanism);
                     return (accepted, lifetimeMs);
                 }
@@ -114,7 +116,7 @@ internal sealed class BrokerConnector(SourceContext context)
     }
 
     private async Task<long> LogInAsync(
-        BrokerConnection connection, string mechanism, CancellationToken cancellationToken)
+        BrokerConnection connection, string mechanism, string? token, CancellationToken cancellationToken)
     {
         var user = context.Definition.User;
         if (mechanism == SaslMechanisms.Plain)
@@ -122,11 +124,11 @@ internal sealed class BrokerConnector(SourceContext context)
             return (await StepAsync($"\0{user}\0{context.Secrets.Password}")).SessionLifetimeMs;
         }
 
-        if (mechanism == SaslMechanisms.OAuthBearer)
+        if (token is not null)
         {
             // Kafka refuses a token with a challenge that explains why (RFC 7628, section 3.2.2).
             var extensions = context.Definition.SaslExtensions.Split(',', StringSplitOptions.RemoveEmptyEntries);
-            var answer = await StepAsync(SaslText.FormatBearer(await _tokens.GetAsync(cancellationToken), extensions));
+            var answer = await StepAsync(SaslText.FormatBearer(token, extensions));
             return answer.Token.Length == 0
                 ? answer.SessionLifetimeMs
                 : throw new KafkaErrorException(KafkaError.SaslAuthenticationFailed, SaslText.Decode(answer.Token));
