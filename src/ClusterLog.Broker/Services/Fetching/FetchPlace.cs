@@ -37,8 +37,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     private PartitionInfo? _partition;
     private PartitionQuestion _question;
     private PartitionRead _read;
-    private HistoryCheck _history;
-    private long _tombstoneHorizon;
+    private LinkRead _link;
     private Exception? _failure;
     private bool _keepsMarkers;
     private bool _needsNative;
@@ -208,15 +207,15 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
         _batches.Clear();
         (WasRemote, IsTruncated, ConvertedBytesMax) = (false, false, 0);
         (_wanted, _partition, _question, _read, _failure) = (default, null, default, default, null);
-        (_history, _tombstoneHorizon) = (default, 0);
+        _link = default;
     }
 
     // A link checks an Unchecked mark against that of a fetch without one, so both must have the same form.
     private long MarkOf(LogEntry entry) =>
-        HistoryMark.Of(_wanted.Mark > HistoryMark.None ? _read.Terms : null, entry.NextOffset) ?? HistoryMark.Of(entry);
+        HistoryMark.Of(_wanted.Mark > HistoryMark.None ? _link.Terms : null, entry.NextOffset) ?? HistoryMark.Of(entry);
 
     private long MarkWithoutBatches() =>
-        HistoryMark.Of(_read.Terms, Math.Max(_wanted.Offset, _read.FirstOffset)) ?? HistoryMark.None;
+        HistoryMark.Of(_link.Terms, Math.Max(_wanted.Offset, _read.FirstOffset)) ?? HistoryMark.None;
 
     private FetchedPartition Describe(long mark) =>
         new(_wanted.Topic, _wanted.Partition, _read.Code, _read.HighWatermark, _read.FirstOffset, _batches)
@@ -227,23 +226,23 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
                 ? _read.StableOffset
                 : null,
             Mark = _batches.Count > 0 ? mark : MarkWithoutBatches(),
-            TombstoneHorizon = _tombstoneHorizon,
-            Transactions = _isForLink && _batches.Count > 0 ? TransactionSpans.Of(_read, _batches.Count) : null,
+            TombstoneHorizon = _link.TombstoneHorizon,
+            Transactions = _isForLink && _batches.Count > 0 ? TransactionSpans.Of(_read, _link, _batches.Count) : null,
 
             // Only a recovery makes the mark worth a read from the object store. The link also compares records.
-            History = _history == HistoryCheck.Unchecked && _partition!.Config.RemoteStorage
+            History = _link.History == HistoryCheck.Unchecked && _partition!.Config.RemoteStorage
                 && services.Metadata.Snapshot.Recoveries.IsEmpty
                 ? HistoryCheck.Matches
-                : _history,
+                : _link.History,
         };
 
     private void Read(Shard shard, bool isConfirmed)
     {
         try
         {
-            (_read, _history, _tombstoneHorizon) = _isForLink
+            (_read, _link) = _isForLink
                 ? _question.ReadForLink(shard, _wanted.Mark, _mayReadExpired, _entries, _held)
-                : (_question.ReadOn(shard, _entries, _held), default, 0);
+                : (_question.ReadOn(shard, _entries, _held), default);
         }
         catch (Exception exception)
         {
@@ -253,7 +252,7 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
 
         // This error resets a consumer's position, so it must not come from a deposed leader whose log is behind.
         var isBeyond = _read.Code == ErrorCode.OffsetOutOfRange
-            && (_wanted.Offset > _read.HighWatermark || _history == HistoryCheck.Differs);
+            && (_wanted.Offset > _read.HighWatermark || _link.History == HistoryCheck.Differs);
         if (!isConfirmed && isBeyond && shard.Find(_partition!.Group) is { } replica)
         {
             ReadConfirmed(shard, replica);

@@ -9,9 +9,9 @@ namespace ClusterLog.Broker.Services.Fetching;
 internal static class TransactionSpans
 {
     /// <param name="batchCount">How many of the read's batches the response has.</param>
-    public static IReadOnlyList<TransactionSpan> Of(in PartitionRead read, int batchCount)
+    public static IReadOnlyList<TransactionSpan> Of(in PartitionRead read, in LinkRead link, int batchCount)
     {
-        if (read.TransactionalProducers is not { } producers)
+        if (link.TransactionalProducers is not { } producers)
         {
             return [];
         }

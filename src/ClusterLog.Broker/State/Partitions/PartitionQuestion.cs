@@ -92,16 +92,12 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
 
     /// <summary>As <see cref="ReadOn"/>, for a link whose last read ended with this <see cref="HistoryMark"/>.</summary>
     /// <param name="mayReadExpired">Whether the link may read the records that ordinary fetches no longer get.</param>
-    /// <returns>
-    /// Also the result of checking the mark, and the offset below which tombstones may have been removed (-1 if the
-    /// topic was never compacted).
-    /// </returns>
-    public (PartitionRead Read, HistoryCheck History, long TombstoneHorizon) ReadForLink(
+    public (PartitionRead Read, LinkRead Link) ReadForLink(
         Shard shard, long mark, bool mayReadExpired, List<LogEntry> entries, PayloadHold held)
     {
         if (shard.Find(address.Group) is not { IsReadyToServe: true, Machine: Partition partition } replica)
         {
-            return (ReadOn(shard, entries, held), default, 0);
+            return (ReadOn(shard, entries, held), default);
         }
 
         var history = HistoryMark.Check(partition, offset, mark);
@@ -118,14 +114,10 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
         var horizon = config.MayHaveCompacted
             ? partition.Tombstones.Horizon.At(replica.Services.Clock.LatestMs, config.TombstoneGraceMs)
             : -1;
-        read = read with
-        {
-            StableOffset = partition.StableOffset,
-            TransactionalProducers = partition.Transactions?.Ledger.Producers,
-            Terms = partition.Terms,
-        };
+        var link = new LinkRead(history, horizon, partition.Terms, partition.Transactions?.Ledger.Producers);
+        read = read with { StableOffset = partition.StableOffset };
         TrackTermsCommand.ProposeIfNeeded(partition);
-        return (read, history, horizon);
+        return (read, link);
     }
 
     private void Wait(Partition partition)
@@ -147,3 +139,11 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
         return bytes;
     }
 }
+
+/// <summary>What only a link needs of a read. It is kept apart, because every fetch copies its reads.</summary>
+/// <param name="History">The result of checking the link's mark.</param>
+/// <param name="TombstoneHorizon">Tombstones below it may have been removed; -1 if it was never compacted.</param>
+/// <param name="Terms">What the next mark is made from.</param>
+/// <param name="TransactionalProducers">Null if there are none.</param>
+internal readonly record struct LinkRead(
+    HistoryCheck History, long TombstoneHorizon, TermHistory? Terms, IReadOnlySet<long>? TransactionalProducers);

@@ -28,12 +28,6 @@ internal readonly record struct PartitionRead(
     /// <summary>The entries include aborted batches and markers, which this hides.</summary>
     public AbortedOffsets Aborted { get; init; }
 
-    /// <summary>For a link: what its marks are made from.</summary>
-    public TermHistory? Terms { get; init; }
-
-    /// <summary>For a link: the producers that write in transactions; null if there are none.</summary>
-    public IReadOnlySet<long>? TransactionalProducers { get; init; }
-
     /// <summary>Not null when the records are only in the object store. <see cref="Cold"/> is null then.</summary>
     public RemoteManifest? Remote { get; init; }
 
