@@ -45,7 +45,7 @@ public sealed class RestoreCoverageTests
         typeof(PartitionState),
         "HighWatermark StartOffset Ids SizeBytes Queues DeliveriesFrom MessageIds ExpiredTo AppendTimes Mirror",
         "Producers Transactions",
-        "Checksum Horizon AssignedAt Durability Remote Holds Empty")]
+        "Checksum Horizon AssignedAt Durability Remote Holds Empty Terms")]
     public void ReplicatedState_EveryProperty_IsRestoredNamedOrRebuilt(
         Type state, string restored, string named, string rebuilt)
     {

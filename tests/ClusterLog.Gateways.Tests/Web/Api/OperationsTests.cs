@@ -12,7 +12,14 @@ public sealed class OperationsTests(SecureCluster secure)
     [Fact]
     public async Task Settings_OfAnotherBroker_ShowChangesAndNoSecret()
     {
-        var reply = await _admin.OkAsync("GET brokers/3/settings");
+        // A busy broker can miss the short timeout of the poll, which is reported as transient.
+        Reply reply = null!;
+        await WebCluster.UntilAsync(async () =>
+        {
+            reply = await _admin.SendAsync("GET brokers/3/settings");
+            return reply.Status != 503;
+        });
+        Assert.Equal(200, reply.Status);
         var settings = JsonElement.Parse(reply.Text).GetProperty("items").EnumerateArray().ToDictionary(
             static one => one.GetProperty("name").GetString()!,
             static one => (one.GetProperty("value").GetString(), one.GetProperty("isDefault").GetBoolean()));
