@@ -103,6 +103,14 @@ internal sealed partial class Partition
             return false;
         }
 
+        // A link has read this partition, so a failover may have demoted it while this broker was down. Replicas are
+        // assigned their voters once the metadata has caught up.
+        if (Terms is not null && Replica.AssignedVoters.IsEmpty)
+        {
+            write.Fail(ErrorCode.MetadataNotAvailable, $"{Address} waits for this broker's metadata to catch up.");
+            return false;
+        }
+
         return (_mirror is null && !Address.Config.IsMirror) || Mirror.Admits(write);
     }
 
