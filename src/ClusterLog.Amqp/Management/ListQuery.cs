@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using ClusterLog.Protocol.Patterns;
 using Microsoft.AspNetCore.Http;
 
 namespace ClusterLog.Amqp.Management;
@@ -76,16 +77,13 @@ internal sealed class ListQuery(IQueryCollection query)
 
         try
         {
-            // Patterns that exclude queues use lookahead, which the linear engine lacks. So time is the limit.
-            var started = TimeProvider.System.GetTimestamp();
-            var regex = new Regex(name, RegexOptions.IgnoreCase | RegexOptions.CultureInvariant, MatchTimeout);
-            return items.FindAll(item => TimeProvider.System.GetElapsedTime(started) < MatchTimeout
-                ? regex.IsMatch($"{item["name"]}")
-                : throw new RegexMatchTimeoutException());
+            // Patterns that exclude queues use lookahead, which the linear engine lacks.
+            var isMatch = new BoundedRegex(name, RegexOptions.IgnoreCase, MatchTimeout).StartList(TimeProvider.System);
+            return items.FindAll(item => isMatch($"{item["name"]}"));
         }
         catch (RegexMatchTimeoutException)
         {
-            throw ManagementException.BadRequest("the regular expression took more than a second");
+            throw ManagementException.BadRequest("the regular expression took more than a second, or too much memory");
         }
         catch (ArgumentException error)
         {

@@ -36,7 +36,7 @@ internal sealed class PolicyResource(bool isOperator)
         name.VirtualHost,
         name.Name,
         isOperator,
-        body.RequiredText("pattern"),
+        PolicyPattern.Admit(body.RequiredText("pattern")),
         body.Text("apply-to") ?? Policy.All,
         body.Integer("priority") ?? 0,
         definition.EncodeCanonical());

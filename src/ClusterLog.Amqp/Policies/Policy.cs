@@ -5,6 +5,7 @@ using System.Text.RegularExpressions;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Patterns;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
@@ -22,7 +23,7 @@ internal sealed class Policy
 
     private const int DefinitionBytesMax = 4 << 10;
 
-    private readonly Regex _pattern;
+    private readonly BoundedRegex _pattern;
 
     /// <summary>Also reads the stored form, so no entry is used without validation.</summary>
     /// <exception cref="AmqpException">The policy is invalid.</exception>

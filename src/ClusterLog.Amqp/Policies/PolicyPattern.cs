@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using ClusterLog.Amqp.Wire;
+using ClusterLog.Protocol.Patterns;
 
 namespace ClusterLog.Amqp.Policies;
 
@@ -8,10 +9,12 @@ internal static partial class PolicyPattern
 {
     public const int LengthMax = 4_096;
 
+    private const int NameLengthMax = 255;
+
     private static readonly TimeSpan MatchTimeMax = TimeSpan.FromMilliseconds(100);
 
     /// <exception cref="AmqpException">It is invalid, or has another meaning in RabbitMQ.</exception>
-    public static Regex Parse(string pattern)
+    public static BoundedRegex Parse(string pattern)
     {
         if (pattern.Length > LengthMax)
         {
@@ -27,7 +30,7 @@ internal static partial class PolicyPattern
         {
             // PCRE allows an escaped underscore, and .NET does not.
             var translated = Escape().Replace(pattern, static one => one.Value == @"\_" ? "_" : one.Value);
-            return new(translated, RegexOptions.CultureInvariant, MatchTimeMax);
+            return new(translated, RegexOptions.None, MatchTimeMax);
         }
         catch (RegexParseException error)
         {
@@ -35,6 +38,14 @@ internal static partial class PolicyPattern
                 $"'pattern' is not a supported regular expression: {error.Error} at offset {error.Offset}");
         }
     }
+
+    /// <summary>
+    /// Returns a new policy's pattern, unless it is too costly. A stored one is still listed and can be deleted, but
+    /// its matches fail like those that time out.
+    /// </summary>
+    public static string Admit(string pattern) => Parse(pattern).CanMatch(NameLengthMax)
+        ? pattern
+        : throw AmqpException.Precondition("'pattern' repeats groups too often, or in a way that cannot be bounded");
 
     [GeneratedRegex(@"\[:\^?[a-z]+:\]")]
     private static partial Regex PosixClass();

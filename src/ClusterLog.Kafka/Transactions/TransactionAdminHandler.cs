@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Groups;
@@ -109,7 +108,7 @@ internal sealed class TransactionAdminHandler(ClientServices services)
         ]);
 
     private IEnumerable<ListTransactionsResponse.Transaction> Filter(
-        TransactionState[] all, ListTransactionsRequest filter, Regex? pattern)
+        TransactionState[] all, ListTransactionsRequest filter, Func<string, bool>? pattern)
     {
         var (states, ids, now) = (filter.States.ToHashSet(), filter.ProducerIds.ToHashSet(), services.Clock.LatestMs);
         foreach (var state in all)
@@ -119,14 +118,14 @@ internal sealed class TransactionAdminHandler(ClientServices services)
             if ((ids.Count == 0 || ids.Contains(id))
                 && (states.Count == 0 || states.Contains(StateOf(state)))
                 && (filter.DurationMs < 0 || now - state.Active?.StartedAt > filter.DurationMs)
-                && pattern?.IsMatch(state.Id) != false)
+                && pattern?.Invoke(state.Id) != false)
             {
                 yield return new(state.Id, id, StateOf(state));
             }
         }
     }
 
-    private static Regex? ParsePattern(string? pattern)
+    private static Func<string, bool>? ParsePattern(string? pattern)
     {
         try
         {

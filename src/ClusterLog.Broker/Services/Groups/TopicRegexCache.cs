@@ -4,6 +4,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Patterns;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Broker.Services.Groups;
@@ -13,6 +14,8 @@ internal sealed class TopicRegexCache
 {
     private const int LengthMax = 4_096;
     private const int EntriesMax = 256;
+
+    private static readonly TimeSpan ListTimeMax = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<string, (object Topics, string[] Matches)> _entries = new(StringComparer.Ordinal);
 
@@ -33,20 +36,36 @@ internal sealed class TopicRegexCache
             _entries.Clear();
         }
 
-        var regex = Parse(pattern);
+        var isMatch = Parse(pattern);
         string[] matches =
         [
             .. from topic in snapshot.Topics.Values
-               where !topic.IsInternalToKafka() && regex.IsMatch(topic.Name)
+               where !topic.IsInternalToKafka() && isMatch(topic.Name)
                select topic.Name,
         ];
         _entries[pattern] = (snapshot.Topics, matches);
         return matches;
     }
 
-    /// <summary>Returns a regex that matches whole names only.</summary>
-    /// <exception cref="BrokerException">The pattern is invalid.</exception>
-    public static Regex Parse(string pattern)
+    /// <summary>Returns a test for the whole names of one list.</summary>
+    /// <exception cref="BrokerException">The pattern is invalid. The test throws it if it takes too long.</exception>
+    public static Func<string, bool> Parse(string pattern)
+    {
+        var isMatch = Compile(pattern).StartList(TimeProvider.System);
+        return name =>
+        {
+            try
+            {
+                return isMatch(name);
+            }
+            catch (RegexMatchTimeoutException)
+            {
+                throw Invalid(pattern, $"matching took more than {ListTimeMax.TotalSeconds} s");
+            }
+        };
+    }
+
+    private static BoundedRegex Compile(string pattern)
     {
         var translated = pattern;
         try
@@ -55,9 +74,10 @@ internal sealed class TopicRegexCache
             translated = Re2Syntax.Translate(pattern);
 
             // Parsed alone first, because the enclosing group would balance "a)(b".
-            return new Regex(
+            return new BoundedRegex(
                 $@"\A(?:{new Regex(translated)})\z",
-                RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant);
+                RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture,
+                ListTimeMax);
         }
         catch (Exception exception) when (exception is ArgumentException or NotSupportedException or FormatException)
         {
@@ -69,11 +89,13 @@ internal sealed class TopicRegexCache
                 ArgumentException => $"it has more than {LengthMax} characters",
                 _ => "it is too complex, or uses lookarounds, backreferences, atomic groups or conditionals",
             };
-            throw new BrokerException(
-                ErrorCode.InvalidArgument, $"The topic regex '{PrintableText.Shorten(pattern)}' is invalid: {problem}.")
-            {
-                Reason = GroupError.InvalidRegex,
-            };
+            throw Invalid(pattern, problem);
         }
     }
+
+    private static BrokerException Invalid(string pattern, string problem) =>
+        new(ErrorCode.InvalidArgument, $"The topic regex '{PrintableText.Shorten(pattern)}' is invalid: {problem}.")
+        {
+            Reason = GroupError.InvalidRegex,
+        };
 }

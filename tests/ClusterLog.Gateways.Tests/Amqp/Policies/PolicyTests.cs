@@ -52,6 +52,17 @@ public sealed class PolicyTests
     public void Constructor_WithAnInvalidPart_NamesIt(string definition, string pattern, string expected) =>
         Assert.Contains(expected, Assert.Throws<AmqpException>(() => PolicyOf(definition, pattern)).Message);
 
+    [Fact]
+    public void CostlyPattern_IsRefusedIfNew_AndNeverRunsIfStored()
+    {
+        const string Pattern = "(){2000000000}";
+        var stored = Policy.Of(PolicyOf("expires=1", Pattern).ToEntry());
+
+        Assert.Contains("repeats groups", Assert.Throws<AmqpException>(() => PolicyPattern.Admit(Pattern)).Message);
+        Assert.NotNull(stored);
+        Assert.Throws<RegexMatchTimeoutException>(() => stored.Matches("jobs", Policy.ClassicQueues));
+    }
+
     [Theory]
     [InlineData(@"^(?!amq\.).*", "orders", true)]
     [InlineData(@"^(?!amq\.).*", "amq.gen-1", false)]

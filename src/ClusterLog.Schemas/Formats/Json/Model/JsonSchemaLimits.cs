@@ -24,9 +24,6 @@ internal static class JsonSchemaLimits
     /// <summary>The most characters of a pattern.</summary>
     public const int PatternLengthMax = 8_192;
 
-    /// <summary>The most group repetitions that a pattern requires, with nested counts multiplied.</summary>
-    public const int PatternRepeatsMax = 100_000;
-
     /// <summary>The most characters of a number that a rule examines.</summary>
     public const int NumberLengthMax = 1_000;
 

@@ -19,8 +19,7 @@ internal static partial class PatternSyntax
             throw new SchemaException($"a pattern is longer than {JsonSchemaLimits.PatternLengthMax} characters");
         }
 
-        var tokens = Token().Matches(pattern).Select(match => match.Value).ToList();
-        CheckRepeats(tokens);
+        var tokens = Token().Matches(pattern).Select(match => match.Value);
         return string.Concat(tokens.Select(token => token switch
         {
             "$" => @"\z",
@@ -36,41 +35,6 @@ internal static partial class PatternSyntax
 
     /// <summary>ECMA-262 lacks the flag <c>(?i)</c>, but Java's validators take it, so schemas have it.</summary>
     public static bool MayIgnoreCase(string pattern) => IgnoreCaseFlag().IsMatch(pattern);
-
-    /// <summary>The backtracking engine ignores its timeout while it repeats a group that matches nothing.</summary>
-    private static void CheckRepeats(List<string> tokens)
-    {
-        var outer = new Stack<double>();
-        var repeats = 0.0;
-        foreach (var (index, token) in tokens.Index())
-        {
-            if (token == "(")
-            {
-                outer.Push(repeats);
-                repeats = 0;
-            }
-            else if (token == ")" && outer.TryPop(out var before))
-            {
-                repeats = before + ((repeats + 1) * RequiredCount(tokens.ElementAtOrDefault(index + 1)));
-            }
-            else if (token[0] == '\\')
-            {
-                // Like a group, a backreference can match nothing.
-                var isBackreference = token is [_, 'k' or (>= '1' and <= '9'), ..];
-                repeats += isBackreference ? RequiredCount(tokens.ElementAtOrDefault(index + 1)) : 0;
-            }
-
-            if (repeats > JsonSchemaLimits.PatternRepeatsMax)
-            {
-                throw new SchemaException(
-                    $"a pattern repeats groups more than {JsonSchemaLimits.PatternRepeatsMax} times");
-            }
-        }
-    }
-
-    private static double RequiredCount(string? token) => token is ['{', _, ..]
-        ? Math.Max(1, token.Skip(1).Aggregate(0.0, (count, digit) => (count * 10) + (digit - '0')))
-        : 1;
 
     private static string TranslateClass(string token)
     {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using ClusterLog.Protocol.Patterns;
 
 namespace ClusterLog.Schemas.Formats.Json.Model;
 
@@ -12,7 +13,7 @@ internal sealed class SchemaPattern
     private const int AttemptsMax = 3;
     private static readonly TimeSpan SlowMatch = TimeSpan.FromMilliseconds(1);
 
-    private Regex _regex;
+    private BoundedRegex _regex;
     private bool _switched;
 
     /// <exception cref="SchemaException">The pattern is invalid or exceeds a limit.</exception>
@@ -21,19 +22,24 @@ internal sealed class SchemaPattern
         Source = source;
         try
         {
-            _regex = new(PatternSyntax.Translate(source), RegexOptions.CultureInvariant, SchemaLimits.PatternTimeMax);
+            _regex = new(PatternSyntax.Translate(source), RegexOptions.None, SchemaLimits.PatternTimeMax);
         }
         catch (RegexParseException exception)
         {
             throw new SchemaException(
                 $"{JsonText.Quote(source)} is not a valid regular expression ({exception.Error})", exception);
         }
+
+        if (!_regex.CanMatch(textLength: 0))
+        {
+            throw new SchemaException($"a pattern repeats groups more than {BoundedRegex.FramesMax} times");
+        }
     }
 
     public string Source { get; }
 
     /// <summary>The cost of compiling, in characters. Ignoring case makes the engine expand every range.</summary>
-    public int Size => 200 + (_regex.ToString().Length * (PatternSyntax.MayIgnoreCase(Source) ? 50 : 1));
+    public int Size => 200 + (_regex.Pattern.Length * (PatternSyntax.MayIgnoreCase(Source) ? 50 : 1));
 
     /// <exception cref="SchemaException">The budget's steps or pattern time are used up.</exception>
     public bool IsMatch(string text, WorkBudget budget)
@@ -60,7 +66,7 @@ internal sealed class SchemaPattern
         {
             throw new SchemaException(
                 $"matching patterns took more than {SchemaLimits.PatternTimeMax.TotalMilliseconds} ms, "
-                + $"at the pattern {JsonText.Quote(Source)}");
+                + $"or too much memory, at the pattern {JsonText.Quote(Source)}");
         }
 
         return matches.Value;
@@ -96,7 +102,7 @@ internal sealed class SchemaPattern
         budget.EngineSwitchesLeft--;
         try
         {
-            _regex = new(_regex.ToString(), _regex.Options | RegexOptions.NonBacktracking, _regex.MatchTimeout);
+            _regex = new(_regex.Pattern, RegexOptions.NonBacktracking, SchemaLimits.PatternTimeMax);
         }
         catch (NotSupportedException)
         {

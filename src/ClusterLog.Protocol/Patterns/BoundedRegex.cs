@@ -1,0 +1,49 @@
+using System.Text.RegularExpressions;
+
+namespace ClusterLog.Protocol.Patterns;
+
+/// <summary>The matcher for every regular expression from a user. It bounds time and memory. Thread safe.</summary>
+internal sealed class BoundedRegex
+{
+    /// <summary>The limit on a match's <see cref="RegexCost"/>. A frame takes about 50 bytes.</summary>
+    public const int FramesMax = 1_000_000;
+
+    private readonly Regex _regex;
+    private readonly RegexCost _cost;
+
+    /// <param name="pattern">In .NET's syntax.</param>
+    /// <exception cref="RegexParseException">The pattern is invalid.</exception>
+    /// <exception cref="NotSupportedException">It needs backtracking, and the options exclude that.</exception>
+    public BoundedRegex(string pattern, RegexOptions options, TimeSpan timeMax)
+    {
+        _regex = new(pattern, options | RegexOptions.CultureInvariant, timeMax);
+        if (options.HasFlag(RegexOptions.NonBacktracking))
+        {
+            return;
+        }
+
+        var safe = RegexSyntax.WithoutLazyGroups(pattern);
+        _cost = safe is null ? new(double.PositiveInfinity, 0) : RegexCost.Of(safe);
+        if (safe is not null && safe != pattern)
+        {
+            _regex = new(safe, _regex.Options, timeMax);
+        }
+    }
+
+    public string Pattern => _regex.ToString();
+
+    /// <summary>Whether a text of this length can be matched within the memory limit.</summary>
+    public bool CanMatch(int textLength) => _cost.FramesFor(textLength) <= FramesMax;
+
+    /// <exception cref="RegexMatchTimeoutException">The match needs too much time or memory.</exception>
+    public bool IsMatch(string text) => CanMatch(text.Length) ? _regex.IsMatch(text) : throw TooCostly();
+
+    /// <summary>As <see cref="IsMatch"/>, for a list whose matches share the time limit.</summary>
+    public Func<string, bool> StartList(TimeProvider time)
+    {
+        var started = time.GetTimestamp();
+        return text => time.GetElapsedTime(started) < _regex.MatchTimeout ? IsMatch(text) : throw TooCostly();
+    }
+
+    private RegexMatchTimeoutException TooCostly() => new("", Pattern, _regex.MatchTimeout);
+}

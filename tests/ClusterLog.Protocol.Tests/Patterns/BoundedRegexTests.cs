@@ -1,0 +1,71 @@
+using System.Text.RegularExpressions;
+using ClusterLog.Protocol.Patterns;
+
+namespace ClusterLog.Protocol.Tests.Patterns;
+
+public sealed class BoundedRegexTests
+{
+    private static readonly string Name = new('a', 255);
+
+    [Theory]
+    [InlineData("(){2000000000}")]
+    [InlineData("((a?){9999}){9999}")]
+    [InlineData("(?:(){90000}a)*")]
+    [InlineData(@"\b{2000000000}")]
+    [InlineData(@"(?<n>)\k'n'{2000000000}")]
+    [InlineData("(?>(?:a*|()*)+?|b){2,500}")]
+    [InlineData("()(?#){2000000000}")]
+    [InlineData("(?x)() {2000000000}")]
+    [InlineData("((){9999}[](]?){9999}")]
+    [InlineData("((){9999}[a-[](]]?){9999}")]
+    public void IsMatch_PatternThatOutrunsTheTimeout_IsRefused(string pattern)
+    {
+        var regex = Parse(pattern);
+
+        Assert.False(regex.CanMatch(Name.Length));
+        Assert.Throws<RegexMatchTimeoutException>(() => regex.IsMatch(Name));
+    }
+
+    [Theory]
+    [InlineData(@"^(?!amq\.).*", true)]
+    [InlineData(@"^(a)(?:b|a*)+?\1$", true)]
+    [InlineData("^((?!dlq).)*$", true)]
+    [InlineData("(?x) ^ (a | b){2,} $ # a comment", true)]
+    [InlineData("^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$", false)]
+    public void IsMatch_UsualPattern_Matches(string pattern, bool expected) =>
+        Assert.Equal(expected, Parse(pattern).IsMatch(Name));
+
+    [Fact]
+    public void Cost_OfRandomPatterns_BoundsWhatAMatchAllocates()
+    {
+        var random = new Random(1);
+        for (var round = 0; round < 500; round++)
+        {
+            var pattern = Draw(random, depth: 3);
+            var frames = RegexCost.Of(pattern).FramesFor(Name.Length);
+            var regex = new BoundedRegex(pattern, RegexOptions.None, TimeSpan.FromMilliseconds(10));
+
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            var error = Record.Exception(() => regex.IsMatch(Name));
+            var bytes = GC.GetAllocatedBytesForCurrentThread() - before;
+
+            Assert.True(error is null or RegexMatchTimeoutException, $"{pattern}: {error}");
+
+            // The stacks grow by doubling, so they allocate up to four times what they hold.
+            var bytesMax = (1 << 20) + (4 * 100 * Math.Min(frames, BoundedRegex.FramesMax));
+            Assert.True(bytes <= bytesMax, $"{pattern} allocated {bytes} bytes for {frames} frames");
+        }
+    }
+
+    private static BoundedRegex Parse(string pattern) => new(pattern, RegexOptions.None, TimeSpan.FromMinutes(1));
+
+    private static string Draw(Random random, int depth)
+    {
+        var atom = depth == 0 || random.Next(4) == 0
+            ? Pick("a", "()", "[a)]", @"\B", "(a|)", "(?:|a)", "(?=a)", "b")
+            : $"{Pick("(", "(?:")}{Draw(random, depth - 1)}{Pick("", "|")}{Draw(random, depth - 1)})";
+        return atom + Pick("", "", "?", "*", "+", "*?", "+?", "{30}", "{2,500}", "{500,}");
+
+        string Pick(params string[] choices) => choices[random.Next(choices.Length)];
+    }
+}
