@@ -9,6 +9,7 @@ using Grpc.Core;
 namespace ClusterLog.PubSub;
 
 /// <summary>The methods of <c>google.pubsub.v1.Publisher</c>.</summary>
+[BindServiceMethod(typeof(WeighingBinder), nameof(WeighingBinder.Bind))]
 internal sealed class PublisherService(Publishing publishing)
     : Publisher.PublisherBase
 {

@@ -7,6 +7,7 @@ namespace ClusterLog.PubSub;
 /// Lists Pub/Sub schemas, of which there are none, so that tools which walk a whole project work. The other methods of
 /// <c>google.pubsub.v1.SchemaService</c> are not served.
 /// </summary>
+[BindServiceMethod(typeof(WeighingBinder), nameof(WeighingBinder.Bind))]
 internal sealed class SchemaListService : SchemaService.SchemaServiceBase
 {
     public override Task<ListSchemasResponse> ListSchemas(ListSchemasRequest request, ServerCallContext context) =>

@@ -8,6 +8,7 @@ using Grpc.Core;
 namespace ClusterLog.PubSub;
 
 /// <summary>The methods of <c>google.pubsub.v1.Subscriber</c>.</summary>
+[BindServiceMethod(typeof(WeighingBinder), nameof(WeighingBinder.Bind))]
 internal sealed class SubscriberService(Receiving receiving, Settling settling, OpenStreams streams, TimeProvider time)
     : Subscriber.SubscriberBase
 {

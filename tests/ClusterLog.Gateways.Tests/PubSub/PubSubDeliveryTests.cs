@@ -67,6 +67,10 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
         Metadata gzip = [new("grpc-internal-encoding-request", "gzip")];
         await AssertFailsAsync(
             StatusCode.InvalidArgument, Publisher.PublishAsync(large, gzip, cancellationToken: Token));
+        var many = new PublishRequest { Topic = Topic, Messages = { Enumerable.Repeat(new PubsubMessage(), 200_000) } };
+        var refusal = await Assert.ThrowsAsync<RpcException>(
+            () => Publisher.PublishAsync(many, gzip, cancellationToken: Token).ResponseAsync);
+        Assert.StartsWith("The request has too many fields.", refusal.Status.Detail);
         await Publisher.PublishAsync(
             new() { Topic = Topic, Messages = { Message("packed") } }, gzip, cancellationToken: Token);
         Assert.Equal(["packed"], TextsOf(await PullAsync(1)));
