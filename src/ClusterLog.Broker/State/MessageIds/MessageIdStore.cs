@@ -37,7 +37,7 @@ internal sealed class MessageIdStore : IDisposable
             (long)BitOperations.RoundUpToPowerOf2((ulong)buckets + 1),
             new LogSettings { LogDevice = _device, MemorySizeBits = MemoryBits, PageSizeBits = PageBits, SegmentSizeBits = SegmentBits },
             comparer: new IndexKeyComparer());
-        _session = _store.For(new SimpleFunctions<IndexKey, MessageIdPlace>())
+        _session = _store.For(new AppendingFunctions())
             .NewSession<SimpleFunctions<IndexKey, MessageIdPlace>>();
     }
 
@@ -86,4 +86,16 @@ internal sealed class MessageIdStore : IDisposable
 
     /// <param name="End">Where the log ended behind it.</param>
     private sealed record Chunk(long End, int Count, long GoesAt);
+
+    /// <summary>Never updates in place: an id that is used again would be forgotten with its first chunk.</summary>
+    private sealed class AppendingFunctions : SimpleFunctions<IndexKey, MessageIdPlace>
+    {
+        public override bool ConcurrentWriter(
+            ref IndexKey key,
+            ref MessageIdPlace input,
+            ref MessageIdPlace src,
+            ref MessageIdPlace dst,
+            ref MessageIdPlace output,
+            ref UpsertInfo upsertInfo) => false;
+    }
 }
