@@ -37,7 +37,8 @@ internal sealed class RegistryCall(RegistryRoute route, string[] path, HttpReque
         var text when text.Equals("latest", StringComparison.OrdinalIgnoreCase) => SubjectVersion.Latest,
         var text when ParseNumber(text) is (> 0 or SubjectVersion.Latest) and var number => number,
         var text => throw new RegistryException(
-            RegistryError.InvalidVersion, $"The version '{text}' is neither 'latest' nor from 1 to {int.MaxValue}."),
+            RegistryError.InvalidVersion,
+            $"The specified version '{text}' is not a valid version id. Use 'latest' or 1 to {int.MaxValue}."),
     };
 
     public int Id => ParseNumber(route.Find(path, "{id}")) ?? throw NotFound("{id}");

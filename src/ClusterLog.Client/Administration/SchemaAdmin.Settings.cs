@@ -21,7 +21,7 @@ public sealed partial class SchemaAdmin
         var (own, effective) = await GetSettingsAsync(subject, cancellationToken).ConfigureAwait(false);
         return defaultToGlobal || subject is null ? effective.Config
             : own.Config != SchemaConfig.Empty ? own.Config with { Compatibility = effective.Config.Compatibility }
-            : throw NotSet(ErrorCode.SubjectConfigNotSet, subject, "configuration");
+            : throw NotSet(ErrorCode.SubjectConfigNotSet, subject, "compatibility");
     }
 
     /// <summary>Sets the values that are not null.</summary>
@@ -74,7 +74,7 @@ public sealed partial class SchemaAdmin
         : subject ?? "";
 
     private static ClusterLogException NotSet(ErrorCode code, string subject, string what) =>
-        new(code, $"Subject '{PrintableText.Shorten(subject)}' has no {what} of its own.");
+        new(code, $"Subject '{PrintableText.Shorten(subject)}' does not have subject-level {what} configured.");
 
     private Task<GetSchemaSettingsResponse> GetSettingsAsync(string? subject, CancellationToken cancellationToken) =>
         CallAsync<GetSchemaSettingsRequest, GetSchemaSettingsResponse>(new(NameOf(subject)), cancellationToken);

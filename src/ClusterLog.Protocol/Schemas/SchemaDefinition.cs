@@ -16,7 +16,8 @@ public sealed partial record SchemaDefinition(
 
     /// <summary>
     /// A JSON object of up to 64 KiB, or empty for none. The registry sorts its keys, and drops members that are null
-    /// or empty collections.
+    /// or empty collections. A registration without any takes that of the subject's latest version;
+    /// <c>{}</c> drops it.
     /// </summary>
     [WireField]
     [WireCodec(typeof(WireText), WireName = "bin")]

@@ -22,7 +22,15 @@ internal static class EnumText
             }
         }
 
-        throw new RegistryException(code, $"'{field}' must be one of {string.Join(", ", Names<T>.ByValue.Values)}.");
+        // Clients match Confluent's phrases.
+        var what = code switch
+        {
+            RegistryError.InvalidCompatibility => "compatibility level",
+            RegistryError.InvalidMode => "mode",
+            _ => "schema type",
+        };
+        throw new RegistryException(
+            code, $"Invalid {what}. '{field}' must be one of {string.Join(", ", Names<T>.ByValue.Values)}.");
     }
 
     private static class Names<T>

@@ -121,6 +121,13 @@ internal sealed class RegistrationService(SchemaCalls calls)
         var existing = wanted is { Id: 0, Number: 0 }
             ? candidate.FindIn(store, subject, Services.ParsedSchemas)
             : RegistrationRules.FindRegistered(store, subject, candidate.Guid, wanted.Id, wanted.Number);
+        if (existing is not { IsDeleted: false } && wanted.Id == 0)
+        {
+            var versions = store.SubjectOf(subject);
+            candidate.InheritMetadata(versions, wanted.Number > 0 ? wanted.Number : (int)versions.NextNumber);
+            existing = RegistrationRules.FindRegistered(store, subject, candidate.Guid, wanted.Id, wanted.Number);
+        }
+
         if (existing is { IsDeleted: false })
         {
             return new(subject, existing, null);
@@ -144,8 +151,8 @@ internal sealed class RegistrationService(SchemaCalls calls)
             .FindProblems(store.SubjectOf(subject));
         return problems.Count == 0 ? new(subject, null, command) : throw new BrokerException(
             ErrorCode.IncompatibleSchema,
-            $"The schema is incompatible with an earlier schema of subject {SchemaOutcome.Quote(subject)}, whose "
-            + $"compatibility level is {level}. {string.Join(' ', problems)}");
+            "Schema being registered is incompatible with an earlier schema for subject "
+            + $"{SchemaOutcome.Quote(subject)}, whose compatibility level is {level}. {string.Join(' ', problems)}");
     }
 
     /// <summary>Has either the existing version or the command that adds one.</summary>

@@ -16,9 +16,10 @@ internal sealed class SchemaCandidate
     /// <summary>How many of a subject's newest versions are parsed to find one that differs only in form.</summary>
     private const int EquivalentsMax = 50;
 
-    private readonly SchemaDefinition _definition;
     private readonly List<StoredSchema> _dependencies;
     private readonly bool _normalizes;
+    private readonly bool _inheritsMetadata;
+    private SchemaDefinition _definition;
 
     /// <param name="access">Null for the broker itself.</param>
     /// <param name="allowsDeleted">Whether it may reference soft-deleted versions.</param>
@@ -41,6 +42,7 @@ internal sealed class SchemaCandidate
         var versions = references.ConvertAll(one => Resolve(access, store, one, sent.Format, allowsDeleted));
         _dependencies = versions.ConvertAll(static version => version.Schema);
         _normalizes = normalizes;
+        _inheritsMetadata = sent.Metadata.Length == 0;
         _definition = sent with
         {
             References =
@@ -67,11 +69,38 @@ internal sealed class SchemaCandidate
         // Most clients send the stored text, which then needs no parsing.
         var found = store.FindVersion(subject, GuidOf(_definition.Text));
         found = found is { IsDeleted: false } ? found : store.FindVersion(subject, Guid) ?? found;
-        return found is { IsDeleted: false }
-            ? found
-            : store.SubjectOf(subject).Versions.Reverse().Where(static version => !version.IsDeleted)
-                .Take(EquivalentsMax)
-                .FirstOrDefault(version => IsEquivalent(version.Schema, cache)) ?? found;
+        if (found is { IsDeleted: false })
+        {
+            return found;
+        }
+
+        var newest = store.SubjectOf(subject).Versions.Reverse().Where(static version => !version.IsDeleted)
+            .Take(EquivalentsMax);
+        var equivalent = newest.FirstOrDefault(version => IsEquivalent(version.Schema, _definition.Metadata, cache));
+        var inherited = FindInheritedMetadata(store.SubjectOf(subject));
+        if (equivalent is not null || inherited.Length == 0)
+        {
+            return equivalent ?? found;
+        }
+
+        var heir = store.FindVersion(subject, GuidWith(inherited));
+        return heir is { IsDeleted: false } ? heir : newest.FirstOrDefault(HasInherited) ?? found ?? heir;
+
+        bool HasInherited(StoredVersion version)
+        {
+            var metadata = SchemaMetadata.ForVersion(inherited, version.Number);
+            return version.Schema.Guid == GuidWith(metadata) || IsEquivalent(version.Schema, metadata, cache);
+        }
+    }
+
+    /// <summary>For a new version: takes the metadata of the latest one, if the request had none.</summary>
+    public void InheritMetadata(StoredSubject subject, int number)
+    {
+        var inherited = FindInheritedMetadata(subject);
+        if (inherited.Length > 0)
+        {
+            _definition = _definition with { Metadata = SchemaMetadata.ForVersion(inherited, number) };
+        }
     }
 
     public PackedSchema Pack(int id)
@@ -125,12 +154,12 @@ internal sealed class SchemaCandidate
     /// Matches a version that was registered without normalization. Also matches an Avro version with references to
     /// the same schema with the referenced types inlined, which is what generated classes hold.
     /// </summary>
-    private bool IsEquivalent(StoredSchema stored, ParsedSchemaCache cache)
+    private bool IsEquivalent(StoredSchema stored, string metadata, ParsedSchemaCache cache)
     {
         var references = stored.Packed.References;
         var isInlined = Format == SchemaFormat.Avro && references.Count > 0 && _definition.References.Count == 0;
         var mayMatch = isInlined || (_normalizes && references.ToHashSet().SetEquals(_definition.References));
-        if (!mayMatch || stored.Format != Format || stored.Unpack().Metadata != _definition.Metadata)
+        if (!mayMatch || stored.Format != Format || stored.Unpack().Metadata != metadata)
         {
             return false;
         }
@@ -145,4 +174,12 @@ internal sealed class SchemaCandidate
     }
 
     private Guid GuidOf(string text) => SchemaGuid.Of(_definition with { Text = text }, _dependencies);
+
+    private Guid GuidWith(string metadata) =>
+        SchemaGuid.Of(_definition with { Text = Text, Metadata = metadata }, _dependencies);
+
+    private string FindInheritedMetadata(StoredSubject subject) =>
+        _inheritsMetadata && subject.Latest?.Schema.Packed.MetadataBytes > 0
+            ? subject.Latest.Schema.Unpack().Metadata
+            : "";
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Schemas;
 
@@ -9,6 +10,8 @@ namespace ClusterLog.Broker.Services.Schemas;
 /// <summary>The metadata of a schema, which is part of its identity.</summary>
 internal static class SchemaMetadata
 {
+    private const string VersionProperty = "confluent:version";
+
     /// <summary>Sorts keys and drops null and empty members. Returns an empty string if nothing remains.</summary>
     /// <exception cref="SchemaException">It is too large or is not a JSON object.</exception>
     public static string Normalize(string json)
@@ -37,6 +40,31 @@ internal static class SchemaMetadata
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
             throw new SchemaException($"Its metadata is not valid JSON: {error.Message}", error);
+        }
+    }
+
+    /// <summary>Stored metadata as another version inherits it. Confluent may keep the number in a property.</summary>
+    public static string ForVersion(string json, int number)
+    {
+        if (!json.Contains(VersionProperty, StringComparison.Ordinal))
+        {
+            return json;
+        }
+
+        try
+        {
+            var metadata = JsonNode.Parse(json)!;
+            if (metadata["properties"] is JsonObject properties && properties.ContainsKey(VersionProperty))
+            {
+                properties[VersionProperty] = $"{number}";
+            }
+
+            return Normalize(metadata.ToJsonString());
+        }
+        catch (ArgumentException)
+        {
+            // It has a key twice, so Confluent did not write it.
+            return json;
         }
     }
 

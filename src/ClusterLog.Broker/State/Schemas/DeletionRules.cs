@@ -49,10 +49,10 @@ internal static class DeletionRules
         {
             (false, null) => Refuse(
                 ErrorCode.SubjectSoftDeleted,
-                $"{NameOf(subject.Name)} is already soft-deleted. Delete it permanently to remove it."),
+                $"{NameOf(subject.Name)} was soft deleted. Delete it permanently to remove it."),
             (true, not null) => Refuse(
                 ErrorCode.SubjectNotSoftDeleted,
-                $"{NameOf(subject.Name)} must be soft-deleted before it is deleted permanently."),
+                $"{NameOf(subject.Name)} was not deleted first before being permanently deleted."),
             _ => null,
         };
 
@@ -61,10 +61,10 @@ internal static class DeletionRules
         {
             (false, true) => Refuse(
                 ErrorCode.SchemaVersionSoftDeleted,
-                $"{Describe(version)} is already soft-deleted. Delete it permanently to remove it."),
+                $"{Describe(version)} was soft deleted. Delete it permanently to remove it."),
             (true, false) => Refuse(
                 ErrorCode.SchemaVersionNotSoftDeleted,
-                $"{Describe(version)} must be soft-deleted before it is deleted permanently."),
+                $"{Describe(version)} was not deleted first before being permanently deleted."),
             _ => null,
         };
 

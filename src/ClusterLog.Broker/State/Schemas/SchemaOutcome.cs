@@ -26,7 +26,7 @@ internal readonly record struct SchemaOutcome(SchemaStore? Store, ErrorCode Erro
         Refuse(ErrorCode.UnknownSubject, $"Subject {Quote(subject)} not found.");
 
     public static SchemaOutcome UnknownVersion(string subject, int number) =>
-        Refuse(ErrorCode.UnknownSchemaVersion, $"Version {number} of subject {Quote(subject)} not found.");
+        Refuse(ErrorCode.UnknownSchemaVersion, $"Version {number} not found in subject {Quote(subject)}.");
 
     /// <summary>Null unless the subject, or the registry for an empty name, is read-only.</summary>
     public static SchemaOutcome? RefuseReadOnly(SchemaStore store, string subject) =>

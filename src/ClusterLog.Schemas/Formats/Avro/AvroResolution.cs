@@ -65,7 +65,7 @@ internal sealed class AvroResolution
         {
             Report(pair, $"{reader} has {writer.Size} bytes in the writer's schema and {reader.Size} in the reader's");
         }
-        else if (reader.Logical is AvroDecimal && writer.Logical is AvroDecimal && reader.Logical != writer.Logical)
+        else if (reader.Logical is AvroDecimal to && writer.Logical is AvroDecimal from && to.Scale != from.Scale)
         {
             Report(pair, $"the writer's {writer.Logical} and the reader's {reader.Logical} differ");
         }

@@ -47,6 +47,26 @@ public sealed class SchemaRegistryTests(SchemaRegistryTests.Broker broker) : ICl
     }
 
     [Theory]
+    [InlineData("owner", "1")]
+    [InlineData("confluent:version", "2")]
+    public async Task Register_WithoutMetadata_TakesThatOfTheLatestVersion(string key, string inherited)
+    {
+        var subject = $"heir-{inherited}";
+        SchemaDefinition narrow = new(SchemaFormat.Avro, "\"int\"");
+        SchemaDefinition wide = new(SchemaFormat.Avro, "\"long\"");
+        var first = await Registry.RegisterAsync(subject, narrow with { Metadata = MetadataOf("1") });
+
+        var second = await Registry.RegisterAsync(subject, wide);
+
+        Assert.Equal(MetadataOf(inherited), second.Schema.Metadata);
+        Assert.Equal(first.Id, (await Registry.RegisterAsync(subject, narrow)).Id);
+        Assert.Equal(second.Id, (await Registry.RegisterAsync(subject, wide)).Id);
+        Assert.Empty((await Registry.RegisterAsync(subject, wide with { Metadata = "{}" })).Schema.Metadata);
+
+        string MetadataOf(string value) => $$$"""{"properties":{"{{{key}}}":"{{{value}}}"}}""";
+    }
+
+    [Theory]
     [InlineData(SchemaCompatibility.None, true, true)]
     [InlineData(SchemaCompatibility.Backward, true, true)]
     [InlineData(SchemaCompatibility.BackwardTransitive, false, true)]

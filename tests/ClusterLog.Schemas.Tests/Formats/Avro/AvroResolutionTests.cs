@@ -38,7 +38,7 @@ public sealed class AvroResolutionTests
     [InlineData(Money, Money, null)]
     [InlineData(Money, "'bytes'", null)]
     [InlineData(Money, "{'type':'bytes','logicalType':'decimal','precision':9,'scale':3}", "scale 3")]
-    [InlineData(Money, "{'type':'bytes','logicalType':'decimal','precision':10,'scale':2}", "precision 10")]
+    [InlineData(Money, "{'type':'bytes','logicalType':'decimal','precision':10,'scale':2}", null)]
     [InlineData("{'type':'map','values':'int'}", "{'type':'map','values':'long'}", null)]
     [InlineData("{'type':'map','values':'int'}", "{'type':'array','items':'int'}", "map cannot be read as array")]
     public void FindReadProblems_Types_FollowsTheSpecification(string writer, string reader, string? reason)

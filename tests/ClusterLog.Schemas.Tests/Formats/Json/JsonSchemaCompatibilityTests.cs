@@ -71,6 +71,7 @@ public sealed class JsonSchemaCompatibilityTests
 
     [Theory]
     [InlineData("{'type':'string','title':'a','format':'date'}", "{'type':'string','default':'b','x-c':1}")]
+    [InlineData("{'properties':{'a':{}}}", "{'properties':{'a':{'default':1}},'required':['a']}")]
     [InlineData("{'type':['null','string']}", "{'oneOf':[{'type':'string'},{'type':'null'}]}")]
     [InlineData("{'type':'boolean'}", "{'enum':[true,false]}")]
     [InlineData("{'type':'integer','exclusiveMinimum':0}", "{'type':'integer','minimum':1}")]

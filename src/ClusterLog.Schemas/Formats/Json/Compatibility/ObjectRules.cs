@@ -13,7 +13,7 @@ internal sealed class ObjectRules(CompatibilityCheck check, ValueSet writer, Sch
     private IEnumerable<Problem> CompareCounts()
     {
         check.Sets.Budget.Spend(reader.Required.Length / 8);
-        foreach (var name in reader.Required.Where(name => !writer.Required.Contains(name)))
+        foreach (var name in reader.RequiredWithoutDefault.Where(name => !writer.Required.Contains(name)))
         {
             yield return Problem.Requires("this property (required)").Under(JsonText.PathSegment(name));
         }

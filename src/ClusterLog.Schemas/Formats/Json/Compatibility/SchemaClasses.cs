@@ -65,9 +65,10 @@ internal sealed class SchemaClasses
             (int)node.Types, node.Values?.Count, node.Required.Length, node.Minimum, node.Maximum, node.MultipleOf,
             node.Length.Min, node.Length.Max, node.ItemCount.Min, node.ItemCount.Max, node.UniqueItems,
             node.ContainsCount.Min, node.ContainsCount.Max, node.PropertyCount.Min, node.PropertyCount.Max,
-            node.Pattern is null,
+            node.Pattern is null, node.RequiredWithoutDefault.Length,
         ];
         var texts = node.Required.Order(StringComparer.Ordinal)
+            .Concat(node.RequiredWithoutDefault.Order(StringComparer.Ordinal))
             .Concat(node.Values?.Keys.Order(StringComparer.Ordinal).AsEnumerable() ?? [])
             .Append(node.Pattern?.Source ?? "")
             .Concat(subschemas);

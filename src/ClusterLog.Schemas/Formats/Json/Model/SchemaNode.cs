@@ -52,6 +52,9 @@ internal sealed class SchemaNode
 
     public string[] Required { get; set; } = [];
 
+    /// <summary>The required properties that a reader cannot fill in with a <c>default</c>.</summary>
+    public string[] RequiredWithoutDefault { get => field ?? Required; set; }
+
     public IReadOnlyDictionary<string, SchemaNode> Properties { get; set; } =
         ReadOnlyDictionary<string, SchemaNode>.Empty;
 

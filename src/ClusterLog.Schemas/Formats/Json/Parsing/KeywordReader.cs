@@ -173,6 +173,8 @@ internal sealed class KeywordReader(SchemaGraphBuilder builder, SchemaLocation s
     {
         node.PropertyCount = Range("minProperties", "maxProperties");
         node.Required = Keyword("required") is { } required ? Names(required) : [];
+        node.RequiredWithoutDefault =
+            Array.FindAll(node.Required, name => Keyword("properties")?[name]?["default"] is null);
         node.Properties = Map(Keyword("properties")) ?? node.Properties;
         node.PatternProperties =
             [.. Members(Keyword("patternProperties")).Select(each => (builder.Pattern(each.Name, each), Node(each)))];
