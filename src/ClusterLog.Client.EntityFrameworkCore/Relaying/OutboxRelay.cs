@@ -27,7 +27,8 @@ internal sealed class OutboxRelay<TContext> : BackgroundService
     private readonly OutboxMetrics _metrics;
     private readonly RelayLease _lease;
     private readonly SendPool _pool;
-    private long _retriedAt;
+    private readonly RetrySweep _retries;
+    private bool _hadRoom;
     private long _countedAt;
 
     public OutboxRelay(IServiceProvider services, Producer producer, OutboxOptions options)
@@ -37,7 +38,7 @@ internal sealed class OutboxRelay<TContext> : BackgroundService
         _metrics = new OutboxMetrics(_name);
         _lease = new RelayLease(producer.Access, options.LeaseDuration);
         _pool = new SendPool(producer, _logger, _wake.Set);
-        _retriedAt = Time.GetTimestamp();
+        _retries = new RetrySweep(options, Time);
     }
 
     private TimeProvider Time => _producer.Access.Time;
@@ -134,7 +135,7 @@ internal sealed class OutboxRelay<TContext> : BackgroundService
                 OutboxLog.LeaseAcquired(_logger, _name);
             }
 
-            await MaintainAsync(context, cancellationToken).ConfigureAwait(false);
+            await CountAsync(context, cancellationToken).ConfigureAwait(false);
             hasRead = await SendRoundAsync(context, table, cancellationToken).ConfigureAwait(false);
         }
 
@@ -147,14 +148,8 @@ internal sealed class OutboxRelay<TContext> : BackgroundService
         return hasRead;
     }
 
-    private async Task MaintainAsync(TContext context, CancellationToken cancellationToken)
+    private async Task CountAsync(TContext context, CancellationToken cancellationToken)
     {
-        if (Time.GetElapsedTime(_retriedAt) >= _options.RetryInterval)
-        {
-            _retriedAt = Time.GetTimestamp();
-            await context.Outbox().RetryFailedAsync(cancellationToken).ConfigureAwait(false);
-        }
-
         if (_metrics.IsObserved && (_countedAt == 0 || Time.GetElapsedTime(_countedAt) >= _statusInterval))
         {
             _countedAt = Time.GetTimestamp();
@@ -164,7 +159,9 @@ internal sealed class OutboxRelay<TContext> : BackgroundService
 
     private async Task<bool> SendRoundAsync(TContext context, OutboxTable table, CancellationToken cancellationToken)
     {
+        await _retries.StepAsync(table, _hadRoom, cancellationToken).ConfigureAwait(false);
         var rows = await table.ReadAsync(_pool.Busy, _options.BatchSize, cancellationToken).ConfigureAwait(false);
+        _hadRoom = rows.Count < _options.BatchSize;
         var round = new RelayRound(table, _producer, _pool);
         var partitions = await round.RouteAsync(rows, cancellationToken).ConfigureAwait(false);
         try
@@ -185,7 +182,7 @@ internal sealed class OutboxRelay<TContext> : BackgroundService
         }
 
         await StoreAsync(table, [round.Unroutable], cancellationToken).ConfigureAwait(false);
-        return rows.Count > 0;
+        return rows.Count > 0 || _retries.HasMore;
     }
 
     private async Task StoreAsync(OutboxTable table, SendResult[] results, CancellationToken cancellationToken)

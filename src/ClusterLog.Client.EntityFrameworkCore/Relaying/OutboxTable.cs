@@ -15,6 +15,8 @@ internal sealed class OutboxTable(DbContext context)
 
     private DbSet<OutboxRow> Rows => context.Set<OutboxRow>();
 
+    private IQueryable<long> BlockedKeys => Rows.Where(row => row.IsBlocked).Select(row => row.OrderingKey);
+
     /// <summary>
     /// Reads the oldest rows that are not in a busy partition or of a blocked key. It always starts at the lowest id,
     /// because transactions do not commit in id order.
@@ -22,7 +24,7 @@ internal sealed class OutboxTable(DbContext context)
     public async Task<List<OutboxRow>> ReadAsync(
         IEnumerable<TopicPartition> busy, int countMax, CancellationToken cancellationToken)
     {
-        var blocked = Rows.Where(row => row.IsBlocked).Select(row => row.OrderingKey);
+        var blocked = BlockedKeys;
         var query = Rows.AsNoTracking().Where(row => !blocked.Contains(row.OrderingKey));
         foreach (var group in busy.GroupBy(static one => one.Topic, static one => one.Partition))
         {
@@ -42,7 +44,14 @@ internal sealed class OutboxTable(DbContext context)
             bytes += sizes[count++];
         }
 
-        return count == 0 ? [] : await query.Take(count).ToListAsync(cancellationToken).ConfigureAwait(false);
+        if (count == 0)
+        {
+            return [];
+        }
+
+        return await CommittedReads
+            .RunAsync(context, () => query.Take(count).ToListAsync(cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Fixes the partition of rows that have none for this topic yet.</summary>
@@ -71,6 +80,26 @@ internal sealed class OutboxTable(DbContext context)
     public Task BlockAsync(IEnumerable<OutboxRow> rows, string error, CancellationToken cancellationToken) =>
         Where(rows).ExecuteUpdateAsync(
             set => set.SetProperty(row => row.IsBlocked, true).SetProperty(row => row.Error, error), cancellationToken);
+
+    /// <summary>Unblocks the next keys in ascending order, and returns them.</summary>
+    /// <param name="after">Null to start with the lowest.</param>
+    public async Task<List<long>> UnblockAsync(long? after, int countMax, CancellationToken cancellationToken)
+    {
+        var keys = await BlockedKeys.Where(key => after == null || key > after).OrderBy(key => key).Take(countMax)
+            .ToListAsync(cancellationToken).ConfigureAwait(false);
+        await Rows.Where(row => row.IsBlocked && keys.Contains(row.OrderingKey))
+            .ExecuteUpdateAsync(set => set.SetProperty(row => row.IsBlocked, false), cancellationToken)
+            .ConfigureAwait(false);
+        return keys;
+    }
+
+    /// <summary>Whether one of these keys has a failed row that is neither sent nor blocked again.</summary>
+    public Task<bool> IsRetryingAsync(List<long> keys, CancellationToken cancellationToken)
+    {
+        var blocked = BlockedKeys;
+        return Rows.Where(row => !row.IsBlocked && keys.Contains(row.OrderingKey))
+            .AnyAsync(row => row.Error != null && !blocked.Contains(row.OrderingKey), cancellationToken);
+    }
 
     private IQueryable<OutboxRow> Where(IEnumerable<OutboxRow> rows)
     {

@@ -61,6 +61,22 @@ public sealed class OutboxFailureTests(OutboxCluster fixture)
     }
 
     [Fact]
+    public async Task Relay_MoreFailedKeysThanFitARetryInterval_SendsTheOthersAndRetriesAll()
+    {
+        await using var shop = new Shop(fixture.Cluster);
+        await shop.CreateTopicAsync(1, ("max.record.bytes", "2048"));
+        await shop.CommitAsync([.. "abcdefg".Select(static key => new string(key, 4000)), "z1"]);
+
+        await shop.StartRelayAsync(Options with { BatchSize = 2, RetryInterval = TimeSpan.FromMilliseconds(1) });
+
+        await shop.WaitForStatusAsync(pending: 7, failed: 7);
+        Assert.Equal(["z1"], (await shop.ReadAsync()).Select(Text));
+        await shop.Client.Admin.DeleteTopicAsync(shop.Topic, Token);
+        await shop.CreateTopicAsync();
+        Assert.Equal(7, (await shop.DrainAsync()).Length);
+    }
+
+    [Fact]
     public async Task Relay_WriteDenied_SendsAfterTheGrantAndARetry()
     {
         var passwordFile = Path.GetTempFileName();
