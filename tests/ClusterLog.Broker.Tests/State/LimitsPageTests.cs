@@ -40,6 +40,8 @@ public sealed class LimitsPageTests
         ["Transactional ids in use per coordinator"] = TransactionTable.IdsMax,
         ["Archived transactional ids per coordinator"] = IdArchive.SizeFactor * TransactionTable.IdsMax,
         ["Participants per transaction"] = TransactionTable.ParticipantsMax,
+        ["Participants beyond each transaction's first thousand, per coordinator"] =
+            TransactionTable.SharedParticipantsMax,
         ["Open transactions per partition or group coordinator"] = ParticipantLedger<PendingRecords>.OpenMax,
         ["Producers per participant whose last transaction is remembered"] =
             Private(typeof(ParticipantLedger<PendingRecords>), "EndedMax"),

@@ -12,6 +12,9 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
     /// <summary>How long one call retries. The client, or the coordinator's leader, then calls again.</summary>
     private const int RoundMs = 3_000;
 
+    /// <summary>More at once would exceed the pending requests of a peer, and time out behind each other.</summary>
+    private const int ConcurrentMax = 1_000;
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
     private readonly Dictionary<(GroupId Coordinator, long Number), Task<bool>> _finishing = [];
@@ -19,21 +22,17 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
 
     public ParticipantLink Link => link;
 
-    /// <summary>Sends a command to some participants at once, and retries transient failures.</summary>
-    public Task<TransactionResult[]> SendAsync(IEnumerable<GroupId> participants, ParticipantCommand command, CancellationToken cancellationToken)
+    /// <summary>Sends a command to some participants, and retries transient failures.</summary>
+    public async Task<TransactionResult[]> SendAsync(
+        IEnumerable<GroupId> participants, ParticipantCommand command, CancellationToken cancellationToken)
     {
-        var deadline = time.GetMilliseconds() + RoundMs;
-        return Task.WhenAll(participants.Select(async participant =>
+        List<TransactionResult> results = [];
+        foreach (var chunk in participants.Chunk(ConcurrentMax))
         {
-            var result = await link.SendAsync(participant, command, cancellationToken);
-            while (ErrorCodes.IsTransient(result.Error) && time.GetMilliseconds() < deadline)
-            {
-                await Task.Delay(RetryPause, time, cancellationToken);
-                result = await link.SendAsync(participant, command, cancellationToken);
-            }
+            results.AddRange(await SendAtOnceAsync(chunk, command, cancellationToken));
+        }
 
-            return result;
-        }));
+        return [.. results];
     }
 
     /// <summary>Completes the id's decided transaction, if it has one. Concurrent calls share the work. False if that must be tried again.</summary>
@@ -92,5 +91,22 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
                 _finishing.Remove((coordinator, decided.Number));
             }
         }
+    }
+
+    private Task<TransactionResult[]> SendAtOnceAsync(
+        GroupId[] participants, ParticipantCommand command, CancellationToken cancellationToken)
+    {
+        var deadline = time.GetMilliseconds() + RoundMs;
+        return Task.WhenAll(participants.Select(async participant =>
+        {
+            var result = await link.SendAsync(participant, command, cancellationToken);
+            while (ErrorCodes.IsTransient(result.Error) && time.GetMilliseconds() < deadline)
+            {
+                await Task.Delay(RetryPause, time, cancellationToken);
+                result = await link.SendAsync(participant, command, cancellationToken);
+            }
+
+            return result;
+        }));
     }
 }

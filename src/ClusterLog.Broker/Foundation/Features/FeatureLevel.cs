@@ -155,7 +155,10 @@ internal static class FeatureLevel
     /// <summary>Enables backoff after an expired lease, and further replicated state for the stream gateways.</summary>
     public const int StreamLifecycle = 31;
 
-    /// <summary>Enables demoted topics, and the replicated state for failovers and the way back.</summary>
+    /// <summary>
+    /// Enables demoted topics, the replicated state for failovers and the way back, large transactions, and deletions
+    /// that depend on an expiry time.
+    /// </summary>
     public const int Failover = 32;
 
     /// <summary>What this program speaks.</summary>

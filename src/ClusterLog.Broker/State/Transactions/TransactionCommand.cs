@@ -35,6 +35,12 @@ internal enum TransactionVerb
     /// Needs <see cref="Foundation.Features.FeatureLevel.Resilience"/>.
     /// </summary>
     EnableArchive = 9,
+
+    /// <summary>
+    /// As <see cref="Add"/>, with the higher limit on participants.
+    /// Needs <see cref="Foundation.Features.FeatureLevel.Failover"/>.
+    /// </summary>
+    AddMany = 10,
 }
 
 /// <summary>An entry of a coordinator's log. Repeating one is harmless.</summary>

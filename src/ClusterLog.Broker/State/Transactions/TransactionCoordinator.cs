@@ -66,6 +66,11 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
             Propose(new UnattendedProposal { DeadlineMilliseconds = proposal.DeadlineMilliseconds }, enable);
         }
 
+        if (command.Verb == TransactionVerb.Add && Replica.Services.FeatureLevel() >= FeatureLevel.Failover)
+        {
+            command = command with { Verb = TransactionVerb.AddMany };
+        }
+
         var hasTenants = Replica.Services.FeatureLevel() >= FeatureLevel.Tenants;
         command = command with { At = UnixNow, Owner = hasTenants ? IdOwner.Of(command.Id, Tenants()) : default };
         Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, TransactionCodec.Encode(command));

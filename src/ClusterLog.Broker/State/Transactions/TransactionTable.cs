@@ -7,11 +7,18 @@ namespace ClusterLog.Broker.State.Transactions;
 internal sealed class TransactionTable
 {
     /// <summary>
-    /// Beyond this many, a new id replaces an idle one. With the next limit, the state fits a peer frame.
+    /// Beyond this many, a new id replaces an idle one. With the next limits, the state fits a peer frame.
     /// </summary>
     public const int IdsMax = 5_000;
 
-    public const int ParticipantsMax = 1_000;
+    /// <summary>10,000 partitions, and the coordinators of the groups whose offsets it commits.</summary>
+    public const int ParticipantsMax = 10_100;
+
+    /// <summary>The participants beyond <see cref="OwnParticipants"/>, of all transactions together.</summary>
+    public const int SharedParticipantsMax = 500_000;
+
+    /// <summary>What every transaction can have, and the limit of <see cref="TransactionVerb.Add"/>.</summary>
+    private const int OwnParticipants = 1_000;
 
     /// <summary>Applies only while there is no <see cref="Archive"/>.</summary>
     private const long EvictableAfterMs = 3_600_000;
@@ -39,7 +46,7 @@ internal sealed class TransactionTable
                 Dropped(command.Id),
             TransactionVerb.Init or TransactionVerb.InitKafka => Init(state, command),
             _ when state is null => new(ErrorCode.UnknownTransaction, $"Transactional id '{command.Id}' is not initialized, or has expired."),
-            TransactionVerb.Add => Add(state, command, (long)index.Value),
+            TransactionVerb.Add or TransactionVerb.AddMany => Add(state, command, (long)index.Value),
             TransactionVerb.Commit or TransactionVerb.Abort => End(state, command),
             _ when state.Active?.Number != command.Argument => Done(state),
             TransactionVerb.ForceAbort => Done(AbortOpen(state)),
@@ -76,6 +83,7 @@ internal sealed class TransactionTable
     /// <summary>Whether the sender was initialized before this command.</summary>
     private static bool IsFromEarlierProducer(TransactionCommand command) =>
         command is { Verb: TransactionVerb.Add or TransactionVerb.Commit or TransactionVerb.Abort }
+            or { Verb: TransactionVerb.AddMany }
             or { Verb: TransactionVerb.InitKafka, Argument: not -1 };
 
     // Told that its id is unknown, a client initializes it again. That would let a zombie back in.
@@ -140,7 +148,7 @@ internal sealed class TransactionTable
         return idle.Where(one => tenant is null || one.Tenant == tenant).MinBy(static one => one.UsedAt);
     }
 
-    private static TransactionResult Add(TransactionState state, TransactionCommand command, long index)
+    private TransactionResult Add(TransactionState state, TransactionCommand command, long index)
     {
         var producer = command.Producer with { Id = command.Argument };
         var active = state.Active ?? new(producer, index, command.At, [], IsCommitted: null);
@@ -148,8 +156,28 @@ internal sealed class TransactionTable
         return command.Producer != state.Producer ? Stale(state, command.Producer)
             : active.IsCommitted is not null ? new(ErrorCode.TooManyRequests, $"The previous transaction of '{state.Id}' is still ending.")
             : active.Producer != producer ? Fenced(state)
-            : active.Participants.Length > ParticipantsMax ? new(ErrorCode.InvalidArgument, $"A transaction covers at most {ParticipantsMax} partitions.")
-            : Done(state with { Active = active });
+            : RefuseSize(command, active.Participants.Length) ?? Done(state with { Active = active });
+    }
+
+    private TransactionResult? RefuseSize(TransactionCommand command, int participants)
+    {
+        if (participants <= OwnParticipants)
+        {
+            return null;
+        }
+
+        var limit = command.Verb == TransactionVerb.AddMany ? ParticipantsMax : OwnParticipants;
+        if (participants > limit)
+        {
+            return new(ErrorCode.InvalidArgument, $"A transaction covers at most {limit} partitions.");
+        }
+
+        var ofOthers = Ids.Values
+            .Where(other => other.Id != command.Id && other.Active is not null)
+            .Sum(static other => Math.Max(0, other.Active!.Participants.Length - OwnParticipants));
+        return ofOthers + participants - OwnParticipants > SharedParticipantsMax
+            ? new(ErrorCode.TooManyRequests, "The coordinator has too many large transactions open.")
+            : null;
     }
 
     // On success, Last is the outcome of the caller's transaction, which may not be the one that it asked for.
