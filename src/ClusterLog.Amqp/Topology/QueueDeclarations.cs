@@ -59,6 +59,20 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
         },
         cancellationToken);
 
+    /// <summary>Checks the rights that the steps of a declaration need, without changing anything.</summary>
+    public void AuthorizeCreation(string action, string name, QueueDefinition definition)
+    {
+        AuthorizeQueue(action, host.ResourceOf(name));
+        if (ForNewQueue(definition).NeedsDeadLetterBuffer)
+        {
+            AuthorizeQueue(action, NewBufferName(name));
+            if (!string.IsNullOrEmpty(definition.DeadLetterExchange))
+            {
+                host.Authorize(action, host.ResourceOf(definition.DeadLetterExchange), AclOperation.Write);
+            }
+        }
+    }
+
     /// <summary>Counts ready messages. Like any use, this restarts <c>x-expires</c>.</summary>
     public async Task<int> CountAsync(Queue queue, CancellationToken cancellationToken)
     {
@@ -104,6 +118,20 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
         _ => queue,
     };
 
+    private void AuthorizeQueue(string action, string resource)
+    {
+        host.Authorize(action, resource, AclOperation.Create, AclResourceType.Subscription);
+        host.Authorize(action, resource, AclOperation.Read);
+        if (host.Broker.FindTopic(resource) is null
+            && !host.Broker.Allows(host.Lease.Caller, AclResourceType.Cluster, SecurityNames.Any, AclOperation.Create))
+        {
+            host.Authorize(action, resource, AclOperation.Create);
+        }
+    }
+
+    private string NewBufferName(string queue) =>
+        host.ResourceOf(queue) + DeadLetterRoute.BufferMarker + RandomNumberGenerator.GetHexString(8, lowercase: true);
+
     /// <summary>Checks the feature level, and adds the server's defaults.</summary>
     private QueueDefinition ForNewQueue(QueueDefinition definition) => definition.Type switch
     {
@@ -140,6 +168,8 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
             return;
         }
 
+        // A denial of the queue must not leave its buffer behind.
+        AuthorizeQueue("AmqpQueue", host.ResourceOf(name));
         var buffer = await CreateDeadLetterBufferAsync(name, definition, cancellationToken);
         try
         {
@@ -232,8 +262,7 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
             host.Authorize("AmqpQueue", host.ResourceOf(exchange), AclOperation.Write);
         }
 
-        var id = RandomNumberGenerator.GetHexString(8, lowercase: true);
-        var buffer = host.ResourceOf(name) + DeadLetterRoute.BufferMarker + id;
+        var buffer = NewBufferName(name);
         var route = new DeadLetterRoute(host.Name, name, definition.DeadLetterExchange, definition.DeadLetterRoutingKey);
         var options = new QueueOptions
         {

@@ -97,6 +97,33 @@ public sealed class ManagementAccessTests(AccessCluster cluster) : IClassFixture
         Assert.Contains(expected, (string?)reply["reason"], StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("Read Topic plan-q", "{}", "{}")]
+    [InlineData("All Topic plan-q", """{"x-delivery-limit":3,"x-queue-type":"quorum"}""", "{}")]
+    [InlineData("All Topic plan-q+", """{"x-dead-letter-exchange":"other"}""", "{}")]
+    [InlineData("All Topic plan-q+", "{}", """{"alternate-exchange":"other"}""")]
+    public async Task Import_WithoutOneRight_FailsDryRunAndChangesNothing(string right, string queue, string exchange)
+    {
+        await cluster.Scene.RestoreAsync();
+        await cluster.GrantAsync(["All Subscription plan+", "All Topic plan-x", right]);
+        var before = await cluster.Scene.DescribeAsync();
+        foreach (var path in new[] { "definitions?dry_run=true", "definitions" })
+        {
+            using var request = new HttpRequestMessage(new("POST"), $"{cluster.Gateways.ManagementUrl()}/api/{path}");
+            request.Headers.Authorization = AccessCluster.Basic(AccessCluster.User);
+            request.Content = new StringContent($$"""
+                {"exchanges":[{"vhost":"/","name":"plan-x","type":"direct","arguments":{{exchange}} }],
+                 "queues":[{"vhost":"/","name":"plan-q","durable":true,"arguments":{{queue}} }]}
+                """);
+
+            using var response = await cluster.Http.SendAsync(request, AccessCluster.Token);
+
+            Assert.Equal(401, (int)response.StatusCode);
+        }
+
+        Assert.Equal(before, await cluster.Scene.DescribeAsync());
+    }
+
     private static Operation[] Bindings(string destination, string suffix, string toSee, string toChange)
     {
         var path = "bindings/{vhost}/e/{source}/" + destination;

@@ -89,6 +89,11 @@ internal sealed class ImportCheck(Func<string, VirtualHost> hostOf, DefinitionsF
         if (host.FindExchange(name.Name)?.Definition.AsDeclared() is not { } existing)
         {
             Require(host, AclResourceType.Topic, name.Name, AclOperation.Create);
+            if (!string.IsNullOrEmpty(exchange.AlternateExchange))
+            {
+                Require(host, AclResourceType.Topic, exchange.AlternateExchange, AclOperation.Write);
+            }
+
             return true;
         }
 
@@ -106,8 +111,7 @@ internal sealed class ImportCheck(Func<string, VirtualHost> hostOf, DefinitionsF
         Require(host, AclResourceType.Subscription, name.Name, AclOperation.Describe);
         if (host.FindQueue(name.Name)?.Definition is not { } existing)
         {
-            Require(host, AclResourceType.Subscription, name.Name, AclOperation.Create);
-            Require(host, AclResourceType.Topic, name.Name, AclOperation.Read);
+            new QueueDeclarations(host).AuthorizeCreation(Action, name.Name, queue);
             return true;
         }
 
