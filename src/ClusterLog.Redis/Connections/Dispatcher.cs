@@ -86,6 +86,7 @@ internal sealed class Dispatcher(RedisSession session)
             throw new RedisException("NOAUTH The login has expired or was revoked.") { IsFatal = true };
         }
 
+        session.CommandNumber++;
         var command = session.LastCommand = session.Gateway.Commands.Find(arguments);
         Count(command.Name);
         return !session.IsSubscribedInResp2 || command.Has(CommandTraits.WhileSubscribed)

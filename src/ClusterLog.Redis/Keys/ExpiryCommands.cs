@@ -86,9 +86,13 @@ internal static class ExpiryCommands
         {
             var change = CatalogChange.Delete(ExpiryEntry.KeyOf(key!.Topic));
             await session.Lease.Client.Admin.Catalog.ChangeAsync([change], session.Closing);
+
+            // The change also succeeds if the stream has expired just before it.
+            await session.SyncAsync();
+            (key, _) = await FindAsync(session, arguments, AclOperation.Delete);
         }
 
-        session.Reply.Integer(expiry is null ? 0 : 1);
+        session.Reply.Integer(key is null || expiry is null ? 0 : 1);
     }
 
     private static async Task<(StreamKey? Key, Expiry? Expiry)> FindAsync(

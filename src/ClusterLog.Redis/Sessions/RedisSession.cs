@@ -96,6 +96,9 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
 
     public Command? LastCommand { get; set; }
 
+    /// <summary>Counts the commands that were received, including the current one.</summary>
+    public long CommandNumber { get; set; }
+
     /// <summary>Set by QUIT: the connection closes after the reply.</summary>
     public bool IsQuitting { get; set; }
 

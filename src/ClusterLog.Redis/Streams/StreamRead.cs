@@ -44,6 +44,14 @@ internal sealed class StreamRead(RedisSession session, ReadOptions options, Stre
 
     private async ValueTask RunAsync()
     {
+        var fromEnd = Enumerable.Range(0, keys.Length).Where(index => _after[index] is null).ToList();
+        var timedOut = session.GetState(static session => new TimedOutRead(session));
+        var blocks = options.Wait > TimeSpan.Zero;
+        if (blocks)
+        {
+            fromEnd.ForEach(index => _after[index] = timedOut.Find(keys[index].Topic));
+        }
+
         List<(RedisStream Stream, RecordPage Page)>? found = null;
         for (var attempt = 1; found is null || (found.Count == 0 && Left > TimeSpan.Zero); attempt++)
         {
@@ -56,6 +64,11 @@ internal sealed class StreamRead(RedisSession session, ReadOptions options, Stre
             {
                 await session.CatchUpAsync(attempt);
             }
+        }
+
+        if (blocks && found.Count == 0)
+        {
+            fromEnd.ForEach(index => timedOut.Remember(keys[index].Topic, _after[index]!.Value));
         }
 
         ReadOptions.WriteHeader(session.Reply, found.Count);

@@ -126,6 +126,30 @@ public sealed class RedisStreamTests(SecureCluster secure) : IAsyncLifetime
         Assert.Equal($"%[{Key} [[{replies[2]} [new 1]]]]", await reading);
     }
 
+    [Fact]
+    public async Task BlockingReads_FromTheEndInOnePipeline_LeaveNoGap()
+    {
+        var sessions = secure.Cluster.Services[0].GetRequiredService<RedisGateway>().Sessions;
+        using var reader = await RespClient.ConnectAsync(_user);
+        var session = sessions[long.Parse((await reader.RunAsync("CLIENT ID"))[1..], provider: null)];
+        var brief = $"XREAD BLOCK 1 STREAMS {Key} $";
+        for (var round = 0; round < 5; round++)
+        {
+            var second = session.CommandNumber + 2;
+            var reading = reader.PipeAsync([.. Enumerable.Repeat(brief, 20), $"XREAD BLOCK 0 STREAMS {Key} $"]);
+            await GatewayCluster.UntilAsync(() => Task.FromResult(session.CommandNumber >= second));
+
+            var id = await _redis.RunAsync($"XADD {Key} * wanted 1");
+
+            await GatewayCluster.UntilAsync(async () =>
+            {
+                await _redis.RunAsync($"XADD {Key} * ends-the-last-read 1");
+                return reading.IsCompleted;
+            });
+            Assert.Single(await reading, reply => reply.Contains($"{id} ", StringComparison.Ordinal));
+        }
+    }
+
     [Theory]
     [InlineData("XREAD BLOCK 0 STREAMS # $")]
     [InlineData("XREADGROUP GROUP g c BLOCK 0 STREAMS # >")]

@@ -48,14 +48,17 @@ internal static class TopicExpiry
         }
 
         var id = snapshot.Topics[name].Id;
+        var version = snapshot.FeatureLevel >= FeatureLevel.Failover ? entry.Version : 0;
         try
         {
-            await services.MetadataService.DeleteTopicAsync(name, services.AdminTimeout(0), cancellationToken, id);
+            await services.MetadataService.DeleteTopicAsync(
+                name, services.AdminTimeout(0), cancellationToken, id, expiryVersion: version);
             Audit(AuditOutcome.Succeeded, "");
         }
-        catch (BrokerException error) when (error.Code is ErrorCode.UnknownTopic or ErrorCode.TopicRecreated)
+        catch (BrokerException error)
+            when (error.Code is ErrorCode.UnknownTopic or ErrorCode.TopicRecreated or ErrorCode.CatalogConflict)
         {
-            // Somebody else has deleted it.
+            // Somebody else has deleted it, or has changed its expiry.
         }
         catch (OperationCanceledException) when (services.Metadata.Snapshot.Topics.GetValueOrDefault(name)?.Id != id)
         {

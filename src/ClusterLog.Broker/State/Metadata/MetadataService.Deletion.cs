@@ -9,10 +9,15 @@ internal sealed partial class MetadataService
     /// <exception cref="BrokerException">UnknownTopic, or an error of the proposal.</exception>
     public async Task DeleteTopicAsync(
         string name, TimeSpan timeout, CancellationToken cancellationToken, Guid topicId = default,
-        bool retires = false)
+        bool retires = false, long expiryVersion = 0)
     {
         var started = _time.GetTimestamp();
-        var command = new DeleteTopicCommand(name) { Guard = TopicGuard.Of(name, topicId), Retires = retires };
+        var command = new DeleteTopicCommand(name)
+        {
+            Guard = TopicGuard.Of(name, topicId),
+            Retires = retires,
+            ExpiryVersion = expiryVersion,
+        };
         var (result, mayBeRepeated) = await _proposer.ProposeAsync(command, timeout, cancellationToken);
 
         // A try whose answer was lost may have deleted it: then its repetition finds nothing.

@@ -1,4 +1,5 @@
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Raft;
 using Microsoft.Extensions.Logging;
 
@@ -94,9 +95,7 @@ internal sealed class MetadataState
         SetFeatureLevelCommand set => ClusterRules.SetLevel(before, set.Level),
 
         CreateTopicCommand create => TopicRules.Create(before, create),
-        DeleteTopicCommand { Retires: true } delete =>
-            CatalogRules.RemoveOrphans(RetirementRules.Retire(before, delete.Name)),
-        DeleteTopicCommand delete => CatalogRules.RemoveOrphans(TopicRules.Delete(before, delete.Name)),
+        DeleteTopicCommand delete => DeleteTopic(before, delete),
         AddPartitionsCommand add => TopicRules.AddPartitions(before, add),
         SetReplicaCountCommand set => TopicRules.SetReplicaCount(before, set),
 
@@ -138,5 +137,18 @@ internal sealed class MetadataState
     {
         Volatile.Write(ref _snapshot, applied.Snapshot);
         return applied.Result;
+    }
+
+    private static Applied DeleteTopic(MetadataSnapshot before, DeleteTopicCommand delete)
+    {
+        if (delete.ExpiryVersion != 0
+            && before.Topics.ContainsKey(delete.Name)
+            && before.Catalog.Find(ExpiryEntry.KeyOf(delete.Name))?.Version != delete.ExpiryVersion)
+        {
+            return Applied.Refuse(before, ErrorCode.CatalogConflict, $"The expiry of '{delete.Name}' has changed.");
+        }
+
+        return CatalogRules.RemoveOrphans(
+            delete.Retires ? RetirementRules.Retire(before, delete.Name) : TopicRules.Delete(before, delete.Name));
     }
 }

@@ -141,10 +141,11 @@ public sealed class MetadataCodecTests
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
-        writer.WriteArrayHeader(5);
+        writer.WriteArrayHeader(6);
         writer.Write(3);
         writer.Write("ab");
         writer.Write(false);
+        writer.Write(0);
         writer.WriteArrayHeader(1);
         writer.Write("new");
         writer.WriteNil();

@@ -136,19 +136,6 @@ internal sealed partial record AlterTopicCommand(
 [Command(41, Level = FeatureLevel.Settings, Feature = "changing durability")]
 internal sealed partial record ReachDurabilityCommand(GroupId Group, LogIndex At) : MetadataCommand;
 
-/// <summary>Takes a topic and its partitions out of the metadata; its groups' ids are never used again.</summary>
-/// <param name="Name">The topic's name.</param>
-[Command(3)]
-internal sealed partial record DeleteTopicCommand(string Name) : MetadataCommand
-{
-    /// <summary>Whether its subscriptions keep their records; see <see cref="RetirementRules"/>.</summary>
-    [WireOptional]
-    public bool Retires { get; init; }
-
-    public override (int Level, string What) NeededByValues() =>
-        Retires ? (FeatureLevel.Streams, "keeping the subscriptions of a deleted topic") : FeatureGate.None;
-}
-
 /// <summary>Sets aside producer ids for the broker that asks; those it does not use are lost.</summary>
 /// <param name="Count">How many; 1 to <see cref="MetadataLimits.ProducerIdBlockMax"/>.</param>
 [Command(4)]
