@@ -26,6 +26,10 @@ internal sealed partial class MetadataGroup : IMetadataGroup, IStateMachine
     private MetadataSnapshot? _assigned;
     private MetadataResult? _lastResult;
     private bool _isToBeSaved;
+
+    // The first applied command that the partitions have not been told of. If a wait for it ended, the caller's next
+    // request could reach a partition before the change. Guarded by the lock.
+    private LogIndex? _unannounced;
     private volatile int _leader;
     private volatile bool _isLeader;
 
@@ -88,7 +92,7 @@ internal sealed partial class MetadataGroup : IMetadataGroup, IStateMachine
     {
         lock (_lock)
         {
-            if (Snapshot.Version >= index)
+            if (Snapshot.Version >= index && (_unannounced is null || index < _unannounced))
             {
                 return Task.CompletedTask;
             }
@@ -106,6 +110,11 @@ internal sealed partial class MetadataGroup : IMetadataGroup, IStateMachine
         if (entry.Kind == EntryKind.Command)
         {
             RequireKnown(entry);
+            lock (_lock)
+            {
+                _unannounced ??= entry.Index;
+            }
+
             var before = Snapshot;
             _lastResult = _state.Apply(entry.Index, entry.Payload);
             _isToBeSaved |= Snapshot.ByGroup.Count < before.ByGroup.Count || Snapshot.FeatureLevel > before.FeatureLevel;
@@ -148,6 +157,7 @@ internal sealed partial class MetadataGroup : IMetadataGroup, IStateMachine
         _onSnapshot(snapshot);
         lock (_lock)
         {
+            _unannounced = null;
             foreach (var (index, waiter) in _waiters)
             {
                 if (snapshot.Version >= index)
