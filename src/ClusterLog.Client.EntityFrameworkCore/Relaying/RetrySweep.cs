@@ -6,6 +6,9 @@ namespace ClusterLog.Client.EntityFrameworkCore.Relaying;
 /// </summary>
 internal sealed class RetrySweep(OutboxOptions options, TimeProvider time)
 {
+    /// <summary>A round also has room while a slow send keeps a partition busy, so that alone proves nothing.</summary>
+    private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(10);
+
     private long _unblockedAt = time.GetTimestamp();
     private List<long> _keys = [];
     private bool _isSettled = true;
@@ -21,7 +24,9 @@ internal sealed class RetrySweep(OutboxOptions options, TimeProvider time)
     public async Task StepAsync(OutboxTable table, bool hadRoom, CancellationToken cancellationToken)
     {
         // A batch whose partition is unavailable does not settle, and must not hold up the other retries.
-        var isDue = time.GetElapsedTime(_unblockedAt) >= options.RetryInterval && (_isSettled || hadRoom);
+        var elapsed = time.GetElapsedTime(_unblockedAt);
+        var isStuck = hadRoom && elapsed >= StuckAfter;
+        var isDue = elapsed >= options.RetryInterval && (_isSettled || isStuck);
         if (HasMore || isDue)
         {
             _keys = await table.UnblockAsync(LastKey, options.BatchSize, cancellationToken).ConfigureAwait(false);
