@@ -38,11 +38,15 @@ internal sealed class BoundedRegex
     /// <exception cref="RegexMatchTimeoutException">The match needs too much time or memory.</exception>
     public bool IsMatch(string text) => CanMatch(text.Length) ? _regex.IsMatch(text) : throw TooCostly();
 
-    /// <summary>As <see cref="IsMatch"/>, for a list whose matches share the time limit.</summary>
+    /// <summary>As <see cref="IsMatch"/>, for a list whose matches share the time limit from the first on.</summary>
     public Func<string, bool> StartList(TimeProvider time)
     {
-        var started = time.GetTimestamp();
-        return text => time.GetElapsedTime(started) < _regex.MatchTimeout ? IsMatch(text) : throw TooCostly();
+        long? started = null;
+        return text =>
+        {
+            started ??= time.GetTimestamp();
+            return time.GetElapsedTime(started.Value) < _regex.MatchTimeout ? IsMatch(text) : throw TooCostly();
+        };
     }
 
     private RegexMatchTimeoutException TooCostly() => new("", Pattern, _regex.MatchTimeout);

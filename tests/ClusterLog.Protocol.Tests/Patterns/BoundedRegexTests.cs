@@ -57,6 +57,19 @@ public sealed class BoundedRegexTests
         }
     }
 
+    [Fact]
+    public void StartList_CountsTimeFromTheFirstMatch()
+    {
+        var time = new SteppedTime();
+        var isMatch = Parse("a").StartList(time);
+
+        time.Hours++;
+        Assert.True(isMatch(Name));
+
+        time.Hours++;
+        Assert.Throws<RegexMatchTimeoutException>(() => isMatch(Name));
+    }
+
     private static BoundedRegex Parse(string pattern) => new(pattern, RegexOptions.None, TimeSpan.FromMinutes(1));
 
     private static string Draw(Random random, int depth)
@@ -67,5 +80,12 @@ public sealed class BoundedRegexTests
         return atom + Pick("", "", "?", "*", "+", "*?", "+?", "{30}", "{2,500}", "{500,}");
 
         string Pick(params string[] choices) => choices[random.Next(choices.Length)];
+    }
+
+    private sealed class SteppedTime : TimeProvider
+    {
+        public int Hours { get; set; }
+
+        public override long GetTimestamp() => Hours * 3_600 * TimestampFrequency;
     }
 }
