@@ -31,7 +31,7 @@ internal sealed partial class PartitionLog
         _progress.Segments.Items is [var first, ..] ? Math.Min(first.BaseOffset, FirstOffset) : FirstOffset;
 
     /// <summary>
-    /// The part of <see cref="DiskBytes"/> in a range of offsets, short by up to an index step at each end. No I/O.
+    /// The part of <see cref="DiskBytes"/> in a range of offsets, estimated within an index step at each end. No I/O.
     /// </summary>
     public long DiskBytesWithin(long first, long end)
     {
@@ -42,7 +42,7 @@ internal sealed partial class PartitionLog
         var bytes = Math.Max(0, _tail.BytesFrom(Math.Max(from, unwritten)) - _tail.BytesFrom(to));
         for (var i = 0; i < segments.Items.Count && segments.Items[i].BaseOffset < end; i++)
         {
-            bytes += segments.Items[i].BytesWithin(first, end);
+            bytes += segments.Items[i].EstimateBytesWithin(first, end);
         }
 
         return bytes;

@@ -143,6 +143,39 @@ internal sealed record SegmentSnapshot(
         static bool IsOneEntry(IndexPoint one, IndexPoint other) => one.Index.Value + 1 == other.Index.Value;
     }
 
+    /// <summary>
+    /// As <see cref="BytesWithin"/>, but a partly covered index step counts in proportion to its offsets.
+    /// </summary>
+    public long EstimateBytesWithin(long first, long end)
+    {
+        // A rewritten segment has offsets without bytes, so proportions mean nothing there.
+        if (Generation > 0 || Points.IsEmpty || BaseOffset >= end || NextOffset <= first)
+        {
+            return BytesWithin(first, end);
+        }
+
+        return Math.Max(0, EstimatePosition(end) - EstimatePosition(first));
+    }
+
+    private long EstimatePosition(long offset)
+    {
+        if (offset <= BaseOffset)
+        {
+            return Points.Span[0].Position;
+        }
+
+        if (offset >= NextOffset)
+        {
+            return Length;
+        }
+
+        // What a step has beyond the interval belongs to its last entry.
+        var (before, behind) = StepAt(offset);
+        var bytes = Math.Min(behind.Position - before.Position, SegmentBuilder.IndexIntervalBytes);
+        var share = (double)(offset - before.BaseOffset) / (behind.BaseOffset - before.BaseOffset);
+        return before.Position + (long)(bytes * share);
+    }
+
     // The points around the entry that holds an offset; the segment's end counts as one.
     private (IndexPoint Before, IndexPoint Behind) StepAt(long offset)
     {
