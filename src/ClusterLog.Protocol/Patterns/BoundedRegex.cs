@@ -10,20 +10,24 @@ internal sealed class BoundedRegex
 
     private readonly Regex _regex;
     private readonly RegexCost _cost;
+    private readonly LinearMatcher? _linear;
 
     /// <param name="pattern">In .NET's syntax.</param>
+    /// <param name="options"><c>NonBacktracking</c> selects <see cref="LinearMatcher"/>.</param>
     /// <exception cref="RegexParseException">The pattern is invalid.</exception>
     /// <exception cref="NotSupportedException">It needs backtracking, and the options exclude that.</exception>
     public BoundedRegex(string pattern, RegexOptions options, TimeSpan timeMax)
     {
-        _regex = new(pattern, options | RegexOptions.CultureInvariant, timeMax);
+        _regex = new(pattern, (options & ~RegexOptions.NonBacktracking) | RegexOptions.CultureInvariant, timeMax);
+        var syntax = new RegexSyntax(_regex);
         if (options.HasFlag(RegexOptions.NonBacktracking))
         {
+            _linear = new(new RegexAutomaton(syntax.Root));
             return;
         }
 
-        var safe = RegexSyntax.WithoutLazyGroups(pattern);
-        _cost = safe is null ? new(double.PositiveInfinity, 0) : RegexCost.Of(safe);
+        var safe = syntax.WithoutEmptyLazyLoops();
+        _cost = safe is null ? new(double.PositiveInfinity, 0) : syntax.Root.Cost;
         if (safe is not null && safe != pattern)
         {
             _regex = new(safe, _regex.Options, timeMax);
@@ -36,7 +40,15 @@ internal sealed class BoundedRegex
     public bool CanMatch(int textLength) => _cost.FramesFor(textLength) <= FramesMax;
 
     /// <exception cref="RegexMatchTimeoutException">The match needs too much time or memory.</exception>
-    public bool IsMatch(string text) => CanMatch(text.Length) ? _regex.IsMatch(text) : throw TooCostly();
+    public bool IsMatch(string text)
+    {
+        if (_linear is not null)
+        {
+            return _linear.IsMatch(text, _regex.MatchTimeout) ?? throw TooCostly();
+        }
+
+        return CanMatch(text.Length) ? _regex.IsMatch(text) : throw TooCostly();
+    }
 
     /// <summary>As <see cref="IsMatch"/>, for a list whose matches share the time limit from the first on.</summary>
     public Func<string, bool> StartList(TimeProvider time)

@@ -14,6 +14,8 @@ public sealed class BoundedRegexTests
     [InlineData(@"\b{2000000000}")]
     [InlineData(@"(?<n>)\k'n'{2000000000}")]
     [InlineData("(?>(?:a*|()*)+?|b){2,500}")]
+    [InlineData(@"(?=(a*)+?)\1")]
+    [InlineData("(?x)(?>(a| )+ (?#) ?)")]
     [InlineData("()(?#){2000000000}")]
     [InlineData("(?x)() {2000000000}")]
     [InlineData("((){9999}[](]?){9999}")]
@@ -29,6 +31,11 @@ public sealed class BoundedRegexTests
     [Theory]
     [InlineData(@"^(?!amq\.).*", true)]
     [InlineData(@"^(a)(?:b|a*)+?\1$", true)]
+    [InlineData("^(?>(a|b)+?)$", false)]
+    [InlineData(@"^(?=((?:a|b)+?))\1$", false)]
+    [InlineData("^(?>a)(b|a*)+?$", true)]
+    [InlineData("^(?#comment)(b|a*)+?$", true)]
+    [InlineData("(?x) ^ ([a-z-[b]] | )+ ? $ # (", true)]
     [InlineData("^((?!dlq).)*$", true)]
     [InlineData("(?x) ^ (a | b){2,} $ # a comment", true)]
     [InlineData("^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$", false)]
@@ -42,7 +49,7 @@ public sealed class BoundedRegexTests
         for (var round = 0; round < 500; round++)
         {
             var pattern = Draw(random, depth: 3);
-            var frames = RegexCost.Of(pattern).FramesFor(Name.Length);
+            var frames = new RegexSyntax(new Regex(pattern)).Root.Cost.FramesFor(Name.Length);
             var regex = new BoundedRegex(pattern, RegexOptions.None, TimeSpan.FromMilliseconds(10));
 
             var before = GC.GetAllocatedBytesForCurrentThread();
