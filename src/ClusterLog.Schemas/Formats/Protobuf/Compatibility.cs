@@ -29,8 +29,15 @@ internal sealed class Compatibility(TypeSet readerTypes)
             }
         }
 
+        var compared = 0;
         while (_problems.Count < SchemaLimits.ProblemsMax && _pending.TryDequeue(out var next))
         {
+            compared += next.Reader.Fields.Count + next.Writer.Fields.Count;
+            if (compared > ProtobufLimits.ComparedFieldsMax)
+            {
+                return [$"The schemas are too complex to compare in {ProtobufLimits.ComparedFieldsMax} steps."];
+            }
+
             CompareFields(next.Reader, next.Writer, next.Name);
             CompareOneofs(next.Reader, next.Writer, next.Name);
         }
@@ -91,8 +98,12 @@ internal sealed class Compatibility(TypeSet readerTypes)
     {
         // A map entry is named after its field, and a map is compatible with a list of matching messages.
         var hasMap = read.IsMap || written.IsMap;
+
+        // As in Confluent's registry, a field's message may move to another package.
+        var hasSameName = read.Message?.FullName == written.Message?.FullName
+            || read.Message?.LocalName == written.Message?.LocalName;
         if (Family(read.Type) != Family(written.Type)
-            || (!hasMap && read.Message?.FullName != written.Message?.FullName))
+            || (!hasMap && !hasSameName))
         {
             Report($"{Subject(name, read)} is read as {Describe(read)}, but written as {Describe(written)}.");
         }

@@ -25,6 +25,7 @@ internal static class DeclarationRules
                 .. services.Select(service => service.Name)]);
             services.ForEach(service => CheckNames(service.Name, service.Methods.Select(method => method.Name)));
             scope.Enums.ForEach(type => CheckEnum(Names.Join(scope.Scope, type.Name), type, isProto3));
+            scope.Extensions.ForEach(field => CheckFieldNumber(Names.Join(scope.Scope, field.Name), field.Number));
             if (scope.Message is { } message)
             {
                 CheckMessage(scope.Scope, message, isProto3);
@@ -48,8 +49,7 @@ internal static class DeclarationRules
         foreach (var field in message.Fields)
         {
             var fieldName = Names.Join(name, field.Name);
-            var isValid = field.Number is (>= 1 and < 19_000) or (> 19_999 and <= Field.NumberMax);
-            Require(isValid, fieldName, $"must have a number from 1 to {Field.NumberMax}, except 19000 to 19999");
+            CheckFieldNumber(fieldName, field.Number);
             var jsonName = field.JsonName.Length > 0 ? field.JsonName : Names.ToJsonName(field.Name);
             Require(jsonNames.Add(jsonName) || !isProto3, fieldName, "has the same JSON name as another field");
             if (field.ShouldSerializeOneofIndex())
@@ -67,6 +67,12 @@ internal static class DeclarationRules
             .. message.Fields.Select(field => ((long)field.Number, (long)field.Number)),
             .. message.ReservedRanges.Select(range => ((long)range.Start, (long)(range.End - 1))),
             .. message.ExtensionRanges.Select(range => ((long)range.Start, range.End - 1L))]);
+    }
+
+    private static void CheckFieldNumber(string name, int number)
+    {
+        var isValid = number is (>= 1 and < 19_000) or (> 19_999 and <= Field.NumberMax);
+        Require(isValid, name, $"must have a number from 1 to {Field.NumberMax}, except 19000 to 19999");
     }
 
     private static bool IsMapEntry(DescriptorProto message) =>

@@ -23,6 +23,11 @@ internal static class DescriptorCodec
             throw new SchemaException($"The schema is neither .proto text nor a base64 file descriptor. {problem}");
         }
 
+        if (EstimateTextBytes(TypeOf(file), bytes) > SchemaLimits.SchemaBytesMax)
+        {
+            throw SchemaBudget.TooLarge();
+        }
+
         Merge(bytes, file);
         return file;
     }
@@ -61,6 +66,23 @@ internal static class DescriptorCodec
         }
 
         return Write(file);
+    }
+
+    /// <summary>A low estimate for a valid descriptor. Two bytes of it can become hundreds in memory.</summary>
+    private static int EstimateTextBytes(MessageType type, ReadOnlySpan<byte> data)
+    {
+        var bytes = type.FullName == "google.protobuf.DescriptorProto" ? "message M {\n}\n".Length : "A = 0;\n".Length;
+        var reader = new WireReader(data);
+        while (reader.ReadTag(out var number, out var wire) is null)
+        {
+            reader.ReadValue(number, wire, depth: 0, out _, out var content);
+            if (type.Find(number)?.Message is { } inner)
+            {
+                bytes += EstimateTextBytes(inner, data[content]);
+            }
+        }
+
+        return bytes;
     }
 
     /// <summary>Chooses the names as protoc does, so that they do not collide with a field or another oneof.</summary>

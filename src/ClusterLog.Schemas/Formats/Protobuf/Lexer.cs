@@ -1,14 +1,26 @@
 namespace ClusterLog.Schemas.Formats.Protobuf;
 
 /// <summary>Splits .proto text into tokens, drops comments and enforces the nesting limit.</summary>
-internal sealed class Lexer(string text)
+/// <param name="tokens">Null to only count them.</param>
+internal sealed class Lexer(string text, Token[]? tokens)
 {
-    private readonly List<Token> _tokens = [];
+    private static readonly string[] SingleCharacters = [.. Enumerable.Range(0, 128).Select(code => $"{(char)code}")];
+
+    private Token? _last;
+    private int _count;
     private int _position;
     private int _line = 1;
     private int _depth;
 
-    public Token[] ReadAll()
+    public static Token[] ReadAll(string text)
+    {
+        // Counting first needs a third of the memory of a list that grows and is copied.
+        var all = new Token[new Lexer(text, null).Read()];
+        new Lexer(text, all).Read();
+        return all.Length > 0 ? all : throw new SchemaException("The schema is empty.");
+    }
+
+    private int Read()
     {
         while (_position < text.Length)
         {
@@ -25,7 +37,7 @@ internal sealed class Lexer(string text)
             _position += length;
         }
 
-        return [.. _tokens];
+        return _count;
     }
 
     private static int MeasureWord(ReadOnlySpan<char> rest)
@@ -80,11 +92,12 @@ internal sealed class Lexer(string text)
 
     private int Add(ReadOnlySpan<char> source)
     {
-        var token = new Token(source.ToString(), _line);
-        if (_tokens.Count > 0 && Continues(_tokens[^1], token))
+        var isSingle = source.Length == 1 && char.IsAscii(source[0]);
+        var token = new Token(isSingle ? SingleCharacters[source[0]] : source.ToString(), _line);
+        if (_last is { } last && Continues(last, token))
         {
-            token = token with { Text = _tokens[^1].Text + token.Text };
-            _tokens.RemoveAt(_tokens.Count - 1);
+            token = token with { Text = last.Text + token.Text };
+            _count--;
         }
 
         _depth += token.Text switch { "{" or "[" or "(" or "<" => 1, "}" or "]" or ")" or ">" => -1, _ => 0 };
@@ -103,7 +116,9 @@ internal sealed class Lexer(string text)
             throw Error($"a name or number has more than {ProtobufLimits.NameLengthMax} characters");
         }
 
-        _tokens.Add(token);
+        tokens?[_count] = token;
+        _last = token;
+        _count++;
         return source.Length;
     }
 

@@ -36,8 +36,10 @@ internal sealed class Linker(TypeSet types, ProtoFile file, HashSet<string> visi
         return scope.Messages.ConvertAll(descriptor =>
         {
             var inner = scope.Enter(descriptor);
-            var type = new MessageType(inner.Scope, descriptor.Options?.MapEntry == true);
-            type.ExtensionRanges.AddRange(descriptor.ExtensionRanges.Select(range => (range.Start, range.End)));
+            var type = new MessageType(file.Package, inner.Scope, descriptor.Options?.MapEntry == true)
+            {
+                ExtensionRanges = [.. descriptor.ExtensionRanges.Select(range => (range.Start, range.End)).Order()],
+            };
             Define(type.FullName, type);
             type.Nested.AddRange(Declare(inner));
             return type;
@@ -56,7 +58,7 @@ internal sealed class Linker(TypeSet types, ProtoFile file, HashSet<string> visi
         if (scope.Message is not null)
         {
             var type = (MessageType)file.Definitions[scope.Scope];
-            type.SetFields(scope.Fields.Select(field => LinkField(scope, field, features, extendee: null)));
+            type.SetFields(scope.Fields.ConvertAll(field => LinkField(scope, field, features, extendee: null)));
         }
 
         foreach (var descriptor in scope.Extensions)
@@ -64,8 +66,7 @@ internal sealed class Linker(TypeSet types, ProtoFile file, HashSet<string> visi
             var extendee = ResolveMessage(scope.Scope, descriptor.Extendee, descriptor.Name);
             descriptor.Extendee = "." + extendee.FullName;
             var field = LinkField(scope, descriptor, features, extendee.FullName);
-            budget.AddDeclarationPairs(extendee.ExtensionRanges.Count);
-            if (!extendee.ExtensionRanges.Exists(range => range.Start <= field.Number && field.Number < range.End))
+            if (!extendee.AllowsExtension(field.Number))
             {
                 throw new SchemaException($"{field.Name} is outside the extension ranges of {extendee.FullName}.");
             }

@@ -43,6 +43,11 @@ internal static class Names
 
     public static string ToJsonName(string name)
     {
+        if (!name.Contains('_'))
+        {
+            return name;
+        }
+
         var result = new StringBuilder(name.Length);
         for (var i = 0; i < name.Length; i++)
         {

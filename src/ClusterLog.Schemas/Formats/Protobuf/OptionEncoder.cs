@@ -68,6 +68,11 @@ internal sealed class OptionEncoder(TypeSet types, string scope)
             WriteMessage(type, tokens);
             _output.End(section);
         }
+        else if (field.Enum?.FullName == "google.protobuf.Edition" && tokens.Current.IsString)
+        {
+            // Protobuf 24 had a string field of this name. It is unknown today, so a descriptor loses it too.
+            tokens.TakeString();
+        }
         else if (field.IsNumeric)
         {
             var token = tokens.Take();

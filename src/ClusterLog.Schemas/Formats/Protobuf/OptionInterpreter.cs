@@ -4,19 +4,21 @@ using FieldType = Google.Protobuf.Reflection.FieldDescriptorProto.Type;
 
 namespace ClusterLog.Schemas.Formats.Protobuf;
 
-/// <summary>Replaces the placeholders of <see cref="TextParser"/> with the options that they stand for.</summary>
+/// <summary>Fills in the options that <see cref="TextParser"/> has read.</summary>
 internal sealed class OptionInterpreter(TypeSet types)
 {
     private readonly List<(Site Site, List<OptionText> Options)> _custom = [];
 
     public HashSet<MessageOptions> ExplicitEntries { get; } = [];
 
-    public void ApplyStandard(FileDescriptorProto file, TextParser parser)
+    public void ApplyStandard(FileDescriptorProto file, Dictionary<object, List<OptionText>> written)
     {
-        foreach (var site in FindSites(file).Where(site => site.Uninterpreted is { Count: > 0 }))
+        foreach (var site in FindSites(file))
         {
-            var options = site.Uninterpreted!.SelectMany(parser.GetOptions).ToList();
-            site.Uninterpreted!.Clear();
+            if (site.Options is null || !written.TryGetValue(site.Options, out var options))
+            {
+                continue;
+            }
 
             // descriptor.proto no longer has this option, but older files do.
             options.RemoveAll(option => option.SimpleName == "php_generic_services");

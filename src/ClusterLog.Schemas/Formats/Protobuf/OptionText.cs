@@ -32,7 +32,7 @@ internal sealed record OptionText(IReadOnlyList<OptionText.Part> Path, ArraySegm
         }
 
         tokens.Expect("=");
-        return new(path, tokens.TakeValue());
+        return new(path.ToArray(), tokens.TakeValue());
     }
 
     internal readonly record struct Part(string Name, bool IsExtension);

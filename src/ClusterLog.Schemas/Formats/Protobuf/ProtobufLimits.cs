@@ -12,9 +12,6 @@ internal static class ProtobufLimits
     /// <summary>The most characters of all full names that a schema and its references declare and use.</summary>
     public const int NameCharsTotalMax = 16 * 1024 * 1024;
 
-    /// <summary>
-    /// The most pairs of declarations that share a block, in a schema and its references. The parser compares each
-    /// pair. This allows one message of 10,000 fields, or 100 messages of 1,000.
-    /// </summary>
-    public const int DeclarationPairsMax = 52_000_000;
+    /// <summary>The most fields that one compatibility check visits. A message can be paired with many.</summary>
+    public const int ComparedFieldsMax = 4_000_000;
 }

@@ -33,15 +33,15 @@ internal sealed class ProtobufSchema : ParsedSchema
             throw new SchemaException($"The schema has more than {SchemaLimits.ReferencesMax} references.");
         }
 
-        var (loaded, types, printed) = Load(text, references);
-        if (printed != text)
+        // Everything is derived from the printed text, so every broker gets the same result from the stored form.
+        // This also applies the parser's checks to a descriptor.
+        if (TryParsePrinted(text, references, out var printed) is { } schema)
         {
-            // Everything is derived from the printed text, so every broker gets the same result from the stored form.
-            // This also applies the parser's checks to a descriptor.
-            (loaded, types, printed) = Load(printed, references);
+            return schema;
         }
 
-        return new(loaded, types, printed);
+        var (loaded, types, reprinted) = Load(printed, references);
+        return new(loaded, types, reprinted);
     }
 
     public override string Format(string format) =>
@@ -84,6 +84,14 @@ internal sealed class ProtobufSchema : ParsedSchema
         var type = MessageIndexes.Write(_file, messageName, writer);
         new JsonEncoder(_types, type, writer).Write(value);
         output.Write(writer.Written);
+    }
+
+    /// <summary>Returns null unless the text is in printed form. What it has loaded can then be collected.</summary>
+    private static ProtobufSchema? TryParsePrinted(
+        string text, IReadOnlyList<ReferencedSchema> references, out string printed)
+    {
+        (var loaded, var types, printed) = Load(text, references);
+        return printed == text ? new(loaded, types, text) : null;
     }
 
     private static (LoadedFile, TypeSet, string) Load(string text, IReadOnlyList<ReferencedSchema> references)

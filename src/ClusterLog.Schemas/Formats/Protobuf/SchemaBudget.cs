@@ -6,7 +6,6 @@ namespace ClusterLog.Schemas.Formats.Protobuf;
 internal sealed class SchemaBudget
 {
     private long _bytes;
-    private long _pairs;
     private long _nameChars;
 
     public static SchemaException TooLarge() => new($"The schema is larger than {SchemaLimits.SchemaBytesMax} bytes.");
@@ -23,16 +22,6 @@ internal sealed class SchemaBudget
         {
             throw new SchemaException(
                 $"The schema and its references are larger than {SchemaLimits.ResolvedBytesMax} bytes.");
-        }
-    }
-
-    public void AddDeclarationPairs(long count)
-    {
-        if ((_pairs += count) > ProtobufLimits.DeclarationPairsMax)
-        {
-            throw new SchemaException(
-                "The schema has too many declarations in one message or file. "
-                + "The limit equals one message of 10,000 fields, or 100 messages of 1,000.");
         }
     }
 

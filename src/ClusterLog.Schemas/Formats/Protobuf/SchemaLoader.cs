@@ -25,7 +25,7 @@ internal sealed class SchemaLoader
     }
 
     public ProtoFile LoadBuiltIn(string name, string text) =>
-        Link(name, new TextParser(text, _budget).Parse(), isBuiltIn: true);
+        Link(name, new TextParser(new StatementReader(text)).Parse(), isBuiltIn: true);
 
     /// <summary>Loads .proto text or a base64 descriptor.</summary>
     public LoadedFile Load(string name, string text)
@@ -37,10 +37,8 @@ internal sealed class SchemaLoader
         }
 
         // Standard options decide how fields are linked, and custom options need the linked extensions.
-        var parser = new TextParser(text, _budget);
-        var descriptor = parser.Parse();
         var options = new OptionInterpreter(Types);
-        options.ApplyStandard(descriptor, parser);
+        var descriptor = ParseText(text, options);
         var file = Link(name, descriptor, isBuiltIn: false);
         options.ApplyCustom();
         return new(file, descriptor, options.ExplicitEntries);
@@ -64,6 +62,14 @@ internal sealed class SchemaLoader
         }
 
         return file;
+    }
+
+    private static FileDescriptorProto ParseText(string text, OptionInterpreter options)
+    {
+        var reader = new StatementReader(text);
+        var descriptor = new TextParser(reader).Parse();
+        options.ApplyStandard(descriptor, reader.Options);
+        return descriptor;
     }
 
     private ProtoFile Link(string name, FileDescriptorProto descriptor, bool isBuiltIn)

@@ -7,7 +7,7 @@ internal sealed class TokenCursor(ArraySegment<Token> tokens)
 
     public bool IsAtEnd => _position == tokens.Count;
 
-    public Token Current => IsAtEnd ? throw tokens[^1].Error("the statement is incomplete") : tokens[_position];
+    public Token Current => IsAtEnd ? throw tokens[^1].Error("unexpected end of file") : tokens[_position];
 
     public bool Is(string text) => !IsAtEnd && Current.Text == text;
 
@@ -77,6 +77,7 @@ internal sealed class TokenCursor(ArraySegment<Token> tokens)
         return tokens[start.._position];
     }
 
+    /// <summary>Names the line of the previous token, which is where a semicolon is missing.</summary>
     private SchemaException Unexpected(string expected) =>
-        Current.Error($"expected {expected}, but found {Names.Show(Current.Text)}");
+        tokens[Math.Max(0, _position - 1)].Error($"expected {expected}, but found {Names.Show(Current.Text)}");
 }

@@ -41,7 +41,7 @@ internal sealed class TypeSet
 
     /// <summary>Finds a message's field or extension.</summary>
     public Field? FindField(MessageType type, int number) => type.Find(number)
-        ?? (type.ExtensionRanges.Count > 0 ? _extensions.GetValueOrDefault((type.FullName, number)) : null);
+        ?? (type.ExtensionRanges.Length > 0 ? _extensions.GetValueOrDefault((type.FullName, number)) : null);
 
     /// <summary>The definitions that a name may mean in a scope, starting with the innermost.</summary>
     public IEnumerable<(ProtoFile File, object Definition)> Resolve(string scope, string name)

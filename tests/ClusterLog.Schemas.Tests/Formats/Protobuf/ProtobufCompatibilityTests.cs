@@ -83,4 +83,27 @@ public class ProtobufCompatibilityTests
 
         Assert.Equal(SchemaLimits.ProblemsMax, Protos.Proto3("").FindReadProblems(writer).Count);
     }
+
+    [Fact]
+    public void FindReadProblems_ImportedTypeMovedToAnotherPackage_ComparesItsFields()
+    {
+        static ParsedSchema With(string package, string type) => Protos.Proto3(
+            $"import 'a.proto'; message M {{ {package}.A a = 1; }}",
+            new ReferencedSchema("a.proto", $"package {package}; message A {{ optional {type} x = 1; }}"));
+
+        Assert.Empty(With("v2", "int64").FindReadProblems(With("v1", "int32")));
+        Assert.Contains("v2.A.x", Assert.Single(With("v2", "string").FindReadProblems(With("v1", "int32"))));
+    }
+
+    [Fact]
+    public void FindReadProblems_ManyMapsReadAsOneWideMessage_StopsAtTheLimit()
+    {
+        static string Fields(string type) =>
+            string.Concat(Enumerable.Range(1, 2_100).Select(number => $"{type} f{number} = {number};"));
+
+        var writer = Protos.Proto3($"message M {{ {Fields("map<bool, bool>")} }}");
+        var reader = Protos.Proto3($"message M {{ {Fields("repeated W")} }} message W {{ {Fields("bool")} }}");
+
+        Assert.Contains("too complex", Assert.Single(reader.FindReadProblems(writer)));
+    }
 }

@@ -107,6 +107,7 @@ public class ProtobufSchemaTests
     [InlineData("message A {} message M { message A {} .A x = 010; }", ".A x = 8;")]
     [InlineData("package p; message string {} message M { p . string x = 1; }", "p.string x = 1;")]
     [InlineData("message M { int32 a_b = 1 [json_name = 'aB']; }", "int32 a_b = 1;")]
+    [InlineData("message M { M a = 1 [edition_defaults = { edition: '2023', value: 'A' }]; }", "{ value: \"A\" }")]
     [InlineData("option go_package = 'a' \"\\x62\\u00e9\\33\";", "\"abé\\033\"")]
     [InlineData("message M { int32 a = 1 [(x.y).z={k:[1,2]}, (n)=-1]; }", "[(x.y).z = { k: [ 1, 2 ] }, (n) = -1]")]
     [InlineData(
@@ -142,7 +143,7 @@ public class ProtobufSchemaTests
     [InlineData("message A {} message M { a x = 1; }", "\"a\" of M.x")]
     [InlineData("import 'other.proto';", "not among the schema's references")]
     [InlineData("message M { int32 a = 1; map<int32, int32> b = 1; }", "number 1 twice")]
-    [InlineData("message M { reserved 1; int32 a = 1; }", "reserved")]
+    [InlineData("message M { reserved 1; int32 a = 1; }", "reserves the number 1")]
     [InlineData("message M { int32 a = 19000; } message N {}", "19000")]
     [InlineData("message M { int32 a_b = 1; int32 aB = 2; }", "same JSON name")]
     [InlineData("message M { required int32 a = 1; }", "proto2")]
@@ -150,6 +151,12 @@ public class ProtobufSchemaTests
     [InlineData("message M { string a = 1 [packed = true]; }", "cannot be packed")]
     [InlineData("message M { oneof o {} }", "oneof without fields")]
     [InlineData("message M { option map_entry = true; }", "not a valid map entry")]
+    [InlineData("message M { oneof o { repeated M a = 1; } }", "no label")]
+    [InlineData("message M { repeated map<int32, M> a = 1; }", "cannot have a label")]
+    [InlineData("message M { map<float, M> a = 1; }", "not a valid map entry")]
+    [InlineData("message M { group G = 1 {} }", "proto2")]
+    [InlineData("message M { extensions 1; }", "proto2")]
+    [InlineData("message M {} syntax = 'proto2';", "before types")]
     [InlineData("message a.b {}", "not a valid name")]
     [InlineData("enum E { A = 1; }", "first value")]
     [InlineData("enum E { A = 0; B = 0; }", "allow_alias")]
@@ -163,12 +170,29 @@ public class ProtobufSchemaTests
     [Theory]
     [InlineData("message M {", 200, "levels deep")]
     [InlineData("// comment\n", 200_000, "larger than")]
-    [InlineData("message M {}", 11_000, "too many declarations")]
+    [InlineData("message M { option (a) = { ) };", 200, "64 parts")]
     [InlineData("a", 2_000, "characters")]
     public void Parse_BeyondALimit_SaysWhich(string part, int count, string expected)
     {
         var text = string.Concat(Enumerable.Repeat(part, count));
 
         Assert.Contains(expected, Assert.Throws<SchemaException>(() => Protos.Proto3(text)).Message);
+    }
+
+    [Fact]
+    public void Parse_ManyFields_IsAccepted()
+    {
+        var fields = string.Concat(Enumerable.Range(1, 12_000).Select(number => $"bool f{number} = {number};"));
+
+        Assert.Contains("f12000", Protos.Proto3($"message M {{ {fields} }}").Text);
+    }
+
+    [Fact]
+    public void Parse_DescriptorOfTooManyMessages_IsRefusedBeforeItIsBuilt()
+    {
+        var file = new FileDescriptorProto { MessageType = { Enumerable.Repeat(new DescriptorProto(), 200_000) } };
+        var text = file.ToByteString().ToBase64();
+
+        Assert.Contains("larger than", Assert.Throws<SchemaException>(() => Protos.Parse(text)).Message);
     }
 }
