@@ -4,9 +4,8 @@ namespace ClusterLog.Schemas.Formats.Avro;
 
 /// <summary>Builds type graphs from schema texts. A text can use the names that earlier ones defined.</summary>
 /// <remarks>
-/// Names are resolved here, as Java resolves them, and <see cref="AvroDeclarations"/> has Apache.Avro parse each
-/// declaration. That library cannot take a user's whole text: it stops at 64 levels of JSON, ignores an empty
-/// namespace, and rejects misplaced logical types and an empty fixed type.
+/// It follows Java's parser. Apache.Avro's differs: it stops at 64 levels of JSON, ignores an empty namespace, and
+/// rejects misplaced logical types and an empty fixed type.
 /// </remarks>
 internal sealed class AvroSchemaReader
 {
@@ -29,7 +28,6 @@ internal sealed class AvroSchemaReader
 
     private readonly Dictionary<AvroName, AvroType> _named = [];
     private readonly List<AvroField> _uncheckedDefaults = [];
-    private readonly AvroDeclarations _declarations = new();
     private readonly AvroEncoder _defaults = AvroEncoder.ForDefaults();
 
     /// <summary>The fields that enclose the current position. They stay after an error, for its message.</summary>
@@ -82,6 +80,11 @@ internal sealed class AvroSchemaReader
         {
             Branches = [.. json.EnumerateArray().Select(branch => ReadType(branch, space))],
         };
+        if (Array.Exists(union.Branches, branch => branch.Kind == AvroKind.Union))
+        {
+            throw new SchemaException("Unions may not immediately contain other unions.");
+        }
+
         Complete(union, union.Branches.Select(branch => branch.Label));
         return union;
     }
@@ -207,9 +210,20 @@ internal sealed class AvroSchemaReader
         return field;
     }
 
-    private void Complete(AvroType type, IEnumerable<string> members)
+    private static void Complete(AvroType type, IEnumerable<string> members)
     {
-        _declarations.Check(type);
-        type.Positions = members.Index().ToDictionary(member => member.Item, member => member.Index);
+        type.Positions = [];
+        foreach (var member in members)
+        {
+            if (!type.Positions.TryAdd(member, type.Positions.Count))
+            {
+                throw new SchemaException($"Duplicate name {AvroProblem.Quote(member)} in the {type}.");
+            }
+        }
+
+        if (type.DefaultSymbol is { } symbol && type.IndexOf(symbol) < 0)
+        {
+            throw new SchemaException($"Default {AvroProblem.Quote(symbol)} not found in symbols of the {type}.");
+        }
     }
 }

@@ -54,7 +54,7 @@ public sealed class AvroSchemaTests
         Assert.Contains(reason, Assert.Throws<SchemaException>(() => AvroText.Parse(text)).Message);
 
     [Theory]
-    [InlineData("{'name':'a','type':'int'},{'name':'a','type':'long'}", "duplicate")]
+    [InlineData("{'name':'a','type':'int'},{'name':'a','type':'long'}", "Duplicate")]
     [InlineData("{'name':'1a','type':'int'}", "not a valid name")]
     [InlineData("{'name':'a','type':'integer'}", "Field a: The type 'integer'")]
     [InlineData("{'name':'a','type':'int','order':'up'}", "order")]
@@ -133,5 +133,16 @@ public sealed class AvroSchemaTests
         Assert.Contains("deeper", schema.Validate([]));
         Assert.Contains("values", AvroText.Parse("'T60'", reference).Validate([]));
         Assert.Throws<SchemaException>(() => schema.Format("resolved"));
+    }
+
+    [Fact]
+    public void Parse_LargeEnum_AllocatesLittlePerSymbol()
+    {
+        var symbols = string.Join(',', Enumerable.Range(0, 20_000).Select(index => $"'s{index}'"));
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        AvroText.Parse($"{{'type':'enum','name':'E','symbols':[{symbols}]}}");
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 20_000 * 400);
     }
 }
