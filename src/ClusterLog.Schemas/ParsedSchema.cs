@@ -22,6 +22,9 @@ internal abstract class ParsedSchema
     /// <summary>Like <see cref="Text"/>, but also without differences that have no meaning, such as key order.</summary>
     public abstract string NormalizedText { get; }
 
+    /// <summary>Why it cannot be registered as a new version, although it may be stored already. Or null.</summary>
+    public string? RegistrationProblem { get; protected init; }
+
     /// <summary>The text in one of the REST API's output formats. An unknown format gives <see cref="Text"/>.</summary>
     public virtual string Format(string format) => Text;
 

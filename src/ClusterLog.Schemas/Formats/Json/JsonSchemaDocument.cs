@@ -43,7 +43,8 @@ internal sealed class JsonSchemaDocument : ParsedSchema
         }
 
         var source = JsonText.ParseSchema(text, "The schema");
-        return new(source, SchemaGraphBuilder.Build(new ReferenceResolver(source, references)));
+        var root = SchemaGraphBuilder.Build(new ReferenceResolver(source, references), out var patternProblem);
+        return new(source, root) { RegistrationProblem = patternProblem };
     }
 
     public override IReadOnlyList<string> FindReadProblems(ParsedSchema writer) => writer is JsonSchemaDocument other

@@ -132,4 +132,20 @@ public sealed class JsonSchemaCompatibilityTests
         Assert.Empty(Union(201, 6).FindReadProblems(Union(200, 5)));
         Assert.Matches("kind: the writer allows 3", Union(3, 5).FindReadProblems(Union(4, 5))[^1]);
     }
+
+    [Theory]
+    [InlineData("{'const':-1}", "{'const':-1},{'const':-2}", 5_000, null)]
+    [InlineData("{'const':-1}", "{'maximum':-1}", 20, null)]
+    [InlineData("{'const':-1}", "{'const':-2}", 20, "allows -1")]
+    [InlineData("{'const':-1}", "{'maximum':0}", 20, "allows 0")]
+    [InlineData("{'const':-1}", "{'const':-1},{'const':0}", 20, "allows 0")]
+    public void FindReadProblems_UnionThatKeepsMostBranches_IsDecided(
+        string before, string after, int count, string? problem)
+    {
+        var kept = string.Concat(Enumerable.Range(0, count).Select(index => $"{{'const':{index}}},"));
+
+        var problems = Parse($"{{'oneOf':[{kept}{after}]}}").FindReadProblems(Parse($"{{'oneOf':[{kept}{before}]}}"));
+
+        Assert.Matches(problem ?? "^$", string.Concat(problems));
+    }
 }

@@ -30,7 +30,6 @@ public sealed class JsonSchemaParseTests
     [InlineData("{'maximum':1e99999999999}", "exponent")]
     [InlineData("{'anyOf':[]}", "at least one schema")]
     [InlineData("{'patternProperties':{'(':{}}}", "not a valid regular expression")]
-    [InlineData("{'pattern':'((a?){9999}){9999}'}", "repeats groups")]
     [InlineData("{'pattern':'(?x)(a?) {999999999}'}", "comments")]
     [InlineData("{" + Draft2020 + ",'items':[{}]}", "prefixItems")]
     [InlineData("{'$ref':'#/definitions/gone'}", "does not exist")]
@@ -118,5 +117,20 @@ public sealed class JsonSchemaParseTests
         Assert.Null(second.Check("'a'"));
         Assert.NotNull(first.Check("['a']"));
         Assert.Contains("is not among", Refusal("{'$ref':'http://example.com/shared.json'}"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("((a?){9999}){9999}")]
+    [InlineData("(?>(a*)+?)")]
+    public void Parse_CostlyPattern_FailsOnlyRegistrationAndItsOwnMatches(string pattern)
+    {
+        var properties = $"'properties':{{'a':{{'pattern':'{pattern}'}}}}";
+        var schema = Parse($"{{{properties}}}");
+
+        Assert.Matches("#/properties/a/pattern.*repeats groups", schema.RegistrationProblem);
+        Assert.Matches("repeats groups", schema.Check("{'a':'a'}"));
+        Assert.Null(schema.Check("{'b':'a'}"));
+        Assert.Empty(schema.FindReadProblems(Parse($"{{{properties},'required':['a']}}")));
+        Assert.Null(Parse("{'pattern':'(?>(a+)+?)'}").RegistrationProblem);
     }
 }

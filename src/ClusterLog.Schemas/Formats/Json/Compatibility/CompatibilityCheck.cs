@@ -109,7 +109,10 @@ internal sealed class CompatibilityCheck
             return [];
         }
 
-        return Branches(writer, unions[0], type)
+        // A branch that the reader lacks is the likely cause, and trying all others first would take quadratic time.
+        Sets.Budget.Spend((reader.AnyOf.Length + reader.OneOf.Length) / 16);
+        var kept = reader.AnyOf.Concat(reader.OneOf).Select(Sets.ClassOf).ToHashSet();
+        return Branches(writer, [.. unions[0].OrderBy(branch => kept.Contains(Sets.ClassOf(branch)))], type)
             .Select(branch => Compare(branch, reader, type))
             .FirstOrDefault(found => found.Length > 0, []);
     }

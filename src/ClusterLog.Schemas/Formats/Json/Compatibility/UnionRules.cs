@@ -5,6 +5,8 @@ namespace ClusterLog.Schemas.Formats.Json.Compatibility;
 /// <summary>Compares a writer's values of one type with a reader's anyOf, oneOf, not and if.</summary>
 internal sealed class UnionRules(CompatibilityCheck check, ValueSet writer, SchemaNode reader, JsonTypes type)
 {
+    private const int LargeUnion = 16;
+
     private string TypeName => JsonValues.Describe(type);
 
     public IEnumerable<Problem> Compare()
@@ -28,6 +30,55 @@ internal sealed class UnionRules(CompatibilityCheck check, ValueSet writer, Sche
             return [];
         }
 
+        return CompareChangedBranches(union, keyword) ?? CompareWithBranches(union, keyword);
+    }
+
+    /// <summary>
+    /// Takes linear time for the usual edit of a large union, which keeps most branches. Returns null if the writer has
+    /// no such union, or if a kept branch may overlap a new one.
+    /// </summary>
+    private Problem[]? CompareChangedBranches(SchemaNode[] union, string keyword)
+    {
+        var isExclusive = keyword == "oneOf";
+        var earlier = writer.Nodes.Select(node => isExclusive ? node.OneOf : node.AnyOf)
+            .FirstOrDefault(branches => branches.Length >= LargeUnion && !branches.Any(writer.Implies));
+        if (earlier is null)
+        {
+            return null;
+        }
+
+        check.Sets.Budget.Spend((earlier.Length + union.Length) / 8);
+        var classes = union.Select(check.Sets.ClassOf).ToHashSet();
+        var isKept = earlier.Where(branch => branch.PossibleTypes.HasFlag(type))
+            .ToLookup(branch => classes.Contains(check.Sets.ClassOf(branch)));
+        if (classes.Count < union.Length || isKept[true].Count() <= isKept[false].Count())
+        {
+            return null;
+        }
+
+        var added = union.ExceptBy(earlier.Select(check.Sets.ClassOf), check.Sets.ClassOf).Select(SetOf).ToList();
+        if (isExclusive && !isKept[true].Select(SetOf).All(kept => added.TrueForAll(other => AreApart(kept, other))))
+        {
+            return null;
+        }
+
+        return isKept[false]
+            .Select(branch => new UnionRules(check, writer.And(branch), reader, type))
+            .Select(rules => rules.CompareWithBranches(union, keyword))
+            .FirstOrDefault(problems => problems.Length > 0, []);
+
+        ValueSet SetOf(SchemaNode branch) => check.Sets.Of(branch);
+    }
+
+    private bool AreApart(ValueSet first, ValueSet second)
+    {
+        check.Sets.Budget.Spend(1);
+        return (type == JsonTypes.Object && first.HasOtherTagThan(second))
+            || first.And(second.Nodes).IsEmpty(type, depth: 2);
+    }
+
+    private Problem[] CompareWithBranches(SchemaNode[] union, string keyword)
+    {
         check.Sets.Budget.Spend(union.Length / 8);
         var branches = union.Where(branch => branch.PossibleTypes.HasFlag(type) && !writer.Excludes(branch)).ToList();
         if (type == JsonTypes.Object)
@@ -90,7 +141,7 @@ internal sealed class UnionRules(CompatibilityCheck check, ValueSet writer, Sche
 
     private bool Fits(SchemaNode schema) => check.Compare(writer, schema, type).Length == 0;
 
-    private bool IsDisjoint(SchemaNode schema) => writer.And(schema).IsEmpty(type, depth: 2);
+    private bool IsDisjoint(SchemaNode schema) => writer.Excludes(schema) || writer.And(schema).IsEmpty(type, depth: 2);
 
     /// <summary>Whether no value of the writer matches the schema.</summary>
     private bool Avoids(SchemaNode schema) => IsDisjoint(schema) || writer.Nodes.Any(node =>

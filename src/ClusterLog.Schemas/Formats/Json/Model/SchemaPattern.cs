@@ -6,14 +6,17 @@ namespace ClusterLog.Schemas.Formats.Json.Model;
 
 /// <summary>
 /// A regular expression of a schema. It starts on the backtracking engine, which is cheap to set up, and moves to the
-/// non-backtracking engine for good after its first slow match. Thread safe.
+/// non-backtracking engine for good once a match is slow. Thread safe.
 /// </summary>
 internal sealed class SchemaPattern
 {
     private const int AttemptsMax = 3;
     private static readonly TimeSpan SlowMatch = TimeSpan.FromMilliseconds(1);
 
-    private BoundedRegex _regex;
+    private readonly BoundedRegex _regex;
+
+    // Weak, because a schema can have thousands of patterns, and each engine can hold a few megabytes.
+    private WeakReference<BoundedRegex>? _linear;
     private bool _switched;
 
     /// <exception cref="SchemaException">The pattern is invalid or exceeds a limit.</exception>
@@ -29,14 +32,15 @@ internal sealed class SchemaPattern
             throw new SchemaException(
                 $"{JsonText.Quote(source)} is not a valid regular expression ({exception.Error})", exception);
         }
-
-        if (!_regex.CanMatch(textLength: 0))
-        {
-            throw new SchemaException($"a pattern repeats groups more than {BoundedRegex.FramesMax} times");
-        }
     }
 
     public string Source { get; }
+
+    /// <summary>Null unless the pattern is too costly for the backtracking engine, whatever the text.</summary>
+    public string? CostProblem => _regex.CanMatch(textLength: 0)
+        ? null
+        : $"the pattern {JsonText.Quote(Source)} repeats groups more than {BoundedRegex.FramesMax} times, or has a "
+            + "lazy loop that can match nothing in an atomic group or lookaround";
 
     /// <summary>The cost of compiling, in characters. Ignoring case makes the engine expand every range.</summary>
     public int Size => 200 + (_regex.Pattern.Length * (PatternSyntax.MayIgnoreCase(Source) ? 50 : 1));
@@ -51,7 +55,8 @@ internal sealed class SchemaPattern
         bool? matches = null;
         for (var attempt = 0; attempt < AttemptsMax && (matches is null || fastest > SlowMatch); attempt++)
         {
-            if (attempt > 0)
+            // One slow attempt that gave an answer may have been such a pause.
+            if (attempt > 1 || (attempt == 1 && matches is null))
             {
                 SwitchEngine(budget);
             }
@@ -62,6 +67,11 @@ internal sealed class SchemaPattern
         }
 
         budget.PatternTime += fastest;
+        if (matches is null && CostProblem is { } problem)
+        {
+            throw new SchemaException(problem);
+        }
+
         if (matches is null || budget.PatternTime > SchemaLimits.PatternTimeMax)
         {
             throw new SchemaException(
@@ -84,12 +94,22 @@ internal sealed class SchemaPattern
     {
         try
         {
-            return _regex.IsMatch(text);
+            return GetEngine().IsMatch(text);
         }
         catch (RegexMatchTimeoutException)
         {
             return null;
         }
+    }
+
+    private BoundedRegex GetEngine()
+    {
+        if (_linear is null)
+        {
+            return _regex;
+        }
+
+        return _linear.TryGetTarget(out var linear) ? linear : CreateLinearEngine() ?? _regex;
     }
 
     private void SwitchEngine(WorkBudget budget)
@@ -100,16 +120,23 @@ internal sealed class SchemaPattern
         }
 
         budget.EngineSwitchesLeft--;
+        CreateLinearEngine();
+        _switched = true;
+    }
+
+    private BoundedRegex? CreateLinearEngine()
+    {
         try
         {
-            _regex = new(_regex.Pattern, RegexOptions.NonBacktracking, SchemaLimits.PatternTimeMax);
+            var linear = new BoundedRegex(_regex.Pattern, RegexOptions.NonBacktracking, SchemaLimits.PatternTimeMax);
+            _linear = new(linear);
+            return linear;
         }
         catch (NotSupportedException)
         {
             // Lookarounds, backreferences and very large automata need backtracking, which the timeout bounds.
+            return null;
         }
-
-        _switched = true;
     }
 
     private string LiteralPrefix()

@@ -56,9 +56,9 @@ internal sealed class KeywordReader(SchemaGraphBuilder builder, SchemaLocation s
         Expect(location, JsonValueKind.Number).Read(JsonNumber.From);
 
     private static string[] Names(SchemaLocation location) =>
-        [.. Expect(location, JsonValueKind.Array).Children.Select(Text).Distinct()];
+        [.. Expect(location, JsonValueKind.Array).ReadChildren().Select(Text).Distinct()];
 
-    private static IEnumerable<SchemaLocation> Members(SchemaLocation? keyword) =>
+    private static SchemaLocation[] Members(SchemaLocation? keyword) =>
         keyword is null ? [] : Expect(keyword, JsonValueKind.Object).Children;
 
     private static JsonTypes Type(SchemaLocation location) => Text(location) switch
@@ -91,14 +91,14 @@ internal sealed class KeywordReader(SchemaGraphBuilder builder, SchemaLocation s
         if (Keyword("type") is { } type)
         {
             node.Types = type.Kind == JsonValueKind.Array
-                ? type.Children.Aggregate(JsonTypes.None, (types, name) => types | Type(name))
+                ? type.ReadChildren().Aggregate(JsonTypes.None, (types, name) => types | Type(name))
                 : Type(type);
         }
 
         if (Keyword("enum") is { } values)
         {
             node.Values = [];
-            foreach (var value in Expect(values, JsonValueKind.Array).Children)
+            foreach (var value in Expect(values, JsonValueKind.Array).ReadChildren())
             {
                 node.Values.TryAdd(value.Read(JsonValues.Key), value.Value);
             }
@@ -188,8 +188,14 @@ internal sealed class KeywordReader(SchemaGraphBuilder builder, SchemaLocation s
             .ToLookup(each => each.Name, Dependency);
         if (dependencies.Count > 0)
         {
-            node.Dependencies = dependencies.ToDictionary(all => all.Key, all => new SchemaNode { AllOf = [.. all] });
+            node.Dependencies = dependencies.ToDictionary(all => all.Key, Combine);
         }
+    }
+
+    private static SchemaNode Combine(IEnumerable<SchemaNode> nodes)
+    {
+        SchemaNode[] all = [.. nodes];
+        return all.Length == 1 ? all[0] : new() { AllOf = all };
     }
 
     private SchemaNode Dependency(SchemaLocation location) =>
@@ -219,7 +225,7 @@ internal sealed class KeywordReader(SchemaGraphBuilder builder, SchemaLocation s
     private SchemaNode[] List(SchemaLocation? keyword) => keyword switch
     {
         null => [],
-        { Kind: JsonValueKind.Array } when keyword.Children.Any() => [.. keyword.Children.Select(Node)],
+        { Kind: JsonValueKind.Array } when keyword.Children.Length > 0 => [.. keyword.Children.Select(Node)],
         _ => throw keyword.Error("expected an array of at least one schema"),
     };
 

@@ -80,7 +80,7 @@ internal sealed class ReferenceResolver
         return location;
     }
 
-    private static IEnumerable<SchemaLocation> SubschemasOf(SchemaLocation keyword) => keyword.Name switch
+    private static SchemaLocation[] SubschemasOf(SchemaLocation keyword) => keyword.Name switch
     {
         "definitions" or "$defs" or "properties" or "patternProperties" or "dependencies" or "dependentSchemas"
             or "allOf" or "anyOf" or "oneOf" or "prefixItems" => keyword.Children,

@@ -15,10 +15,12 @@ internal sealed class SchemaGraphBuilder
     private readonly Dictionary<SchemaNode, int> _chainLengths = [];
     private long _copiedBytes;
     private long _patternSize;
+    private string? _patternProblem;
 
     private SchemaGraphBuilder(ReferenceResolver resolver) => _resolver = resolver;
 
-    public static SchemaNode Build(ReferenceResolver resolver)
+    /// <param name="patternProblem">Names the first pattern that is too costly, if there is one.</param>
+    public static SchemaNode Build(ReferenceResolver resolver, out string? patternProblem)
     {
         var builder = new SchemaGraphBuilder(resolver);
         var root = builder.NodeAt(resolver.Root, new DynamicScope([]));
@@ -32,6 +34,7 @@ internal sealed class SchemaGraphBuilder
             builder.Complete(node, location, depth: 0);
         }
 
+        patternProblem = builder._patternProblem;
         return root.Resolved;
     }
 
@@ -77,6 +80,11 @@ internal sealed class SchemaGraphBuilder
         }
 
         _patterns[source] = pattern = location.Read(_ => new SchemaPattern(source));
+        if (pattern.CostProblem is { } problem)
+        {
+            _patternProblem ??= location.Error(problem).Message;
+        }
+
         _patternSize += pattern.Size;
         return _patternSize <= JsonSchemaLimits.PatternSizeMax
             ? pattern

@@ -8,7 +8,11 @@ namespace ClusterLog.Schemas.Formats.Json.Parsing;
 /// <param name="name">The key or index in the parent. For a document, the name of its reference.</param>
 internal sealed class SchemaLocation(JsonElement value, SchemaLocation? parent, string name)
 {
-    private Dictionary<string, SchemaLocation>? _children;
+    /// <summary>The most children that are searched one by one. An index for each would double the memory.</summary>
+    private const int UnindexedMax = 16;
+
+    private SchemaLocation[]? _children;
+    private Dictionary<string, SchemaLocation>? _index;
     private SchemaResource? _resource;
 
     public JsonElement Value => value;
@@ -24,15 +28,29 @@ internal sealed class SchemaLocation(JsonElement value, SchemaLocation? parent, 
     }
 
     /// <summary>The properties of an object or the items of an array, in the order of the text.</summary>
-    public IEnumerable<SchemaLocation> Children => (_children ??= ReadChildren()).Values;
+    public SchemaLocation[] Children => _children ??= ReadChildren();
 
     private string Pointer => parent is null ? $"{name}#" : $"{parent.Pointer}/{JsonText.Shorten(name, 40)}";
 
-    public SchemaLocation? this[string key] => (_children ??= ReadChildren()).GetValueOrDefault(key);
+    public SchemaLocation? this[string key]
+    {
+        get
+        {
+            if (Children.Length <= UnindexedMax)
+            {
+                return Array.Find(Children, child => child.Name == key);
+            }
+
+            _index ??= Children.ToDictionary(child => child.Name);
+            return _index.GetValueOrDefault(key);
+        }
+    }
 
     /// <summary>A keyword's value if it is a string.</summary>
     public string? Text(string key) =>
-        this[key] is { Kind: JsonValueKind.String } child ? child.Value.GetString() : null;
+        Kind == JsonValueKind.Object && this[key] is { Kind: JsonValueKind.String } child
+            ? child.Value.GetString()
+            : null;
 
     public SchemaException Error(string reason) => new($"Invalid schema at {JsonText.Quote(Pointer)}: {reason}.");
 
@@ -49,7 +67,8 @@ internal sealed class SchemaLocation(JsonElement value, SchemaLocation? parent, 
         }
     }
 
-    private Dictionary<string, SchemaLocation> ReadChildren()
+    /// <summary>Like <see cref="Children"/>, but does not keep them. For values that are not subschemas.</summary>
+    public SchemaLocation[] ReadChildren()
     {
         var children = Kind switch
         {
@@ -58,9 +77,9 @@ internal sealed class SchemaLocation(JsonElement value, SchemaLocation? parent, 
                 .Select((item, index) => new SchemaLocation(item, this, index.ToString(CultureInfo.InvariantCulture))),
             _ => [],
         };
-        var byName = children.Take(JsonSchemaLimits.SubschemasMax + 1).ToDictionary(child => child.Name);
-        return byName.Count <= JsonSchemaLimits.SubschemasMax
-            ? byName
+        var all = children.Take(JsonSchemaLimits.SubschemasMax + 1).ToArray();
+        return all.Length <= JsonSchemaLimits.SubschemasMax
+            ? all
             : throw Error($"there are more than {JsonSchemaLimits.SubschemasMax} members");
     }
 }
