@@ -37,7 +37,7 @@ internal static class SubjectResource
 
         var query = new SchemaQuery { Subject = call.Subject, Deleted = call.Deleted, IncludeDefinitions = true };
         var found = await call.Schemas.EnumerateAsync(query, call.Aborted).LastOrDefaultAsync(Matches, call.Aborted)
-            ?? throw new RegistryException(RegistryError.SchemaNotFound, "No version has this metadata.");
+            ?? throw new RegistryException(RegistryError.SchemaNotFound, "Schema not found with this metadata.");
         return SchemaJson.OfVersion(call.Format is { } format
             ? await call.Schemas.GetVersionAsync(call.Subject, found.Version, true, format, call.Aborted)
             : found);

@@ -17,6 +17,7 @@ internal sealed class SchemaCandidate
     private const int EquivalentsMax = 50;
 
     private readonly List<StoredSchema> _dependencies;
+    private readonly Dictionary<string, Guid> _guidsByMetadata = [];
     private readonly bool _normalizes;
     private readonly bool _inheritsMetadata;
     private SchemaDefinition _definition;
@@ -59,7 +60,7 @@ internal sealed class SchemaCandidate
     public ParsedSchema Parsed => field ??= SchemaParser.Parse(_definition, _dependencies, out _);
 
     /// <summary>The GUID of the schema as it would be stored.</summary>
-    public Guid Guid => GuidOf(Text);
+    public Guid Guid => GuidWith(_definition.Metadata);
 
     private string Text => _normalizes ? Parsed.NormalizedText : Parsed.Text;
 
@@ -67,7 +68,7 @@ internal sealed class SchemaCandidate
     public StoredVersion? FindIn(SchemaStore store, string subject, ParsedSchemaCache cache)
     {
         // Most clients send the stored text, which then needs no parsing.
-        var found = store.FindVersion(subject, GuidOf(_definition.Text));
+        var found = store.FindVersion(subject, SchemaGuid.Of(_definition, _dependencies));
         found = found is { IsDeleted: false } ? found : store.FindVersion(subject, Guid) ?? found;
         if (found is { IsDeleted: false })
         {
@@ -78,6 +79,12 @@ internal sealed class SchemaCandidate
             .Take(EquivalentsMax);
         var equivalent = newest.FirstOrDefault(version => IsEquivalent(version.Schema, _definition.Metadata, cache));
         var inherited = FindInheritedMetadata(store.SubjectOf(subject));
+        if (equivalent is null && _definition.Metadata.Length > 0)
+        {
+            equivalent = newest.FirstOrDefault(version =>
+                HasContent(version.Schema, SchemaMetadata.AddVersion(_definition.Metadata, version.Number), cache));
+        }
+
         if (equivalent is not null || inherited.Length == 0)
         {
             return equivalent ?? found;
@@ -86,11 +93,8 @@ internal sealed class SchemaCandidate
         var heir = store.FindVersion(subject, GuidWith(inherited));
         return heir is { IsDeleted: false } ? heir : newest.FirstOrDefault(HasInherited) ?? found ?? heir;
 
-        bool HasInherited(StoredVersion version)
-        {
-            var metadata = SchemaMetadata.ForVersion(inherited, version.Number);
-            return version.Schema.Guid == GuidWith(metadata) || IsEquivalent(version.Schema, metadata, cache);
-        }
+        bool HasInherited(StoredVersion version) =>
+            HasContent(version.Schema, SchemaMetadata.ForVersion(inherited, version.Number), cache);
     }
 
     /// <summary>For a new version: takes the metadata of the latest one, if the request had none.</summary>
@@ -105,6 +109,12 @@ internal sealed class SchemaCandidate
 
     public PackedSchema Pack(int id)
     {
+        // An import or a link copies what another registry already holds.
+        if (id == 0 && Parsed.RegistrationProblem is { } problem)
+        {
+            throw new SchemaException(problem);
+        }
+
         var textBytes = ValidateSize(Text);
         var plain = Encoding.UTF8.GetBytes(Text + _definition.Metadata);
         var body = new byte[plain.Length + (plain.Length >> 7) + 128];
@@ -150,6 +160,21 @@ internal sealed class SchemaCandidate
             + $"{SchemaOutcome.Quote(reference.Subject)} {problem}.");
     }
 
+    /// <summary>The metadata can differ for each version, so this hashes the text only to confirm a match.</summary>
+    private bool HasContent(StoredSchema stored, string metadata, ParsedSchemaCache cache)
+    {
+        if (stored.Packed.TextBytes == Encoding.UTF8.GetByteCount(Text))
+        {
+            var content = stored.Unpack();
+            if (content.Text == Text && content.Metadata == metadata && stored.Guid == GuidWith(metadata))
+            {
+                return true;
+            }
+        }
+
+        return IsEquivalent(stored, metadata, cache);
+    }
+
     /// <summary>
     /// Matches a version that was registered without normalization. Also matches an Avro version with references to
     /// the same schema with the referenced types inlined, which is what generated classes hold.
@@ -173,10 +198,16 @@ internal sealed class SchemaCandidate
         return parsed.NormalizedText == Parsed.NormalizedText;
     }
 
-    private Guid GuidOf(string text) => SchemaGuid.Of(_definition with { Text = text }, _dependencies);
+    private Guid GuidWith(string metadata)
+    {
+        if (!_guidsByMetadata.TryGetValue(metadata, out var guid))
+        {
+            guid = SchemaGuid.Of(_definition with { Text = Text, Metadata = metadata }, _dependencies);
+            _guidsByMetadata.Add(metadata, guid);
+        }
 
-    private Guid GuidWith(string metadata) =>
-        SchemaGuid.Of(_definition with { Text = Text, Metadata = metadata }, _dependencies);
+        return guid;
+    }
 
     private string FindInheritedMetadata(StoredSubject subject) =>
         _inheritsMetadata && subject.Latest?.Schema.Packed.MetadataBytes > 0

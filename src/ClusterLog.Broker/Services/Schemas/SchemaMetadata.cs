@@ -68,6 +68,27 @@ internal static class SchemaMetadata
         }
     }
 
+    /// <summary>Metadata without a version number also finds a version to which Confluent has added one.</summary>
+    public static string AddVersion(string json, int number)
+    {
+        try
+        {
+            var metadata = JsonNode.Parse(json)!;
+            metadata["properties"] ??= new JsonObject();
+            if (metadata["properties"] is JsonObject properties)
+            {
+                properties[VersionProperty] ??= $"{number}";
+            }
+
+            return Normalize(metadata.ToJsonString());
+        }
+        catch (Exception error) when (error is ArgumentException or SchemaException)
+        {
+            // It has a key twice or no room for the number, so no such version is stored.
+            return json;
+        }
+    }
+
     private static string Limit(string json) => Encoding.UTF8.GetByteCount(json) <= SchemaStoreLimits.MetadataBytesMax
         ? json
         : throw new SchemaException($"Its metadata has more than {SchemaStoreLimits.MetadataBytesMax} bytes.");

@@ -78,11 +78,12 @@ internal static class DeletionRules
             from target in targets
             from referrer in store.ReferrersOf(target.Key)
             where (isPermanent || !referrer.IsDeleted) && !deleted.Contains(referrer.Key)
-            select $"{Describe(target)} is referenced by schema {referrer.Schema.Id}. Delete that schema's versions "
+            select $"One or more references exist to the schema of {Describe(target)}. Delete the versions of "
+                + $"schema {referrer.Schema.Id} "
                 + (isPermanent ? "permanently first." : "first.");
         return blocked.FirstOrDefault() is { } message ? Refuse(ErrorCode.SchemaReferenced, message) : null;
     }
 
     private static string Describe(StoredVersion version) =>
-        $"Version {version.Number} of subject {Quote(version.Subject)}";
+        $"Subject {Quote(version.Subject)} Version {version.Number}";
 }

@@ -67,7 +67,8 @@ internal static class RegistrationRules
         RefuseReadOnly(store, subject) ?? (isImport, store.EffectiveSettingsOf(subject).Mode) switch
         {
             (true, not SchemaMode.Import) => NotPermitted($"{NameOf(subject)} is not in import mode: omit the id."),
-            (false, SchemaMode.Import) => NotPermitted($"{NameOf(subject)} is in import mode: give the schema's id."),
+            (false, SchemaMode.Import) => NotPermitted(
+                $"{NameOf(subject)} is not in read-write mode. In import mode, give the schema's id."),
             _ => (SchemaOutcome?)null,
         };
 
@@ -84,13 +85,16 @@ internal static class RegistrationRules
         ? null
         : Refuse(
             ErrorCode.InvalidSchema,
-            $"The next version of subject {Quote(subject.Name)} is {subject.NextNumber}; found {number}.");
+            "Version is not one more than previous version. "
+            + $"The next version of subject {Quote(subject.Name)} is {subject.NextNumber}; found {number}.");
 
     // Importing a soft-deleted version again restores it.
     private static SchemaOutcome? RefuseImport(
         SchemaStore store, StoredSubject subject, PackedSchema schema, int number) =>
         !store.AllowsId(schema.Id, schema.Guid)
-            ? NotPermitted($"Id {schema.Id} belongs or belonged to another schema, and ids are never reused.")
+            ? NotPermitted(
+                $"Overwrite new schema with id {schema.Id} is not permitted. "
+                + $"Id {schema.Id} belongs or belonged to another schema, and ids are never reused.")
         : store.FindByAnyGuid(schema.ImportedGuid) is { } other && other.Guid != schema.Guid
             ? NotPermitted($"GUID {schema.ImportedGuid} belongs to schema {other.Id}, which has other content.")
         : subject.Find(number) is { } taken && taken.Schema.Id != schema.Id

@@ -44,7 +44,8 @@ internal static class SettingsRules
             && scope.Any(static subject => subject.Latest is not null)
                 ? Refuse(
                     ErrorCode.SchemaOperationNotPermitted,
-                    $"{NameOf(change.Subject)} has schemas, so import mode must be forced.")
+                    "Cannot import since found existing subjects. "
+                    + $"{NameOf(change.Subject)} has schemas, so import mode must be forced.")
                 : null;
     }
 }

@@ -46,6 +46,16 @@ public sealed class SchemaRegistryTests(SchemaRegistryTests.Broker broker) : ICl
         await FailsAsync(InvalidSchema, Registry.RegisterAsync("same", schema with { Text = new(' ', 3 << 20) }));
     }
 
+    [Fact]
+    public async Task Register_MetadataWithoutItsVersionNumber_FindsTheVersion()
+    {
+        SchemaDefinition schema = new(SchemaFormat.Avro, "\"int\"") { Metadata = """{"properties":{"a":"b"}}""" };
+        var first = await Registry.RegisterAsync(
+            "with-number", schema with { Metadata = """{"properties":{"a":"b","confluent:version":"1"}}""" });
+
+        Assert.Equal(first.Id, (await Registry.RegisterAsync("with-number", schema)).Id);
+    }
+
     [Theory]
     [InlineData("owner", "1")]
     [InlineData("confluent:version", "2")]
