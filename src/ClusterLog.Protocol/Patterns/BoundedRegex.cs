@@ -8,9 +8,9 @@ internal sealed class BoundedRegex
     /// <summary>The limit on a match's <see cref="RegexCost"/>. A frame takes about 50 bytes.</summary>
     public const int FramesMax = 1_000_000;
 
-    private readonly Regex _regex;
     private readonly RegexCost _cost;
     private readonly LinearMatcher? _linear;
+    private Regex _regex;
 
     /// <param name="pattern">In .NET's syntax.</param>
     /// <param name="options"><c>NonBacktracking</c> selects <see cref="LinearMatcher"/>.</param>
@@ -47,7 +47,7 @@ internal sealed class BoundedRegex
             return _linear.IsMatch(text, _regex.MatchTimeout) ?? throw TooCostly();
         }
 
-        return CanMatch(text.Length) ? _regex.IsMatch(text) : throw TooCostly();
+        return CanMatch(text.Length) ? Backtrack(text) : throw TooCostly();
     }
 
     /// <summary>As <see cref="IsMatch"/>, for a list whose matches share the time limit from the first on.</summary>
@@ -59,6 +59,24 @@ internal sealed class BoundedRegex
             started ??= time.GetTimestamp();
             return time.GetElapsedTime(started.Value) < _regex.MatchTimeout ? IsMatch(text) : throw TooCostly();
         };
+    }
+
+    private bool Backtrack(string text)
+    {
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        try
+        {
+            return _regex.IsMatch(text);
+        }
+        finally
+        {
+            // A Regex keeps its stacks for the next match. Thousands of stored patterns must not keep large ones.
+            var keptBytesMax = 16_384 + (128 * Pattern.Length);
+            if (GC.GetAllocatedBytesForCurrentThread() - before > keptBytesMax)
+            {
+                _regex = new(Pattern, _regex.Options, _regex.MatchTimeout);
+            }
+        }
     }
 
     private RegexMatchTimeoutException TooCostly() => new("", Pattern, _regex.MatchTimeout);

@@ -65,6 +65,18 @@ public sealed class BoundedRegexTests
     }
 
     [Fact]
+    public void IsMatch_AfterADeepMatch_HasNotKeptItsStacks()
+    {
+        var regex = Parse("(a?){50000}");
+        Assert.True(regex.IsMatch(Name));
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.True(regex.IsMatch(Name));
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 1 << 20, long.MaxValue);
+    }
+
+    [Fact]
     public void StartList_CountsTimeFromTheFirstMatch()
     {
         var time = new SteppedTime();
