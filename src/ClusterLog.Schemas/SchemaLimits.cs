@@ -9,6 +9,12 @@ internal static class SchemaLimits
     /// <summary>The most bytes of a schema together with all that it references.</summary>
     public const int ResolvedBytesMax = 8 * 1024 * 1024;
 
+    /// <summary>The most tokens of a schema in a request, with its references. Stored schemas may have more.</summary>
+    public const int TokensMax = 150_000;
+
+    /// <summary>The same for Avro, whose tokens take less memory.</summary>
+    public const int AvroTokensMax = 500_000;
+
     /// <summary>The most schemas that one schema references, directly or not.</summary>
     public const int ReferencesMax = 1_000;
 

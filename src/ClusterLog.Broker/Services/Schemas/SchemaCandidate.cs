@@ -19,6 +19,7 @@ internal sealed class SchemaCandidate
     private readonly List<StoredSchema> _dependencies;
     private readonly Dictionary<string, Guid> _guidsByMetadata = [];
     private readonly bool _normalizes;
+    private readonly bool _limitsTokens;
     private readonly bool _inheritsMetadata;
     private SchemaDefinition _definition;
 
@@ -43,6 +44,7 @@ internal sealed class SchemaCandidate
         var versions = references.ConvertAll(one => Resolve(access, store, one, sent.Format, allowsDeleted));
         _dependencies = versions.ConvertAll(static version => version.Schema);
         _normalizes = normalizes;
+        _limitsTokens = access is not null;
         _inheritsMetadata = sent.Metadata.Length == 0;
         _definition = sent with
         {
@@ -57,7 +59,7 @@ internal sealed class SchemaCandidate
 
     public SchemaFormat Format => _definition.Format;
 
-    public ParsedSchema Parsed => field ??= SchemaParser.Parse(_definition, _dependencies, out _);
+    public ParsedSchema Parsed => field ??= SchemaParser.Parse(_definition, _dependencies, out _, _limitsTokens);
 
     /// <summary>The GUID of the schema as it would be stored.</summary>
     public Guid Guid => GuidWith(_definition.Metadata);

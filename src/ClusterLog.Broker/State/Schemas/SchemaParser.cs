@@ -15,7 +15,10 @@ internal static class SchemaParser
     /// <param name="resolvedBytes">The size of all the text that was parsed.</param>
     /// <exception cref="SchemaException">It is invalid or exceeds a limit.</exception>
     public static ParsedSchema Parse(
-        SchemaDefinition definition, IReadOnlyList<StoredSchema> dependencies, out long resolvedBytes)
+        SchemaDefinition definition,
+        IReadOnlyList<StoredSchema> dependencies,
+        out long resolvedBytes,
+        bool limitsTokens = false)
     {
         var all = Flatten(definition.References, dependencies);
         resolvedBytes = definition.Text.Length + all.Sum(static one => (long)one.Schema.Packed.TextBytes);
@@ -26,6 +29,11 @@ internal static class SchemaParser
         }
 
         var references = all.ConvertAll(static one => new ReferencedSchema(one.Name, one.Schema.Unpack().Text));
+        if (limitsTokens)
+        {
+            SchemaTokens.Check(definition.Format, references.Select(static one => one.Text).Append(definition.Text));
+        }
+
         return definition.Format switch
         {
             SchemaFormat.Avro => AvroSchema.Parse(definition.Text, references),

@@ -9,20 +9,12 @@ internal static class DescriptorCodec
     /// <summary>Returns null if the text is not base64.</summary>
     public static FileDescriptorProto? TryRead(string text)
     {
-        var trimmed = text.Trim();
-        if (trimmed.Length == 0 || trimmed.Contains(' ') || !Base64.IsValid(trimmed))
+        if (TryDecode(text) is not { } bytes)
         {
             return null;
         }
 
-        // Validation also limits the nesting before the library recurses.
-        var bytes = Convert.FromBase64String(trimmed);
         var file = new FileDescriptorProto();
-        if (new PayloadValidator(BuiltInFiles.Standard).Validate(TypeOf(file), bytes, depth: 1) is { } problem)
-        {
-            throw new SchemaException($"The schema is neither .proto text nor a base64 file descriptor. {problem}");
-        }
-
         if (EstimateTextBytes(TypeOf(file), bytes) > SchemaLimits.SchemaBytesMax)
         {
             throw SchemaBudget.TooLarge();
@@ -31,6 +23,10 @@ internal static class DescriptorCodec
         Merge(bytes, file);
         return file;
     }
+
+    /// <summary>About how many tokens a descriptor has as text. Returns null if the text is not base64.</summary>
+    public static int? EstimateTokens(string text) =>
+        TryDecode(text) is { } bytes ? EstimateTextBytes(TypeOf(new FileDescriptorProto()), bytes) / 2 : null;
 
     /// <summary>The message in descriptor.proto that one of the library's objects stands for.</summary>
     public static MessageType TypeOf(object value) =>
@@ -66,6 +62,25 @@ internal static class DescriptorCodec
         }
 
         return Write(file);
+    }
+
+    private static byte[]? TryDecode(string text)
+    {
+        var trimmed = text.Trim();
+        if (trimmed.Length == 0 || trimmed.Contains(' ') || !Base64.IsValid(trimmed))
+        {
+            return null;
+        }
+
+        // Validation also limits the nesting before the library recurses.
+        var bytes = Convert.FromBase64String(trimmed);
+        var type = TypeOf(new FileDescriptorProto());
+        if (new PayloadValidator(BuiltInFiles.Standard).Validate(type, bytes, depth: 1) is { } problem)
+        {
+            throw new SchemaException($"The schema is neither .proto text nor a base64 file descriptor. {problem}");
+        }
+
+        return bytes;
     }
 
     /// <summary>A low estimate for a valid descriptor. Two bytes of it can become hundreds in memory.</summary>

@@ -15,10 +15,12 @@ internal sealed class Lexer(string text, Token[]? tokens)
     public static Token[] ReadAll(string text)
     {
         // Counting first needs a third of the memory of a list that grows and is copied.
-        var all = new Token[new Lexer(text, null).Read()];
+        var all = new Token[Count(text)];
         new Lexer(text, all).Read();
         return all.Length > 0 ? all : throw new SchemaException("The schema is empty.");
     }
+
+    public static int Count(string text) => new Lexer(text, null).Read();
 
     private int Read()
     {
