@@ -1,5 +1,4 @@
 using System.Net;
-using System.Threading.RateLimiting;
 using ClusterLog.Aws.Kinesis;
 using ClusterLog.Aws.Sns;
 using ClusterLog.Aws.Wire;
@@ -21,14 +20,17 @@ internal sealed class AwsEndpoint(
     SigningCertificates certificates,
     ILocalBroker broker,
     TimeProvider time,
-    ILogger<AwsEndpoint> logger) : IDisposable
+    ILogger<AwsEndpoint> logger)
 {
     /// <summary>Maximum bytes of the bodies of all requests in progress. Further requests are throttled.</summary>
     private const int TotalBytesMax = 64 << 20;
+    /// <summary>A larger body is parsed only after the login. An unsigned ConfirmSubscription is smaller.</summary>
+    private const int UnverifiedBytesMax = 16 << 10;
+
     private const int ConflictsMax = 20;
     private const int TraceLengthMax = 512;
 
-    private readonly ConcurrencyLimiter _memory = new(new() { PermitLimit = TotalBytesMax });
+    private readonly BodyBudget _memory = new(TotalBytesMax);
     private readonly LargeResponses _responses = new();
 
     // One connection can have a hundred subscriptions, so all but very small responses are counted.
@@ -36,8 +38,6 @@ internal sealed class AwsEndpoint(
 
     public Task HandleAsync(HttpContext context) =>
         KinesisExchange.Matches(context.Request) ? HandleKinesisAsync(context) : HandleSqsOrSnsAsync(context);
-
-    public void Dispose() => _memory.Dispose();
 
     private async Task HandleSqsOrSnsAsync(HttpContext context)
     {
@@ -55,14 +55,16 @@ internal sealed class AwsEndpoint(
             }
 
             var body = await ReadBodyAsync(context);
+            var caller = LogInIfLarge(context, body);
             request = AwsRequest.Decode(context.Request, body.Span, actions.IsSns);
-            var result = await RunAsync(context, request, body, memory);
+            var result = await RunAsync(context, request, body, caller, memory);
             output = isJson ? (result ?? new()).ToJson()
                 : XmlReply.Encode(request.Action, request.IsSns, new() { [request.Action + "Result"] = result, ["ResponseMetadata"] = new Reply { ["RequestId"] = id } });
         }
         catch (Exception failure) when (!context.RequestAborted.IsCancellationRequested)
         {
-            var (error, isSns) = (Translate(failure, id), request is { IsSns: true });
+            var error = Translate(failure, id);
+            var isSns = request?.IsSns ?? IsSignedForSns(context.Request);
             response.StatusCode = error.Status;
             response.Headers["x-amzn-query-error"] = $"{error.Code(isSns)};{error.Fault}";
             output = isJson ? new Reply { ["__type"] = "com.amazonaws.sqs#" + error.Type, ["message"] = error.Text }.ToJson()
@@ -86,7 +88,9 @@ internal sealed class AwsEndpoint(
         {
             CheckRequest(context.Request);
             var body = await ReadBodyAsync(context);
-            await exchange.WriteReplyAsync(await RunAsync(context, exchange.Decode(body), body, memory, exchange));
+            var caller = LogInIfLarge(context, body);
+            var reply = await RunAsync(context, exchange.Decode(body), body, caller, memory, exchange);
+            await exchange.WriteReplyAsync(reply);
             broker.CountKinesisRequest(exchange.Action, "ok");
         }
         catch (Exception failure) when (!context.RequestAborted.IsCancellationRequested)
@@ -122,24 +126,27 @@ internal sealed class AwsEndpoint(
         await context.Response.WriteAsync(pem, context.RequestAborted);
     }
 
-    private Task<ReadOnlyMemory<byte>> ReadBodyAsync(HttpContext context) => RequestBody.ReadAsync(
-        context,
-        bytes => context.Response.RegisterForDispose(_memory.AttemptAcquire(bytes) is { IsAcquired: true } share
-            ? share
-            : throw new ClusterLogException(
-                ErrorCode.TooManyRequests, $"Requests in progress hold {TotalBytesMax >> 20} MiB of bodies.")));
+    private Task<ReadOnlyMemory<byte>> ReadBodyAsync(HttpContext context) => RequestBody.ReadAsync(context, bytes =>
+    {
+        if (!_memory.TryReserve(context, bytes))
+        {
+            throw new ClusterLogException(
+                ErrorCode.TooManyRequests, $"Requests in progress hold {TotalBytesMax >> 20} MiB of bodies.");
+        }
+    });
 
     private async Task<Reply?> RunAsync(
         HttpContext context,
         AwsRequest request,
         ReadOnlyMemory<byte> body,
+        GatewayCaller? verified,
         LargeResponses.Share memory,
         KinesisExchange? kinesis = null)
     {
         // A stale catalog would report existing queues as missing.
         var action = broker.IsServing ? actions.Find(request) : throw new AwsException("ServiceUnavailable", "The broker is starting or stopping.", 503);
         var (http, signature) = (context.Request, SignatureV4.Parse(context.Request));
-        var caller = Identify(context, request, signature, body);
+        var caller = verified ?? Identify(context, request, signature, body);
 
         // An endpoint that confirms a subscription acts for the subscriber, but its connection is not the subscriber's.
         var isEndpoint = signature is null && request.Action == "ConfirmSubscription";
@@ -177,18 +184,45 @@ internal sealed class AwsEndpoint(
             ? trace
             : null;
 
-    private GatewayCaller Identify(HttpContext context, AwsRequest request, SignatureV4? signature, ReadOnlyMemory<byte> body)
+    private static bool IsSignedForSns(HttpRequest http) =>
+        http.Headers.Authorization.ToString().Contains("/sns/aws4_request", StringComparison.Ordinal);
+
+    private GatewayCaller? LogInIfLarge(HttpContext context, ReadOnlyMemory<byte> body) =>
+        body.Length > UnverifiedBytesMax ? LogIn(context, SignatureV4.Parse(context.Request), body) : null;
+
+    private GatewayCaller Identify(
+        HttpContext context, AwsRequest request, SignatureV4? signature, ReadOnlyMemory<byte> body)
     {
-        var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
-        if (signature is not null)
+        if (signature is not null || request.Action != "ConfirmSubscription")
         {
-            return callers.Verify(address, signature.KeyId, secret => signature.IsMadeWith(secret, signature.StringToSign(context.Request, body.Span, time.GetUtcNow())));
+            return LogIn(context, signature, body);
         }
 
         // An HTTP endpoint has no access key. Its token completes the subscriber's request.
-        return request.Action == "ConfirmSubscription" && Subscription.OfToken(broker.Catalog, request.Input).Entry is var entry
-            ? callers.Owner(IPAddress.TryParse(entry.WriterHost, out var host) ? host : address, entry.Writer, entry.Version)
-            : callers.Anonymous(address);
+        var entry = Subscription.OfToken(broker.Catalog, request.Input).Entry;
+        var address = IPAddress.TryParse(entry.WriterHost, out var host) ? host : context.Connection.RemoteIpAddress;
+        return callers.Owner(address ?? IPAddress.None, entry.Writer, entry.Version);
+    }
+
+    private GatewayCaller LogIn(HttpContext context, SignatureV4? signature, ReadOnlyMemory<byte> body)
+    {
+        var http = context.Request;
+        var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
+        var caller = signature is null
+            ? callers.Anonymous(address)
+            : callers.Verify(address, signature.KeyId, secret =>
+                signature.IsMadeWith(secret, signature.StringToSign(http, body.Span, time.GetUtcNow())));
+
+        // A page that uses DNS rebinding has no credentials, and its POST has an Origin. SDKs may post to any name.
+        if (HttpMethods.IsGet(http.Method)
+            && caller.Session == Session.Anonymous
+            && !BrowserRules.HasPrivateHost(http)
+            && BrowserRules.FindHostRefusal(http, options.AllowedHosts) is { } refusal)
+        {
+            throw new AwsException("AccessDenied", refusal, 403);
+        }
+
+        return caller;
     }
 
     private AwsException Translate(Exception failure, string requestId)

@@ -6,4 +6,7 @@ internal sealed record AwsOptions(string Region, string AccountId, string? Publi
 {
     /// <summary>The start of the SigningCertURL in envelopes, without a trailing slash. Null: AWS's host.</summary>
     public string? SigningCertUrl { get; init; }
+
+    /// <summary>The names that the Host header of a GET request without a login may have.</summary>
+    public IReadOnlyList<string> AllowedHosts { get; init; } = [];
 }

@@ -17,7 +17,7 @@ internal sealed class PubSubEndpoint(
     ILocalBroker broker,
     IPubSubHost host,
     PubSubNames names,
-    ILogger<PubSubEndpoint> logger) : IDisposable
+    ILogger<PubSubEndpoint> logger)
 {
     private readonly RequestMemory _memory = new();
 
@@ -44,8 +44,6 @@ internal sealed class PubSubEndpoint(
             context.Response.Headers.GrpcMessage = PercentEncoding.Escape(status.Detail);
         }
     }
-
-    public void Dispose() => _memory.Dispose();
 
     private async Task RunAsync(HttpContext context, string method, RequestDelegate handler)
     {

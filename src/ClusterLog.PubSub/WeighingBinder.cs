@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using ClusterLog.PubSub.Wire;
 using Google.Cloud.PubSub.V1;
 using Google.Protobuf.Reflection;
@@ -37,10 +38,27 @@ internal sealed class WeighingBinder(ServiceBinderBase inner, ServiceDescriptor 
 
     private static Google.Protobuf.IMessage Parse(ReadOnlySequence<byte> payload, MessageDescriptor type)
     {
-        using var memory = MemoryPool<byte>.Shared.Rent((int)payload.Length);
-        var request = memory.Memory.Span[..(int)payload.Length];
-        payload.CopyTo(request);
+        if (SequenceMarshal.TryGetReadOnlyMemory(payload, out var memory)
+            && MemoryMarshal.TryGetArray(memory, out var request))
+        {
+            return Parse(request, type);
+        }
+
+        var copy = ArrayPool<byte>.Shared.Rent((int)payload.Length);
+        try
+        {
+            payload.CopyTo(copy);
+            return Parse(new ArraySegment<byte>(copy, 0, (int)payload.Length), type);
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(copy);
+        }
+    }
+
+    private static Google.Protobuf.IMessage Parse(ArraySegment<byte> request, MessageDescriptor type)
+    {
         RequestWeight.Check(request, type);
-        return type.Parser.ParseFrom(request);
+        return type.Parser.ParseFrom(request.AsSpan());
     }
 }

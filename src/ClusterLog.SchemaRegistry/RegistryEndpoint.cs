@@ -1,5 +1,4 @@
 using System.Net;
-using System.Threading.RateLimiting;
 using ClusterLog.Client;
 using ClusterLog.Gateways;
 using ClusterLog.Gateways.Sessions;
@@ -14,9 +13,9 @@ namespace ClusterLog.SchemaRegistry;
 
 /// <summary>Serves one HTTP request: checks its origin, logs the caller in, runs the route and answers.</summary>
 internal sealed class RegistryEndpoint(
-    RegistryOptions options, Callers callers, ILocalBroker broker, ILogger<RegistryEndpoint> logger) : IDisposable
+    RegistryOptions options, Callers callers, ILocalBroker broker, ILogger<RegistryEndpoint> logger)
 {
-    private readonly ConcurrencyLimiter _memory = new(new() { PermitLimit = RegistryOptions.BufferedBytesMax });
+    private readonly BodyBudget _memory = new(RegistryOptions.BufferedBytesMax);
 
     public async Task HandleAsync(HttpContext context)
     {
@@ -43,8 +42,6 @@ internal sealed class RegistryEndpoint(
             await ReplyWriter.WriteErrorAsync(context, error);
         }
     }
-
-    public void Dispose() => _memory.Dispose();
 
     private async Task<GatewayCaller> AdmitAsync(HttpContext context)
     {
@@ -99,10 +96,13 @@ internal sealed class RegistryEndpoint(
         });
         await ReplyWriter.WriteAsync(context, reply, Reserve);
 
-        void Reserve(int bytes) => context.Response.RegisterForDispose(
-            _memory.AttemptAcquire(Math.Min(bytes, RegistryOptions.BufferedBytesMax)) is { IsAcquired: true } share
-                ? share
-                : throw new RegistryException(
-                    429, $"Requests in progress hold {RegistryOptions.BufferedBytesMax >> 20} MiB. Try again."));
+        void Reserve(int bytes)
+        {
+            if (!_memory.TryReserve(context, bytes))
+            {
+                throw new RegistryException(
+                    429, $"Requests in progress hold {RegistryOptions.BufferedBytesMax >> 20} MiB. Try again.");
+            }
+        }
     }
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Unicode;
 using ClusterLog.Amqp.Wire;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Amqp.Management;
 
@@ -11,6 +12,9 @@ namespace ClusterLog.Amqp.Management;
 /// </summary>
 internal readonly record struct JsonBody(JsonElement Element)
 {
+    /// <summary>More than a table has that fits an AMQP frame.</summary>
+    public const int TokensMax = 150_000;
+
     private static readonly JsonBody Empty = new(JsonElement.Parse("{}"));
 
     /// <summary>Tables in a body then stay within AMQP's nesting limit.</summary>
@@ -21,6 +25,11 @@ internal readonly record struct JsonBody(JsonElement Element)
         try
         {
             var json = bytes.Span.StartsWith("\uFEFF"u8) ? bytes.Span[3..] : bytes.Span;
+            if (JsonText.Exceeds(json, TokensMax))
+            {
+                throw ManagementException.BadRequest($"a body has at most {TokensMax} JSON tokens");
+            }
+
             RequireUnicode(json);
             return json.IsEmpty ? Empty : Of("the body", JsonElement.Parse(json, Options));
         }

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using System.Threading.RateLimiting;
 using ClusterLog.Amqp.Connections;
 using ClusterLog.Client;
 using ClusterLog.Gateways;
@@ -16,7 +15,7 @@ namespace ClusterLog.Amqp.Management;
 
 /// <summary>Serves one HTTP request: checks its origin, logs the caller in, runs the route and answers.</summary>
 internal sealed class ManagementEndpoint(
-    ManagementOptions options, AmqpGateway gateway, ILogger<ManagementEndpoint> logger) : IDisposable
+    ManagementOptions options, AmqpGateway gateway, ILogger<ManagementEndpoint> logger)
 {
     private static readonly int BodyBytesMax = ManagementRoutes.All.Max(static route => route.BodyBytesMax);
 
@@ -24,7 +23,7 @@ internal sealed class ManagementEndpoint(
     private static readonly JsonSerializerOptions Json =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    private readonly ConcurrencyLimiter _memory = new(new() { PermitLimit = options.BufferedBytesMax });
+    private readonly BodyBudget _memory = new(options.BufferedBytesMax);
 
     public async Task HandleAsync(HttpContext context)
     {
@@ -58,8 +57,6 @@ internal sealed class ManagementEndpoint(
 
         await WriteAsync(context, reply, path);
     }
-
-    public void Dispose() => _memory.Dispose();
 
     private void CheckOrigin(HttpRequest request)
     {
@@ -127,11 +124,14 @@ internal sealed class ManagementEndpoint(
         }
     }
 
-    private void Reserve(HttpContext context, int bytes) => context.Response.RegisterForDispose(
-        _memory.AttemptAcquire(Math.Min(bytes, options.BufferedBytesMax)) is { IsAcquired: true } share
-            ? share
-            : throw ManagementException.Unavailable(
-                $"Requests in progress hold {options.BufferedBytesMax >> 20} MiB. Try again."));
+    private void Reserve(HttpContext context, int bytes)
+    {
+        if (!_memory.TryReserve(context, bytes))
+        {
+            throw ManagementException.Unavailable(
+                $"Requests in progress hold {options.BufferedBytesMax >> 20} MiB. Try again.");
+        }
+    }
 
     private static async Task WriteAsync(HttpContext context, ManagementReply reply, string[] path)
     {

@@ -13,6 +13,9 @@ internal sealed class QueryForm
     private const int FieldsMax = 1024;
     private const int DepthMax = 10;
 
+    /// <summary>Twice the largest message. Escaping text for JSON takes up to 30 bytes per character.</summary>
+    private const int CharactersMax = 2 << 20;
+
     private readonly Dictionary<string, QueryForm> _children = [];
     private string? _text;
 
@@ -35,8 +38,15 @@ internal sealed class QueryForm
     public static JsonElement ToJson(IEnumerable<KeyValuePair<string, string>> fields)
     {
         var root = new QueryForm();
+        var characters = 0;
         foreach (var (path, text) in fields)
         {
+            characters += path.Length + text.Length;
+            if (characters > CharactersMax)
+            {
+                throw AwsException.Invalid($"The parameters must be shorter than {CharactersMax} characters in all.");
+            }
+
             var node = root;
             foreach (var name in path.Split('.', DepthMax))
             {

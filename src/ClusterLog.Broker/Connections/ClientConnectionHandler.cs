@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
@@ -7,6 +8,7 @@ using ClusterLog.Broker.Foundation.Tls;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Authentication;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Tracking;
 using ClusterLog.Protocol.Transports;
 using Microsoft.AspNetCore.Connections;
 
@@ -27,7 +29,7 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
     private readonly CertificateLogins? _certificateLogins;
     private readonly Authenticator? _authenticator;
     private readonly Task _checking;
-    private int _count;
+    private readonly ConnectionSlots _slots;
 
     public ClientConnectionHandler(ClientServices services, CertificateStore? certificates, IClientProtocol native)
     {
@@ -37,6 +39,7 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         _authenticator = services.Options.Authentication.Mode == AuthenticationMode.Off ? null : new(services);
         Pacer = new(() => _authenticator is null || services.Metadata.HasCaughtUp, services.Time);
         _native = native;
+        _slots = new(() => services.Options.Limits.ConnectionsMax);
         Refusals = new ConnectionRefusals(services.Metrics, services.Time, services.Logger);
         _checking = Task.Run(CheckDeadlinesAsync);
     }
@@ -62,24 +65,20 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
     public async Task OnConnectedAsync(ConnectionContext connection, IClientProtocol protocol)
     {
         _services.Metrics.ConnectionOpened("client");
-        var (isRefused, limit) = (GatedTransport.IsRejected(connection), _services.Options.Limits.ConnectionsMax);
-        if (Interlocked.Increment(ref _count) > limit && !isRefused)
-        {
-            isRefused = true;
-            Refusals.OverLimit("client", "Limits.ConnectionsMax", limit);
-        }
-
+        FramedConnection? client = null;
+        using var slot = TryAdmit(connection, () => client?.IsEstablished == true);
         try
         {
             await using var transport = new KestrelTransport(connection);
             if (_layer is not { } layer || await TryAddLayerAsync(connection, transport, layer))
             {
-                await ServeAsync(connection, protocol, transport.Tls, isRefused);
+                client = protocol.Accept(connection);
+                client.IsOneTooMany = slot is null;
+                await ServeAsync(connection, protocol, transport.Tls, client);
             }
         }
         finally
         {
-            Interlocked.Decrement(ref _count);
             _services.Metrics.ConnectionClosed("client");
         }
     }
@@ -113,6 +112,28 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         await (_authenticator?.DisposeAsync() ?? default);
     }
 
+    private IDisposable? TryAdmit(ConnectionContext connection, Func<bool> hasLogin)
+    {
+        if (GatedTransport.IsRejected(connection))
+        {
+            return null;
+        }
+
+        var slot = _slots.TryTake((connection.RemoteEndPoint as IPEndPoint)?.Address, hasLogin, () =>
+        {
+            Report();
+            connection.Abort(new ConnectionAbortedException("Limits.ConnectionsMax is reached."));
+        });
+        if (slot is null)
+        {
+            Report();
+        }
+
+        return slot;
+
+        void Report() => Refusals.OverLimit("client", "Limits.ConnectionsMax", _services.Options.Limits.ConnectionsMax);
+    }
+
     private async Task<bool> TryAddLayerAsync(ConnectionContext connection, KestrelTransport transport, StreamLayer layer)
     {
         using var timeout = new CancellationTokenSource(_services.Options.Limits.HandshakeTimeout, _services.Time);
@@ -140,10 +161,10 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         _ => null,
     };
 
-    private async Task ServeAsync(ConnectionContext connection, IClientProtocol protocol, TlsStream? tls, bool isRefused)
+    private async Task ServeAsync(
+        ConnectionContext connection, IClientProtocol protocol, TlsStream? tls, FramedConnection client)
     {
-        var client = protocol.Accept(connection);
-        (client.IsOneTooMany, client.TlsRefusal) = (isRefused, CheckTls(tls));
+        client.TlsRefusal = CheckTls(tls);
         client.Caller.ExternalAddresses = connection.Features.Get<AddressMap>();
         if (_authenticator is not null)
         {
@@ -184,12 +205,35 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
                     connection.CheckDeadlines(now);
                 }
 
+                CloseSlowSenders(now);
                 _services.Connections.Sample();
             }
         }
         catch (OperationCanceledException)
         {
             // The broker stops.
+        }
+    }
+
+    /// <summary>Keeps the stalled frames of one address to half of Limits.BytesBufferedMax, plus one frame.</summary>
+    private void CloseSlowSenders(long now)
+    {
+        var half = _services.Options.Limits.BytesBufferedMax / 2;
+        if (_services.BytesBuffered.Taken <= half)
+        {
+            return;
+        }
+
+        var held = new Dictionary<IPAddress, long>();
+        foreach (var connection in _connections.Keys)
+        {
+            var bytes = connection.StalledFrameBytes(now);
+            var before = held.GetValueOrDefault(connection.Network);
+            held[connection.Network] = before + bytes;
+            if (bytes > 0 && before > half)
+            {
+                connection.Abort("buffers_full", "Its address holds half of Limits.BytesBufferedMax in slow requests.");
+            }
         }
     }
 }

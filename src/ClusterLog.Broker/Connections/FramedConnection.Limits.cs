@@ -1,7 +1,9 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using System.Net;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Broker.Connections;
 
@@ -10,6 +12,10 @@ internal abstract partial class FramedConnection
 {
     /// <summary>How much of a discarded frame may be kept for its response.</summary>
     protected const int DiscardKeepsBytesMax = 1 << 20;
+
+    private static readonly TimeSpan StallTime = TimeSpan.FromSeconds(2);
+
+    public IPAddress Network => CallerNetwork.Of((_transport.RemoteEndPoint as IPEndPoint)?.Address);
 
     /// <summary>Whether the client may send a large record in a frame above Limits.FrameBytesMax.</summary>
     protected virtual bool SendsLargeFrames => true;
@@ -23,6 +29,10 @@ internal abstract partial class FramedConnection
     private int FrameBytesMax => !IsEstablished ? Services.Options.Limits.HandshakeFrameBytesMax
         : SendsLargeFrames ? Services.Options.Limits.LargeFrameBytesMax
         : Services.Options.Limits.FrameBytesMax;
+
+    /// <summary>The memory that an unfinished frame holds, if it began a while ago. Any thread may call it.</summary>
+    public long StalledFrameBytes(long now) =>
+        IsOver(now, Interlocked.Read(ref _partialFrameSince), StallTime) ? Interlocked.Read(ref _partialFrameBytes) : 0;
 
     /// <summary>Reads past a frame above the limit, whose prefix was consumed. False ends the connection.</summary>
     protected virtual Task<bool> DiscardAsync(PipeReader input, int length) => Task.FromResult(false);

@@ -87,7 +87,9 @@ internal sealed class BrokerListeners : IAsyncDisposable
             ConnectionTracking.Use(http!, parts.Clients.Connections, ConnectionProtocol.Http);
         });
         var application = builder.Build();
+        TrustedProxies.Use(application, options.Web.TrustedProxies);
         gateways.Map(application);
+        application.UseRouting();
         HttpEndpoints.Map(application, parts.Health, parts.Exporter);
         options.MapHttp?.Invoke(application);
         var descriptors = BrokerDescriptors.ReserveOf(options);

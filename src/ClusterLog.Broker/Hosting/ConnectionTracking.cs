@@ -10,13 +10,13 @@ namespace ClusterLog.Broker.Hosting;
 /// <summary>Registers the connections of the HTTP and gateway listeners, and counts their bytes.</summary>
 internal static class ConnectionTracking
 {
-    /// <summary>Call it after TLS is set up. The handler finds a <see cref="TrackedConnection"/> feature.</summary>
+    /// <summary>Call it after the connection limit and TLS are set up.</summary>
     public static void Use(ListenOptions listen, ConnectionRegistry registry, ConnectionProtocol protocol) =>
         listen.Use(next => async connection =>
         {
-            var (tracked, transport) = (new TrackedConnection(), connection.Transport);
+            var tracked = connection.Features.Get<TrackedConnection>()!;
+            var transport = connection.Transport;
             var isEncrypted = connection.Features.Get<ITlsHandshakeFeature>() is not null;
-            connection.Features.Set(tracked);
             connection.Transport = new DuplexPipe(
                 new CountingPipeReader(transport.Input, tracked), new CountingPipeWriter(transport.Output, tracked));
             var registered = registry.Add(tracked, protocol, connection.RemoteEndPoint, isEncrypted);

@@ -31,7 +31,7 @@ internal sealed class GatewayListeners(BrokerParts parts)
 
     /// <summary>
     /// Takes the requests of the gateways' HTTP listeners out of the HTTP pipeline, so that no port serves another's
-    /// routes. Call it first.
+    /// routes. Call it before routing.
     /// </summary>
     public void Map(WebApplication application)
     {
@@ -59,7 +59,6 @@ internal sealed class GatewayListeners(BrokerParts parts)
 
             return handlers[listener](context);
         });
-        application.UseRouting();
     }
 
     private static ConnectionDelegate Mark(GatewayListenerOptions listener, ConnectionDelegate http) => connection =>

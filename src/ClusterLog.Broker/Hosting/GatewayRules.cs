@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Protocol.Push;
 
 namespace ClusterLog.Broker.Hosting;
@@ -28,6 +29,9 @@ internal static class GatewayRules
         .. Listener("PubSub", o => o.PubSub),
         new("PubSub.DefaultProject", o => $"\"{o.PubSub.DefaultProject}\"", _ => "1 to 255 characters without a slash",
             o => o.PubSub.DefaultProject.Length is > 0 and <= 255 && !o.PubSub.DefaultProject.Contains('/')),
+        new("Web.TrustedProxies", o => $"\"{o.Web.TrustedProxies}\"",
+            _ => "IP addresses and networks such as 10.0.0.0/24, separated by commas",
+            o => TrustedProxies.Parse(o.Web.TrustedProxies) is not null),
         new("Push.AllowedDestinations", o => $"\"{o.Push.AllowedDestinations}\"", _ => DestinationList.Expected,
             o => DestinationList.Parse(o.Push.AllowedDestinations) is not null),
         new("Links.AllowedSources", o => $"\"{o.Links.AllowedSources}\"", _ => DestinationList.Expected,

@@ -12,6 +12,9 @@ internal delegate bool RequestStarter(ref WireReader reader, ClientRequest reque
 /// <summary>One row of the <see cref="ApiTable"/>.</summary>
 internal sealed record ApiRoute(ApiKey Api, RequestStarter Start)
 {
+    /// <summary>Smaller requests are bounded by their number, so that long polls do not fill the window.</summary>
+    private const int WeighedBytesMin = 64 << 10;
+
     /// <summary>The handler runs on the connection's thread, does not block or throw, and sees to the reply.</summary>
     public static ApiRoute Inline<TRequest>(Action<ClientRequest, TRequest> handler)
         where TRequest : IRequest<TRequest> => new(TRequest.Api, (ref reader, request) =>
@@ -30,7 +33,20 @@ internal sealed record ApiRoute(ApiKey Api, RequestStarter Start)
 
     /// <summary>The handler may wait or throw. The connection awaits it through the request's place in its window.</summary>
     public static ApiRoute Async<TRequest>(Func<ClientRequest, TRequest, Task> handler)
-        where TRequest : IRequest<TRequest> => Inline<TRequest>((request, body) => _ = RunAsync(request, body, handler));
+        where TRequest : IRequest<TRequest>
+    {
+        var route = Inline<TRequest>((request, body) => _ = RunAsync(request, body, handler));
+        return new(TRequest.Api, (ref reader, request) =>
+        {
+            // The decoded body stays in memory while the handler waits.
+            if (reader.Remaining >= WeighedBytesMin)
+            {
+                request.Weigh(reader.Remaining);
+            }
+
+            return route.Start(ref reader, request);
+        });
+    }
 
     /// <summary>Like <see cref="Async"/>, for a call whose response has no fields.</summary>
     public static ApiRoute Command<TRequest, TResponse>(Func<ClientRequest, TRequest, Task> call)

@@ -22,6 +22,9 @@ internal sealed class RequestDispatcher : IClientProtocol
     /// <summary>The most elements of a list in a request: partitions of a fetch, topics of a metadata request.</summary>
     private const int CollectionCountMax = 10_000;
 
+    /// <summary>The most entries and fields of a request. Lists within lists would multiply the limit above.</summary>
+    private const int ElementsMax = 1_000_000;
+
     private readonly ClientServices _services;
     private readonly WireLimits _limits;
     private readonly NameCache _names = new();
@@ -35,6 +38,7 @@ internal sealed class RequestDispatcher : IClientProtocol
             StringBytesMax = StringBytesMax,
             BinaryBytesMax = services.Options.Limits.LargeFrameBytesMax,
             CollectionCountMax = CollectionCountMax,
+            ElementsMax = ElementsMax,
         };
         _apis = new ApiTable(services);
     }

@@ -10,6 +10,9 @@ namespace ClusterLog.Client.Consuming;
 /// <param name="countsRecords">False if the caller delivers only some of the records and counts those itself.</param>
 internal sealed class BatchDecoder(string? group = null, bool countsRecords = true)
 {
+    /// <summary>The records and headers of one part. A compressed batch of a few KiB can have millions.</summary>
+    private const int PartItemsMax = 1 << 17;
+
     // The wire format allows timestamps that DateTimeOffset cannot hold, such as nanoseconds sent by mistake.
     private static readonly long TimestampMin = DateTimeOffset.MinValue.ToUnixTimeMilliseconds();
     private static readonly long TimestampMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
@@ -18,6 +21,12 @@ internal sealed class BatchDecoder(string? group = null, bool countsRecords = tr
 
     /// <summary>Whether uncompressed records refer to their batch, which the caller must then keep.</summary>
     public bool Borrows { get; init; }
+
+    /// <summary>Whether it may stop inside a batch, and leave the <see cref="Rest"/>.</summary>
+    public bool DecodesInParts { get; init; }
+
+    /// <summary>What is still to be decoded of the last batch, which is not used up then.</summary>
+    public FetchedBatch? Rest { get; private set; }
 
     /// <summary>The records of the last batch; the first as many as <see cref="Decode"/> returned.</summary>
     public ConsumedRecord[] Records => _records;
@@ -33,6 +42,7 @@ internal sealed class BatchDecoder(string? group = null, bool countsRecords = tr
     public int DecodePrefix(in FetchedBatch batch, out ClusterLogException? error)
     {
         error = null;
+        Rest = null;
         if (batch.Bytes.IsEmpty)
         {
             return 0;
@@ -49,31 +59,18 @@ internal sealed class BatchDecoder(string? group = null, bool countsRecords = tr
             return 0;
         }
 
-        var copies = new RecordCopies(reader.Records.Span, Borrows && !reader.Header.IsCompressed);
-        var count = 0;
-        while (reader.TryRead(out var record))
-        {
-            if (record.Offset < batch.From || record.Offset >= batch.Cursor.EndOffset)
-            {
-                continue;
-            }
-
-            if (count == _records.Length)
-            {
-                Array.Resize(ref _records, count * 2);
-            }
-
-            copies.Take(reader.Encoded.Span);
-            _records[count++] = ToRecord(batch.Cursor, record, copies);
-        }
-
+        var count = TakeRecords(batch, ref reader);
         if (reader.Error is not null)
         {
             error = Unreadable(batch, ErrorCode.InvalidBatch, reader.Error);
             return count;
         }
 
-        batch.Frame?.Release(batch.Bytes);
+        if (Rest is null)
+        {
+            batch.Frame?.Release(batch.Bytes);
+        }
+
         if (countsRecords)
         {
             ClientMeter.CountConsumed(batch.Cursor.Id.Topic, count, group);
@@ -82,6 +79,37 @@ internal sealed class BatchDecoder(string? group = null, bool countsRecords = tr
         if (span is not null)
         {
             ClientTracing.Link(span, _records.AsSpan(0, count));
+        }
+
+        return count;
+    }
+
+    private int TakeRecords(in FetchedBatch batch, ref RecordBatchReader reader)
+    {
+        var copies = new RecordCopies(reader.Records.Span, Borrows && !reader.Header.IsCompressed);
+        var count = 0;
+        var headers = 0;
+        while (reader.TryRead(out var record))
+        {
+            if (record.Offset < batch.From || record.Offset >= batch.Cursor.EndOffset)
+            {
+                continue;
+            }
+
+            if (count + headers >= PartItemsMax && DecodesInParts)
+            {
+                Rest = batch with { From = record.Offset };
+                break;
+            }
+
+            if (count == _records.Length)
+            {
+                Array.Resize(ref _records, count * 2);
+            }
+
+            copies.Take(reader.Encoded.Span);
+            headers += record.Headers.Length;
+            _records[count++] = ToRecord(batch.Cursor, record, copies);
         }
 
         return count;

@@ -16,7 +16,7 @@ internal abstract class RecordStream(ClusterAccess access)
         var loop = await OpenAsync(cancellationToken).ConfigureAwait(false);
         await using var disposal = loop.ConfigureAwait(false);
         loop.Start();
-        var decoder = new BatchDecoder();
+        var decoder = new BatchDecoder { DecodesInParts = true };
         while (await loop.Sets.WaitToReadAsync(cancellationToken).ConfigureAwait(false))
         {
             while (loop.Sets.TryRead(out var set))
@@ -24,11 +24,14 @@ internal abstract class RecordStream(ClusterAccess access)
                 loop.Begin(set);
                 foreach (var batch in set.Batches)
                 {
-                    cancellationToken.ThrowIfCancellationRequested();
-                    var count = decoder.Decode(batch);
-                    for (var i = 0; i < count; i++)
+                    for (FetchedBatch? part = batch; part is not null; part = decoder.Rest)
                     {
-                        yield return decoder.Records[i];
+                        cancellationToken.ThrowIfCancellationRequested();
+                        var count = decoder.Decode(part.Value);
+                        for (var i = 0; i < count; i++)
+                        {
+                            yield return decoder.Records[i];
+                        }
                     }
                 }
             }

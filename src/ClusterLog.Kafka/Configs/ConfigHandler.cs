@@ -8,14 +8,30 @@ namespace ClusterLog.Kafka.Configs;
 /// <summary>Serves the config APIs by passing each resource to the handler of its type.</summary>
 internal sealed class ConfigHandler(BrokerService brokers, IConfigResource[] resources)
 {
+    /// <summary>Topics must exist and so do not count, but any name is a group with all default settings.</summary>
+    private const int EntriesMax = 250_000;
+
     public async Task<DescribeConfigsResponse> DescribeAsync(KafkaRequest request, DescribeConfigsRequest body)
     {
+        var described = 0;
         var results = await body.Resources
             .DistinctBy(static resource => (resource.Type, resource.Name))
             .MapAsync(async resource =>
             {
+                var isCounted = resource.Type != ConfigResourceType.Topic;
+                if (isCounted && Volatile.Read(ref described) >= EntriesMax)
+                {
+                    const string TooMany = "The response has too many settings. Describe fewer resources at once.";
+                    return new(KafkaError.InvalidRequest, TooMany, resource.Type, resource.Name, []);
+                }
+
                 var (error, message, entries) = await CallAsync(
                     request, resource.Type, (handler, call) => handler.DescribeAsync(call, resource.Name));
+                if (isCounted && entries is not null)
+                {
+                    Interlocked.Add(ref described, entries.Length);
+                }
+
                 var configs = (entries ?? [])
                     .Where(entry => resource.Keys is null or [] || resource.Keys.Contains(entry.Name))
                     .Select(entry => ToConfig(entry, body));

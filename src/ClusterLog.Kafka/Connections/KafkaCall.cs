@@ -91,7 +91,9 @@ internal sealed class KafkaCall : ServiceRequest
 
     public override void Fail(ErrorCode code, string message, int retryAfterMs = 0, (ReplicaId Replica, Term Term) leader = default)
     {
-        (Code, Message, RetryAfterMs) = (code, PrintableText.ForError(message), retryAfterMs);
+        Code = code;
+        Message = _request.LimitMessage(code, PrintableText.ForError(message));
+        RetryAfterMs = retryAfterMs;
         if (!Caller.Closed.IsCancellationRequested)
         {
             Services.Metrics.RequestFailed(ApiName, code.ToString());

@@ -12,12 +12,16 @@ namespace ClusterLog.Kafka.Connections;
 /// <param name="predecessor">Completes when the connection's previous request is answered.</param>
 internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor) : IReply
 {
+    /// <summary>Each of 100,000 items could otherwise repeat one long name in its error message.</summary>
+    private const int ErrorCharactersMax = 2 << 20;
+
     private readonly TaskCompletionSource _started = new();
     private readonly List<IDisposable> _buffers = [];
     private KafkaCall? _borrowed;
     private byte[]? _frame;
     private long _windowBytes;
     private long _heldBytes;
+    private int _errorCharacters;
 
     public KafkaConnection Connection => connection;
 
@@ -79,6 +83,10 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
         await action(call);
         return true;
     });
+
+    /// <summary>An item's error message, or only its code once the response has too much text. Thread safe.</summary>
+    public string LimitMessage(ErrorCode code, string message) =>
+        Interlocked.Add(ref _errorCharacters, message.Length) <= ErrorCharactersMax ? message : code.ToString();
 
     /// <summary>Copies the frame. False if the broker buffers too much already.</summary>
     public bool TryKeep(in ReadOnlySequence<byte> frame)

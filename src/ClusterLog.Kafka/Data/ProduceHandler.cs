@@ -1,5 +1,6 @@
 using System.Buffers;
 using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Kafka.Connections;
@@ -68,6 +69,12 @@ internal sealed class ProduceHandler(ClientServices services)
                 try
                 {
                     RequireWithinLimit(request);
+                    if (DenyCompressed(request, target, partition.Records) is { } denied)
+                    {
+                        batches.Enqueue(denied);
+                        continue;
+                    }
+
                     var stored = body.Acks is -1 or 0 or 1
                         ? Import(importer, topic.Name, partition.Records, out var header)
                         : throw new KafkaErrorException(KafkaError.InvalidRequiredAcks, $"acks must be 0, 1 or all; found {body.Acks}.");
@@ -99,6 +106,28 @@ internal sealed class ProduceHandler(ClientServices services)
                 + $"(socket.request.max.bytes). A record has at most {RecordLimit.Expanded(limits)} bytes, even if "
                 + "the topic's max.message.bytes is higher.");
         }
+    }
+
+    /// <summary>Checks the right early, so that nothing is decompressed for a user who may not write.</summary>
+    private StartedBatch? DenyCompressed(KafkaRequest request, TopicPartition target, ReadOnlyMemory<byte> batch)
+    {
+        if (services.Options.Authorization.Mode != AuthorizationMode.Enforce
+            || batch.Length < KafkaBatchHeader.Size
+            || !KafkaBatchHeader.IsCompressed(batch.Span))
+        {
+            return null;
+        }
+
+        var call = new KafkaCall(request);
+        if (call.Access.RefuseBatch(target.Topic) is not { } denial)
+        {
+            return null;
+        }
+
+        // The header ends with the base sequence and the count.
+        var sequence = new KafkaReader(batch[(KafkaBatchHeader.Size - (2 * sizeof(int)))..]).ReadInt32();
+        call.FailWith(denial);
+        return new(target, sequence, call, null);
     }
 
     private ImportedRecords Import(

@@ -46,7 +46,7 @@ internal sealed class ClassicGroupHandler(ClassicGroupService groups)
             call,
             body.Group,
             new(body.MemberId, body.InstanceId ?? "", body.Generation) { ProtocolType = body.ProtocolType, Protocol = body.Protocol },
-            body.Assignments.Select(static one => (one.MemberId, ConsumerProtocol.ReadAssignment(one.Assignment)))));
+            ConsumerProtocol.ReadAssignments(body.Assignments)));
         var assignment = view?.Granted is { } granted ? ConsumerProtocol.Write(granted) : view?.Assignment;
         return new(request.ThrottleMs, error, view?.ProtocolType, view?.Protocol, assignment ?? []);
     }

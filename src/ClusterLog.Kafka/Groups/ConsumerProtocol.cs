@@ -13,6 +13,27 @@ namespace ClusterLog.Kafka.Groups;
 /// </summary>
 internal static class ConsumerProtocol
 {
+    /// <summary>The topics and partitions of one SyncGroup. The request's own limit sees them only as bytes.</summary>
+    private const int AssignedMax = 500_000;
+
+    /// <summary>Lazy, so that the service checks the right first.</summary>
+    public static IEnumerable<(string Member, ClassicAssignment Assignment)> ReadAssignments(SyncAssignment[] sent)
+    {
+        var assigned = 0;
+        foreach (var one in sent)
+        {
+            var assignment = ReadAssignment(one.Assignment);
+            assigned += assignment.Topics.Sum(static topic => 1 + topic.Partitions.Count);
+            if (assigned > AssignedMax)
+            {
+                throw new KafkaErrorException(
+                    KafkaError.InvalidRequest, $"Assignments have at most {AssignedMax} topics and partitions.");
+            }
+
+            yield return (one.MemberId, assignment);
+        }
+    }
+
     public static Subscription ReadSubscription(byte[] bytes) =>
         Subscription.Of(Read<SubscriptionPrefix>(bytes)?.Topics.Where(TopicName.IsValid) ?? [], string.Empty);
 

@@ -17,6 +17,10 @@ namespace ClusterLog.Kafka.Records;
 internal sealed class BatchImporter(
     LimitOptions limits, long now, string? deadlineRefusal = null, bool keepsFormat = false) : IDisposable
 {
+    /// <summary>Transcoding keeps about 50 bytes for each record of a batch, and each header of a record.</summary>
+    public const int RecordsMax = 1_000_000;
+    public const int HeadersMax = 100_000;
+
     private const long NoTimestamp = -1;
 
     private readonly BatchWrapper? _wrapper = keepsFormat ? new(limits) : null;
@@ -76,6 +80,11 @@ internal sealed class BatchImporter(
 
     private void AppendAll(RecordBatchBuilder builder, ReadOnlyMemory<byte> records, in KafkaBatchHeader header)
     {
+        if (header.Count > RecordsMax)
+        {
+            throw new InvalidDataException($"it claims {header.Count} records; the maximum is {RecordsMax}");
+        }
+
         builder.Renew(RecordBatchHeader.Size + records.Length);
         var reader = new KafkaReader(records);
         for (var i = 0; i < header.Count; i++)
@@ -97,6 +106,11 @@ internal sealed class BatchImporter(
         _headers.Clear();
         for (var left = record.ReadVarint(); left != 0; left--)
         {
+            if (_headers.Count == HeadersMax)
+            {
+                throw new InvalidDataException($"a record has more than {HeadersMax} headers");
+            }
+
             _headers.Add(new(record.TakeText(record.ReadVarint()), record.TakeOrNull(record.ReadVarint())));
             if (deadlineRefusal is not null && DeliveryHeaders.IsRelativeTime(_headers[^1]))
             {

@@ -6,6 +6,12 @@ namespace ClusterLog.Protocol.Filters;
 /// <summary><c>name LIKE 'pattern'</c>, where <c>%</c> stands for any number of characters and <c>_</c> for one.</summary>
 internal sealed class Likeness(string name, WildcardPart<Rune>[] pattern) : HeaderCondition(name)
 {
+    /// <summary>Backtracking allocates nothing, but could take billions of steps for a large header.</summary>
+    private const int BacktrackingStepsMax = 1 << 16;
+
+    /// <summary>The parts that backtracking may compare again at each character.</summary>
+    private readonly int _retriedParts = pattern.SkipWhile(static part => part.Kind != WildcardKind.Many).Count();
+
     /// <summary>Reads a pattern; null where it ends with the character that is to take a meaning from the next.</summary>
     /// <param name="text">The pattern.</param>
     /// <param name="escape">The character after which the next one stands for itself; null for none.</param>
@@ -33,7 +39,10 @@ internal sealed class Likeness(string name, WildcardPart<Rune>[] pattern) : Head
         return isEscaped ? null : [.. parts];
     }
 
-    protected override bool? Evaluate(ReadOnlySpan<byte> value) => Wildcards.IsMatch(pattern, new Utf8Text(value));
+    protected override bool? Evaluate(ReadOnlySpan<byte> value) =>
+        (_retriedParts - 1L) * value.Length <= BacktrackingStepsMax
+            ? Wildcards.IsMatch(pattern, new Utf8Text(value))
+            : WildcardAutomaton.IsMatch(pattern, value);
 
 #if NET9_0_OR_GREATER
     private readonly ref struct Utf8Text(ReadOnlySpan<byte> utf8) : IWildcardText<Rune>

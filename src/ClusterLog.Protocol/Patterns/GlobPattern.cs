@@ -1,36 +1,78 @@
 namespace ClusterLog.Protocol.Patterns;
 
-/// <summary>A pattern in which <c>*</c> stands for any text, as in AWS's policies. Immutable.</summary>
-internal sealed class GlobPattern
+/// <summary>
+/// A pattern in which <c>*</c> stands for any text, as in AWS's policies. It matches in linear time. Immutable.
+/// </summary>
+internal sealed class GlobPattern(string pattern)
 {
-    private readonly WildcardPart<string>[] _parts;
+    /// <summary>The library's search is faster, but at worst compares the whole literal at every position.</summary>
+    private const int ShortLengthMax = 64;
 
-    public GlobPattern(string pattern)
+    private readonly string[] _literals = pattern.Split('*');
+
+    public bool Matches(string text)
     {
-        // Whole runs of characters are literals, so that long ones are compared with vector instructions.
-        List<WildcardPart<string>> parts = [];
-        foreach (var literal in pattern.Split('*'))
+        if (_literals is not [var first, .., var last])
         {
-            if (literal.Length > 0)
-            {
-                parts.Add(new(WildcardKind.Literal, literal));
-            }
-
-            parts.Add(new(WildcardKind.Many, null!));
+            return text == _literals[0];
         }
 
-        _parts = [.. parts.SkipLast(1)];
+        if (text.Length < first.Length + last.Length
+            || !text.StartsWith(first, StringComparison.Ordinal)
+            || !text.EndsWith(last, StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        var rest = text.AsSpan()[first.Length..^last.Length];
+        foreach (var literal in _literals.AsSpan()[1..^1])
+        {
+            var at = IndexOf(rest, literal);
+            if (at < 0)
+            {
+                return false;
+            }
+
+            rest = rest[(at + literal.Length)..];
+        }
+
+        return true;
     }
 
-    public bool Matches(string text) => Wildcards.IsMatch<string, Characters>(_parts, new(text));
-
-    private readonly struct Characters(string text) : IWildcardText<string>
+    // Knuth-Morris-Pratt.
+    private static int IndexOf(ReadOnlySpan<char> text, string literal)
     {
-        public int End => text.Length;
+        if (literal.Length <= ShortLengthMax || literal.Length > text.Length)
+        {
+            return text.IndexOf(literal, StringComparison.Ordinal);
+        }
 
-        public int Next(int at) => at + 1;
+        var borders = new int[literal.Length];
+        for (var i = 1; i < literal.Length; i++)
+        {
+            borders[i] = Extend(borders[i - 1], literal[i]);
+        }
 
-        public int Skip(int at, string literal) =>
-            text.AsSpan(at).StartsWith(literal, StringComparison.Ordinal) ? at + literal.Length : -1;
+        var matched = 0;
+        for (var i = 0; i < text.Length; i++)
+        {
+            matched = Extend(matched, text[i]);
+            if (matched == literal.Length)
+            {
+                return i + 1 - matched;
+            }
+        }
+
+        return -1;
+
+        int Extend(int length, char next)
+        {
+            while (length > 0 && literal[length] != next)
+            {
+                length = borders[length - 1];
+            }
+
+            return literal[length] == next ? length + 1 : 0;
+        }
     }
 }

@@ -54,6 +54,9 @@ internal sealed record WireLimits
         }
     }
 
+    /// <summary>The most elements of all arrays and maps together; by default unlimited.</summary>
+    public long ElementsMax { get; init; } = long.MaxValue;
+
     /// <summary>The most elements of an array or pairs of a map; by default 1,048,576.</summary>
     public int CollectionCountMax
     {

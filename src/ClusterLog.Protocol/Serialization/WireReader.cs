@@ -11,7 +11,7 @@ namespace ClusterLog.Protocol.Serialization;
 /// and reports bad input as a status instead of an exception. After the first failure every read returns an empty value, so a decoder
 /// reads all its fields and checks <see cref="Ok"/> once. Only strings allocate. Pass it by reference.
 /// </summary>
-internal ref struct WireReader
+internal ref partial struct WireReader
 {
     private const long DoubleExactMax = 1L << 53;
 
@@ -22,6 +22,7 @@ internal ref struct WireReader
     private MessagePackReader _reader;
     private WireFailure? _failure;
     private object? _spareList;
+    private long _elements;
 
     // Offset of the value being read, or of the one that failed.
     private long _start;
@@ -248,24 +249,6 @@ internal ref struct WireReader
 
         _failure = WireFailure.BadLength(ref _reader, _start, bytesMax);
         return default;
-    }
-
-    private int ReadCount(MessagePackType type, string expected)
-    {
-        if (!Expect(type, expected))
-        {
-            return 0;
-        }
-
-        var isMap = type == MessagePackType.Map;
-        var hasHeader = isMap ? _reader.TryReadMapHeader(out var count) : _reader.TryReadArrayHeader(out count);
-        if (hasHeader && (uint)count <= (uint)_limits.CollectionCountMax && (isMap ? 2L * count : count) <= Remaining)
-        {
-            return count;
-        }
-
-        _failure = WireFailure.BadLength(ref _reader, _start, _limits.CollectionCountMax);
-        return 0;
     }
 
     /// <summary>Starts a value of any type; Unknown if the reader has failed.</summary>

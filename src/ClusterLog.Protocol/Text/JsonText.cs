@@ -10,7 +10,22 @@ internal static class JsonText
 {
     public static readonly JsonWriterOptions WriterOptions = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    public static JsonElement? Parse(string text) => Parse(Encoding.UTF8.GetBytes(text), int.MaxValue);
+    /// <summary>Every text of up to 1 MiB is within its limit on tokens.</summary>
+    public static JsonElement? Parse(string text) => Parse(Encoding.UTF8.GetBytes(text), tokensMax: 1 << 20);
+
+    /// <summary>Whether it has more tokens than allowed. Builds no objects.</summary>
+    /// <exception cref="JsonException">The part that was read is malformed.</exception>
+    public static bool Exceeds(ReadOnlySpan<byte> json, int tokensMax)
+    {
+        var reader = new Utf8JsonReader(json);
+        var tokens = 0;
+        while (json.Length > tokensMax && tokens <= tokensMax && reader.Read())
+        {
+            tokens++;
+        }
+
+        return tokens > tokensMax;
+    }
 
     /// <summary>Null if it is malformed, has invalid Unicode or has more tokens than allowed.</summary>
     public static JsonElement? Parse(ReadOnlySpan<byte> json, int tokensMax)

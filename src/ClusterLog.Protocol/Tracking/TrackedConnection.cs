@@ -12,6 +12,9 @@ internal sealed class TrackedConnection
     /// <summary>Null until a front end has taken the connection.</summary>
     public IConnectionOwner? Owner { get; set; }
 
+    /// <summary>Whether it has a user. Set it for a connection that is not listed, such as a console's.</summary>
+    public bool HasLogin { get => field || Owner?.Identity is not null; set; }
+
     public RecentUses Uses { get; } = new();
 
     /// <summary>The bytes received and sent, without the overhead of TLS.</summary>

@@ -1,18 +1,18 @@
-using System.Threading.RateLimiting;
+using ClusterLog.Gateways;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 
 namespace ClusterLog.PubSub.Wire;
 
 /// <summary>Bounds the bytes of the unary requests in progress. Thread safe.</summary>
-internal sealed class RequestMemory : IDisposable
+internal sealed class RequestMemory
 {
     private const int PrefixBytes = 5;
     private const int StepBytes = 16 << 10;
 
     // Apart, so that publishers cannot keep acknowledgements out.
-    private readonly ConcurrencyLimiter _publishes = new(new() { PermitLimit = PubSubLimits.RequestMemoryBytesMax });
-    private readonly ConcurrencyLimiter _others = new(new() { PermitLimit = PubSubLimits.RequestMemoryBytesMax / 4 });
+    private readonly BodyBudget _publishes = new(PubSubLimits.RequestMemoryBytesMax);
+    private readonly BodyBudget _others = new(PubSubLimits.RequestMemoryBytesMax / 4);
 
     /// <summary>
     /// Waits for the whole body, and leaves it in the pipe. Bytes count as they arrive, so a slow sender cannot reserve
@@ -42,19 +42,11 @@ internal sealed class RequestMemory : IDisposable
         }
     }
 
-    public void Dispose()
+    private static void Reserve(HttpContext context, BodyBudget budget, int bytes)
     {
-        _publishes.Dispose();
-        _others.Dispose();
-    }
-
-    private static void Reserve(HttpContext context, ConcurrencyLimiter budget, int bytes)
-    {
-        if (bytes > 0)
+        if (bytes > 0 && !budget.TryReserve(context, bytes))
         {
-            context.Response.RegisterForDispose(budget.AttemptAcquire(bytes) is { IsAcquired: true } share
-                ? share
-                : throw Statuses.Of(StatusCode.ResourceExhausted, "Too many requests are in progress on this broker."));
+            throw Statuses.Of(StatusCode.ResourceExhausted, "Too many requests are in progress on this broker.");
         }
     }
 }

@@ -17,9 +17,9 @@ internal static class RequestWeight
     private const int DepthMax = 64;
 
     /// <exception cref="Grpc.Core.RpcException">The request is malformed, or has too many fields.</exception>
-    public static void Check(ReadOnlySpan<byte> request, MessageDescriptor type)
+    public static void Check(ArraySegment<byte> request, MessageDescriptor type)
     {
-        if (Weigh(request, type, depth: 1) > BytesMax)
+        if (Weigh(request, type) > BytesMax)
         {
             throw Statuses.Invalid(
                 $"The request has too many fields. A publish can have {PubSubLimits.MessagesMax} messages with "
@@ -27,7 +27,20 @@ internal static class RequestWeight
         }
     }
 
-    private static long Weigh(ReadOnlySpan<byte> input, MessageDescriptor type, int depth)
+    private static long Weigh(ArraySegment<byte> request, MessageDescriptor type)
+    {
+        try
+        {
+            using var input = new CodedInputStream(request.Array, request.Offset, request.Count);
+            return Weigh(input, input.Position + request.Count, type, depth: 1);
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            throw Malformed();
+        }
+    }
+
+    private static long Weigh(CodedInputStream input, long end, MessageDescriptor type, int depth)
     {
         if (depth > DepthMax)
         {
@@ -35,65 +48,39 @@ internal static class RequestWeight
         }
 
         var bytes = 0L;
-        while (!input.IsEmpty && bytes <= BytesMax)
+        while (input.Position < end && bytes <= BytesMax)
         {
-            var tag = (uint)ReadVarint(ref input);
-            var value = ReadValue(ref input, WireFormat.GetTagWireType(tag));
+            var start = input.Position;
+            var tag = input.ReadTag();
+            var wireType = WireFormat.GetTagWireType(tag);
+
+            // 0 is the end of the input, and Proto3 has no groups.
+            if (tag == 0 || wireType is WireFormat.WireType.StartGroup or > WireFormat.WireType.Fixed32)
+            {
+                throw Malformed();
+            }
+
             var field = type.FindFieldByNumber(WireFormat.GetTagFieldNumber(tag));
-            bytes += field?.FieldType switch
+            if (field?.FieldType == FieldType.Message && wireType == WireFormat.WireType.LengthDelimited)
             {
-                FieldType.Message => ObjectBytes + Weigh(value, field.MessageType, depth + 1),
-
+                var length = input.ReadLength();
+                bytes += ObjectBytes + Weigh(input, input.Position + length, field.MessageType, depth + 1);
+            }
+            else
+            {
                 // The library keeps unknown fields.
-                null => ObjectBytes,
-                _ => ValueBytes,
-            };
-        }
+                bytes += field is null ? ObjectBytes : ValueBytes;
+                input.SkipLastField();
+            }
 
-        return bytes;
-    }
-
-    private static ReadOnlySpan<byte> ReadValue(scoped ref ReadOnlySpan<byte> input, WireFormat.WireType type)
-    {
-        if (type == WireFormat.WireType.Varint)
-        {
-            ReadVarint(ref input);
-            return [];
-        }
-
-        // Proto3 has no groups.
-        var length = type switch
-        {
-            WireFormat.WireType.Fixed32 => 4UL,
-            WireFormat.WireType.Fixed64 => 8UL,
-            WireFormat.WireType.LengthDelimited => ReadVarint(ref input),
-            _ => throw Malformed(),
-        };
-        if (length > (ulong)input.Length)
-        {
-            throw Malformed();
-        }
-
-        var value = input[..(int)length];
-        input = input[value.Length..];
-        return value;
-    }
-
-    private static ulong ReadVarint(ref ReadOnlySpan<byte> input)
-    {
-        var value = 0UL;
-        for (var shift = 0; shift < 64 && !input.IsEmpty; shift += 7)
-        {
-            var next = input[0];
-            input = input[1..];
-            value |= (next & 0x7FUL) << shift;
-            if (next < 0x80)
+            // A length near 2 GiB can overflow the library's position.
+            if (input.Position <= start)
             {
-                return value;
+                throw Malformed();
             }
         }
 
-        throw Malformed();
+        return input.Position <= end ? bytes : throw Malformed();
     }
 
     private static Grpc.Core.RpcException Malformed() => Statuses.Invalid("The request is not valid Protobuf.");

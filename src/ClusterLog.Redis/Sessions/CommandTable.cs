@@ -6,6 +6,12 @@ namespace ClusterLog.Redis.Sessions;
 /// <summary>Finds commands by name, without allocating. Immutable.</summary>
 internal sealed class CommandTable
 {
+    /// <summary>Each key or channel becomes several objects, however short it is.</summary>
+    public const int WordsMax = 100_000;
+
+    /// <summary>Ids and fields are cheaper. Redis 6 has this limit for all commands.</summary>
+    public const int StreamWordsMax = 1 << 20;
+
     private const int NameLengthMax = 32;
 
     /// <summary>Null for a name that has only subcommands.</summary>
@@ -46,6 +52,12 @@ internal sealed class CommandTable
             command = _lookup.TryGetValue(name[..length], out var subcommand) ? subcommand : command
                 ?? throw new RedisException(
                     $"ERR unknown subcommand '{arguments.Quote(1)}'. Try {known.ToUpperInvariant()} HELP.");
+        }
+
+        var wordsMax = known.StartsWith('x') ? StreamWordsMax : WordsMax;
+        if (arguments.Count > wordsMax)
+        {
+            throw new RedisException($"ERR too many arguments for '{known}' command: it can have {wordsMax} words");
         }
 
         var arity = command?.Arity ?? throw RedisException.Arity(known);

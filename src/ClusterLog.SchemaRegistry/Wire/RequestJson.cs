@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.SchemaRegistry.Wire;
 
@@ -10,12 +11,20 @@ internal readonly struct RequestJson(JsonElement element)
 {
     public const int DepthMax = 64;
 
+    /// <summary>Holds the most references and the largest metadata. A schema's text is one token.</summary>
+    public const int TokensMax = 100_000;
+
     /// <summary>Parses a body, which is valid only while <paramref name="read"/> runs.</summary>
     public static T Read<T>(ReadOnlyMemory<byte> body, Func<RequestJson, T> read)
     {
         try
         {
             var content = body.Span is [0xEF, 0xBB, 0xBF, ..] ? body[3..] : body;
+            if (JsonText.Exceeds(content.Span, TokensMax))
+            {
+                throw new RegistryException(400, $"A body has at most {TokensMax} JSON tokens.");
+            }
+
             using var document = JsonDocument.Parse(content, new() { MaxDepth = DepthMax });
             return read(ObjectOf(document.RootElement, "The body"));
         }

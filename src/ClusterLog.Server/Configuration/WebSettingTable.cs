@@ -9,9 +9,12 @@ internal static class WebSettingTable
             o => o.Broker.Web.Mode, (o, v) => o.Broker.Web.Mode = v),
         Setting.Text("Web.AllowedHosts", null,
             "Comma-separated host names of the API, the console, RabbitMQ's management API and, for callers without "
-            + "a login, the schema registry, such as *.example.com. "
+            + "a login, the schema registry and GET requests to the AWS port, such as *.example.com. "
             + "IP addresses, localhost and the advertised host are always allowed.",
             o => o.Web.AllowedHosts, (o, v) => o.Web.AllowedHosts = v),
+        Setting.Text("Web.TrustedProxies", null,
+            "Proxies whose X-Forwarded-For header gives the caller's address, on every listener that speaks HTTP.",
+            o => o.Web.TrustedProxies, (o, v) => o.Web.TrustedProxies = v),
         Setting.Number("Web.ClientsMax", null, "Maximum callers that the API and console serve at once. Further ones get 429.",
             o => o.Web.ClientsMax, (o, v) => o.Web.ClientsMax = v),
         Setting.SmallBytes("Web.BodyBytesMax", "Maximum size of a request body. Larger ones get 413.",

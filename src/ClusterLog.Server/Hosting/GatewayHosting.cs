@@ -45,12 +45,14 @@ internal static class GatewayHosting
             options.SchemaRegistry.RequestHandler = static services => RegistrySetup.CreateHandler(services);
         }
 
-        if (options.Aws is { Listen: not null } aws)
+        if (options.Aws is { Listen: { } listen } aws)
         {
+            string[] publicHost = Uri.TryCreate(aws.PublicUrl, UriKind.Absolute, out var url) ? [url.Host] : [];
             options.AddHttpServices += services =>
                 AwsSetup.AddServices(services, new(aws.Region, aws.AccountId,
                     aws.PublicUrl.Length > 0 ? aws.PublicUrl.TrimEnd('/') : null)
                 {
+                    AllowedHosts = [.. WebHosting.AllowedHostsOf(options, listen), .. publicHost],
                     SigningCertUrl = aws.SigningCertUrl.Length > 0 ? aws.SigningCertUrl.TrimEnd('/') : null,
                 });
             options.Aws.RequestHandler = static services => AwsSetup.CreateHandler(services);

@@ -1,15 +1,16 @@
 using System.Text;
-using System.Threading.RateLimiting;
 using ClusterLog.Client;
+using ClusterLog.Gateways;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
+using Microsoft.AspNetCore.Routing;
 
 namespace ClusterLog.Web.Api;
 
 /// <summary>Reads request bodies within a memory budget, and converts them to UTF-8 without replacing any character.</summary>
-internal sealed class JsonBodies : IDisposable
+internal sealed class JsonBodies
 {
     /// <summary>Maximum bytes of the bodies of all requests in progress. Further requests get 429.</summary>
     private const int TotalBytesMax = 64 << 20;
@@ -20,10 +21,10 @@ internal sealed class JsonBodies : IDisposable
     /// <summary>Room for the JSON around a large record.</summary>
     private const int EnvelopeBytes = 64 << 10;
 
-    private readonly ConcurrencyLimiter _memory = new(new() { PermitLimit = TotalBytesMax });
+    private readonly BodyBudget _memory = new(TotalBytesMax);
 
     /// <summary>The same for the part of each body beyond the default size, so that small requests still fit.</summary>
-    private readonly ConcurrencyLimiter _largeMemory = new(new() { PermitLimit = TotalBytesMax });
+    private readonly BodyBudget _largeMemory = new(TotalBytesMax);
 
     /// <summary>Lets a body hold one record of this size in Base64, unless the operator has chosen a limit.</summary>
     public static void AllowRecord(HttpContext context, long recordBytes)
@@ -61,15 +62,12 @@ internal sealed class JsonBodies : IDisposable
 
         if (body.Length > 0 && request.HasJsonContentType())
         {
-            request.Body = new MemoryStream(ToUtf8(body.ToArray(), request.GetTypedHeaders().ContentType?.Charset.Value?.Trim('"')));
+            var json = ToUtf8(body.ToArray(), request.GetTypedHeaders().ContentType?.Charset.Value?.Trim('"'));
+            var route = context.GetEndpoint()?.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName;
+            JsonTokens.Check(json, hasPayloads: route is "produce" or "publishToChannel");
+            request.Body = new MemoryStream(json);
             request.ContentType = "application/json";
         }
-    }
-
-    public void Dispose()
-    {
-        _memory.Dispose();
-        _largeMemory.Dispose();
     }
 
     private static byte[] ToUtf8(byte[] body, string? charset)
@@ -101,13 +99,12 @@ internal sealed class JsonBodies : IDisposable
         }
     }
 
-    private static void Reserve(HttpContext context, ConcurrencyLimiter memory, int bytes)
+    private static void Reserve(HttpContext context, BodyBudget memory, int bytes)
     {
-        if (bytes > 0)
+        if (bytes > 0 && !memory.TryReserve(context, bytes))
         {
-            context.Response.RegisterForDispose(memory.AttemptAcquire(bytes) is { IsAcquired: true } share
-                ? share
-                : throw new ClusterLogException(ErrorCode.TooManyRequests, $"Requests in progress hold {TotalBytesMax >> 20} MiB of bodies."));
+            throw new ClusterLogException(
+                ErrorCode.TooManyRequests, $"Requests in progress hold {TotalBytesMax >> 20} MiB of bodies.");
         }
     }
 }

@@ -1,5 +1,6 @@
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Tracking;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -8,7 +9,7 @@ namespace ClusterLog.Web.Safety;
 /// <summary>Middleware that limits bodies, and leaves connections for health checks and metrics. A connection counts until it closes.</summary>
 internal sealed class ConnectionLimit(RequestDelegate next, WebOptions options)
 {
-    private int _open;
+    private readonly ConnectionSlots _slots = new(() => options.ConnectionsMax);
 
     public Task InvokeAsync(HttpContext context)
     {
@@ -20,17 +21,25 @@ internal sealed class ConnectionLimit(RequestDelegate next, WebOptions options)
 
         if (context.Features.GetRequiredFeature<IConnectionItemsFeature>().Items.TryAdd(this, null))
         {
-            if (Interlocked.Increment(ref _open) > options.ConnectionsMax)
+            var tracked = context.Features.GetRequiredFeature<TrackedConnection>();
+            var lifetime = context.Features.GetRequiredFeature<IConnectionLifetimeFeature>();
+            var slot = _slots.TryTake(context.Connection.RemoteIpAddress, () => tracked.HasLogin, lifetime.Abort);
+            if (slot is null)
             {
-                Interlocked.Decrement(ref _open);
                 context.Response.Headers.Connection = "close";
                 throw new ClusterLogException(
                     ErrorCode.TooManyRequests, $"The API and console already use {options.ConnectionsMax} connections, their share of Limits.HttpConnectionsMax.");
             }
 
-            context.Features.GetRequiredFeature<IConnectionCompleteFeature>().OnCompleted(_ => Task.FromResult(Interlocked.Decrement(ref _open)), this);
+            context.Features.GetRequiredFeature<IConnectionCompleteFeature>().OnCompleted(ReleaseAsync, slot);
         }
 
         return next(context);
+    }
+
+    private static Task ReleaseAsync(object slot)
+    {
+        ((IDisposable)slot).Dispose();
+        return Task.CompletedTask;
     }
 }

@@ -2,6 +2,7 @@ using ClusterLog.Client;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Tracking;
 using Microsoft.AspNetCore.Components.Endpoints;
 using Microsoft.AspNetCore.Http.Extensions;
 
@@ -25,6 +26,7 @@ internal sealed class CallerAuthentication(RequestDelegate next, WebOptions opti
             : options.RequiresLogin ? null : Session.Anonymous;
         if (session is not null)
         {
+            context.Features.Get<TrackedConnection>()?.HasLogin = true;
             context.User = new(new CallerIdentity(session, CallerIdentity.AddressOf(context)));
         }
         else if (isApi || request.Path.StartsWithSegments("/_blazor"))

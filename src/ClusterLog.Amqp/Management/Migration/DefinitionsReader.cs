@@ -53,6 +53,7 @@ internal sealed class DefinitionsReader(string? targetHost, ImportReport report,
         {
             if (other.Value.ValueKind == JsonValueKind.Array && other.Name is not ("limits" or "tags"))
             {
+                report.RequireRoom();
                 report.Warn($"section '{PrintableText.Shorten(other.Name)}'", "not imported, because it is unknown");
             }
         }
@@ -74,10 +75,6 @@ internal sealed class DefinitionsReader(string? targetHost, ImportReport report,
         : throw new FormatException($"'{field}' must have 1 to 255 bytes");
 
     private static bool IsReserved(string name) => name.StartsWith(Reserved, StringComparison.Ordinal);
-
-    /// <summary>Older versions write the name of a type's module.</summary>
-    private static string? TypeOfModule(string? type) =>
-        type?.Split('_') is ["rabbit", var module, "queue"] ? module : type;
 
     private void Try(string what, Action read)
     {
@@ -102,6 +99,7 @@ internal sealed class DefinitionsReader(string? targetHost, ImportReport report,
         {
             foreach (var (index, item) in section.EnumerateArray().Index())
             {
+                report.RequireRoom();
                 var what = Describe(item, kind, index);
                 Try(what, () => read(
                     item.ValueKind == JsonValueKind.Object ? new(item) : throw new FormatException("not an object"),

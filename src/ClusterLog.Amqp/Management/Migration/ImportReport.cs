@@ -10,6 +10,9 @@ namespace ClusterLog.Amqp.Management.Migration;
 /// <summary>What an import did and did not do. Its lines are safe to print and hold no secrets. Thread safe.</summary>
 internal sealed class ImportReport
 {
+    /// <summary>Two bytes of a file can cause a line.</summary>
+    private const int LinesMax = 50_000;
+
     private static readonly string[] Sections = ["exchanges", "queues", "policies", "bindings"];
 
     private readonly ConcurrentQueue<string> _problems = [];
@@ -24,6 +27,16 @@ internal sealed class ImportReport
 
     /// <summary>Whether a problem is a missing right.</summary>
     public bool IsDenied { get; private set; }
+
+    /// <summary>Call it while the file is read, when nothing has been imported yet.</summary>
+    public void RequireRoom()
+    {
+        if (_problems.Count + _warnings.Count > LinesMax)
+        {
+            throw ManagementException.BadRequest(
+                $"the file has over {LinesMax} problems and warnings, such as {_problems.Concat(_warnings).First()}");
+        }
+    }
 
     public void Fail(string what, string reason) => _problems.Enqueue(PrintableText.ForError($"{what}: {reason}"));
 

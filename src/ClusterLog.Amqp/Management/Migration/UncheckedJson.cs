@@ -20,4 +20,8 @@ internal static class UncheckedJson
             + (Shown(item, "destination") is { } destination ? $" to '{destination}'" : string.Empty)
             + (Shown(item, "vhost") is { } host ? $" in vhost '{host}'" : string.Empty);
     }
+
+    /// <summary>Older versions write the name of a type's module.</summary>
+    public static string? TypeOfModule(string? type) =>
+        type?.Split('_') is ["rabbit", var module, "queue"] ? module : type;
 }

@@ -8,6 +8,9 @@ internal sealed class WebSettings
     /// <summary>Comma-separated host names, besides IP addresses, localhost and the advertised host. Others get 403.</summary>
     public string AllowedHosts { get; set; } = string.Empty;
 
+    /// <summary>Comma-separated addresses and networks whose X-Forwarded-For counts, on all HTTP listeners.</summary>
+    public string TrustedProxies { get; set; } = string.Empty;
+
     /// <summary>Maximum callers served at once, each with its own client. Further ones get 429.</summary>
     public int ClientsMax { get; set; } = 64;
 

@@ -1,5 +1,7 @@
+using System.Net;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
+using ClusterLog.Protocol.Tracking;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
@@ -20,28 +22,33 @@ internal static class HttpListenerSetup
         listen.Use(Limit("HTTP", "Limits.HttpConnectionsMax", () => limits.HttpConnectionsMax, refusals));
     }
 
-    /// <summary>Middleware that closes connections beyond a limit. Listeners that share it share the limit.</summary>
+    /// <summary>
+    /// Middleware that limits connections, and gives each a <see cref="TrackedConnection"/> feature. Listeners that
+    /// share it share the limit.
+    /// </summary>
     public static Func<ConnectionDelegate, ConnectionDelegate> Limit(string listener, string setting, Func<int> limit, ConnectionRefusals? refusals)
     {
-        var open = 0;
+        var slots = new ConnectionSlots(limit);
         return next => async connection =>
         {
-            try
+            var tracked = new TrackedConnection();
+            var address = (connection.RemoteEndPoint as IPEndPoint)?.Address;
+            using var slot = slots.TryTake(address, () => tracked.HasLogin, () => Close(connection));
+            if (slot is null)
             {
-                if (Interlocked.Increment(ref open) > limit())
-                {
-                    refusals?.OverLimit(listener, setting, limit());
-                    connection.Abort(new ConnectionAbortedException($"{setting}, which is {limit()}, is reached."));
-                    return;
-                }
+                Close(connection);
+                return;
+            }
 
-                await next(connection);
-            }
-            finally
-            {
-                Interlocked.Decrement(ref open);
-            }
+            connection.Features.Set(tracked);
+            await next(connection);
         };
+
+        void Close(ConnectionContext connection)
+        {
+            refusals?.OverLimit(listener, setting, limit());
+            connection.Abort(new ConnectionAbortedException($"{setting}, which is {limit()}, is reached."));
+        }
     }
 
     /// <summary>Sets the server's limits that hold for HTTP alone. A route that takes a body raises its own limit.</summary>

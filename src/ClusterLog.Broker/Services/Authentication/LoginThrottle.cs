@@ -1,7 +1,7 @@
 using System.Net;
-using System.Net.Sockets;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Broker.Services.Authentication;
 
@@ -44,9 +44,6 @@ internal sealed class LoginThrottle(int failuresPerMinuteMax, TimeProvider time)
         }
     }
 
-    // One IPv6 host can use a whole /64.
     private static string NetworkOf(string host) =>
-        IPAddress.TryParse(host, out var address) && address.AddressFamily == AddressFamily.InterNetworkV6
-            ? Convert.ToHexString(address.GetAddressBytes(), 0, 8)
-            : host;
+        IPAddress.TryParse(host, out var address) ? CallerNetwork.Of(address).ToString() : host;
 }

@@ -104,7 +104,7 @@ internal static class RecordTimes
     /// </summary>
     private static DateTimeOffset? FindFirst(TopicPartition id, FetchedPartition fetched, ref long offset)
     {
-        var decoder = new BatchDecoder();
+        var decoder = new BatchDecoder { DecodesInParts = true };
         var cursor = new PartitionCursor(id, StartPosition.AtOffset(offset));
         foreach (var batch in fetched.Batches)
         {
