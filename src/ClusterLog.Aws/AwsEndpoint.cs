@@ -56,6 +56,7 @@ internal sealed class AwsEndpoint(
 
             var body = await ReadBodyAsync(context);
             var caller = LogInIfLarge(context, body);
+            await new ParserThread(body.Length);
             request = AwsRequest.Decode(context.Request, body.Span, actions.IsSns);
             var result = await RunAsync(context, request, body, caller, memory);
             output = isJson ? (result ?? new()).ToJson()
@@ -89,6 +90,7 @@ internal sealed class AwsEndpoint(
             CheckRequest(context.Request);
             var body = await ReadBodyAsync(context);
             var caller = LogInIfLarge(context, body);
+            await new ParserThread(body.Length);
             var reply = await RunAsync(context, exchange.Decode(body), body, caller, memory, exchange);
             await exchange.WriteReplyAsync(reply);
             broker.CountKinesisRequest(exchange.Action, "ok");

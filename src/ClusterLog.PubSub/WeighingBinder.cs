@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using ClusterLog.Protocol;
 using ClusterLog.PubSub.Wire;
 using Google.Cloud.PubSub.V1;
 using Google.Protobuf.Reflection;
@@ -44,7 +45,7 @@ internal sealed class WeighingBinder(ServiceBinderBase inner, ServiceDescriptor 
             return Parse(request, type);
         }
 
-        var copy = ArrayPool<byte>.Shared.Rent((int)payload.Length);
+        var copy = BufferPool.Bytes.Rent((int)payload.Length);
         try
         {
             payload.CopyTo(copy);
@@ -52,7 +53,7 @@ internal sealed class WeighingBinder(ServiceBinderBase inner, ServiceDescriptor 
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(copy);
+            BufferPool.Bytes.Return(copy);
         }
     }
 

@@ -87,6 +87,7 @@ internal sealed class RegistryEndpoint(
         var body = route.HasBody ? await RequestBody.ReadAsync(context, Reserve) : default;
         using var lease = await callers.RentAsync(caller, context.RequestAborted);
         using var aborted = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lease.Ended);
+        await new ParserThread(body.Length);
         var reply = await route.HandleAsync(new(route, path, context.Request)
         {
             Broker = broker,

@@ -116,6 +116,7 @@ internal sealed class ManagementEndpoint(
         };
         try
         {
+            await new ParserThread(body.Length);
             return query.Apply(await route.HandleAsync(call));
         }
         catch (ClusterLogException error) when (!error.IsTransient && !Backpressure.Is(error.Code))

@@ -96,7 +96,7 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
             return false;
         }
 
-        _frame = ArrayPool<byte>.Shared.Rent((int)frame.Length);
+        _frame = BufferPool.Bytes.Rent((int)frame.Length);
         frame.CopyTo(_frame);
         Frame = _frame.AsMemory(0, (int)frame.Length);
         Weigh(frame.Length);
@@ -137,7 +137,7 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
     {
         if (_frame is not null)
         {
-            ArrayPool<byte>.Shared.Return(_frame);
+            BufferPool.Bytes.Return(_frame);
             Services.BytesBuffered.Give(Frame.Length);
             Weigh(-Frame.Length);
             (_frame, Frame) = (null, default);

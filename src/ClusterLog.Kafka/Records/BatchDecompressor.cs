@@ -15,7 +15,7 @@ internal sealed class BatchDecompressor : IDisposable
 
     private const int ChunkBytes = 64 << 10;
 
-    private readonly PoolingArrayBufferWriter<byte> _output = new();
+    private readonly PoolingArrayBufferWriter<byte> _output = new(BufferPool.Bytes);
     private int _budget = RequestBytesMax;
 
     private int Room => Math.Min(ProtocolLimits.DecompressedBytesMax, _budget) - _output.WrittenCount;

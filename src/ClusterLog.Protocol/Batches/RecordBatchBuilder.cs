@@ -108,7 +108,7 @@ internal sealed class RecordBatchBuilder : IBufferWriter<byte>, IDisposable
             return;
         }
 
-        var output = ArrayPool<byte>.Shared.Rent(_written);
+        var output = BufferPool.Bytes.Rent(_written);
         var room = output.AsSpan(_recordsAt, records.Length - 1);
         if (RecordCompression.TryCompress(compression, records, room, out var written))
         {
@@ -117,7 +117,7 @@ internal sealed class RecordBatchBuilder : IBufferWriter<byte>, IDisposable
         }
         else
         {
-            ArrayPool<byte>.Shared.Return(output);
+            BufferPool.Bytes.Return(output);
         }
     }
 
@@ -129,7 +129,7 @@ internal sealed class RecordBatchBuilder : IBufferWriter<byte>, IDisposable
             return;
         }
 
-        var output = ArrayPool<byte>.Shared.Rent(_recordsAt + _plainBytes);
+        var output = BufferPool.Bytes.Rent(_recordsAt + _plainBytes);
         if (!RecordCompression.TryDecompress(_compression, Records, output.AsSpan(_recordsAt, _plainBytes)))
         {
             throw new InvalidOperationException(
@@ -190,7 +190,7 @@ internal sealed class RecordBatchBuilder : IBufferWriter<byte>, IDisposable
     public void Renew(int capacityBytes)
     {
         Dispose();
-        _buffer = ArrayPool<byte>.Shared.Rent(Math.Max(capacityBytes, CapacityMin));
+        _buffer = BufferPool.Bytes.Rent(Math.Max(capacityBytes, CapacityMin));
     }
 
     /// <summary>Gives the buffer back; what it built may not be used afterwards, nor the builder until it is renewed.</summary>
@@ -201,7 +201,7 @@ internal sealed class RecordBatchBuilder : IBufferWriter<byte>, IDisposable
         Clear();
         if (buffer.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(buffer);
+            BufferPool.Bytes.Return(buffer);
         }
     }
 
@@ -223,7 +223,7 @@ internal sealed class RecordBatchBuilder : IBufferWriter<byte>, IDisposable
 
     private void Replace(byte[] buffer, int recordsBytes)
     {
-        ArrayPool<byte>.Shared.Return(_buffer);
+        BufferPool.Bytes.Return(_buffer);
         (_buffer, _written) = (buffer, _recordsAt + recordsBytes);
     }
 
@@ -246,9 +246,9 @@ internal sealed class RecordBatchBuilder : IBufferWriter<byte>, IDisposable
         }
 
         ObjectDisposedException.ThrowIf(_buffer.Length == 0, this);
-        var larger = ArrayPool<byte>.Shared.Rent(checked(Math.Max(_written + needed, _buffer.Length * 2)));
+        var larger = BufferPool.Bytes.Rent(checked(Math.Max(_written + needed, _buffer.Length * 2)));
         _buffer.AsSpan(0, _written).CopyTo(larger);
-        ArrayPool<byte>.Shared.Return(_buffer);
+        BufferPool.Bytes.Return(_buffer);
         _buffer = larger;
     }
 }

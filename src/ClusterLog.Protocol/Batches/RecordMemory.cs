@@ -1,4 +1,3 @@
-using System.Buffers;
 using ClusterLog.Protocol.Compression;
 
 namespace ClusterLog.Protocol.Batches;
@@ -17,7 +16,7 @@ internal sealed class RecordMemory : IDisposable
         if (_array.Length < count)
         {
             Dispose();
-            _array = ArrayPool<byte>.Shared.Rent(count);
+            _array = BufferPool.Bytes.Rent(count);
         }
 
         return _array.AsMemory(0, count);
@@ -49,7 +48,7 @@ internal sealed class RecordMemory : IDisposable
     {
         if (_array.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_array);
+            BufferPool.Bytes.Return(_array);
             _array = [];
         }
     }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.IO.Compression;
 
 namespace ClusterLog.Protocol.Compression;
@@ -11,7 +10,7 @@ internal static unsafe class GzipMember
 
     public static bool TryCompress(ReadOnlySpan<byte> source, Span<byte> destination, out int written)
     {
-        var output = ArrayPool<byte>.Shared.Rent(source.Length + (source.Length / 8) + OverheadBytesMax);
+        var output = BufferPool.Bytes.Rent(source.Length + (source.Length / 8) + OverheadBytesMax);
         try
         {
             using var stream = new MemoryStream(output);
@@ -25,7 +24,7 @@ internal static unsafe class GzipMember
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(output);
+            BufferPool.Bytes.Return(output);
         }
     }
 

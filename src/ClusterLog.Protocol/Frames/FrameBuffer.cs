@@ -19,7 +19,7 @@ internal sealed class FrameBuffer : IBufferWriter<byte>, IZeroCopyOutput, IDispo
     private const int RetainedBytesMax = 64 * 1024;
 
     private readonly List<(int Position, ReadOnlySequence<byte> Bytes)> _bulks = [];
-    private byte[] _fields = ArrayPool<byte>.Shared.Rent(InitialBytes);
+    private byte[] _fields = BufferPool.Bytes.Rent(InitialBytes);
     private int _written;
     private long _bulkBytes;
 
@@ -34,8 +34,8 @@ internal sealed class FrameBuffer : IBufferWriter<byte>, IZeroCopyOutput, IDispo
         _bulkBytes = 0;
         if (_fields.Length > RetainedBytesMax)
         {
-            ArrayPool<byte>.Shared.Return(_fields);
-            _fields = ArrayPool<byte>.Shared.Rent(InitialBytes);
+            BufferPool.Bytes.Return(_fields);
+            _fields = BufferPool.Bytes.Rent(InitialBytes);
         }
     }
 
@@ -157,7 +157,7 @@ internal sealed class FrameBuffer : IBufferWriter<byte>, IZeroCopyOutput, IDispo
         _bulks.Clear();
         if (fields.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(fields);
+            BufferPool.Bytes.Return(fields);
         }
     }
 
@@ -171,9 +171,9 @@ internal sealed class FrameBuffer : IBufferWriter<byte>, IZeroCopyOutput, IDispo
         }
 
         ObjectDisposedException.ThrowIf(_fields.Length == 0, this);
-        var larger = ArrayPool<byte>.Shared.Rent(checked(Math.Max(_written + needed, _fields.Length * 2)));
+        var larger = BufferPool.Bytes.Rent(checked(Math.Max(_written + needed, _fields.Length * 2)));
         _fields.AsSpan(0, _written).CopyTo(larger);
-        ArrayPool<byte>.Shared.Return(_fields);
+        BufferPool.Bytes.Return(_fields);
         _fields = larger;
     }
 }

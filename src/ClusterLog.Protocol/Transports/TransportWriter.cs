@@ -57,7 +57,7 @@ internal abstract class TransportWriter(Socket socket) : PipeWriter
         {
             EndPiece();
             var bytes = Math.Max(sizeHint, Math.Max(OwnBytesMin, 2 * _own.Length));
-            (_own, _start, _end) = (ArrayPool<byte>.Shared.Rent(bytes), 0, 0);
+            (_own, _start, _end) = (BufferPool.Bytes.Rent(bytes), 0, 0);
             _rented.Add(_own);
         }
 
@@ -132,7 +132,7 @@ internal abstract class TransportWriter(Socket socket) : PipeWriter
 
     private void Clear()
     {
-        _rented.ForEach(static array => ArrayPool<byte>.Shared.Return(array));
+        _rented.ForEach(static array => BufferPool.Bytes.Return(array));
         _rented.Clear();
         _pieces.Clear();
         (_own, _start, _end, _unflushedBytes) = ([], 0, 0, 0);

@@ -1,4 +1,4 @@
-using System.Buffers;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Redis.Wire;
 
@@ -8,7 +8,7 @@ internal sealed class ArgumentBuffer(MemoryBudget budget) : IDisposable
     private const int InitialBytes = 1024;
     private const int InitialWords = 32;
 
-    private byte[] _bytes = ArrayPool<byte>.Shared.Rent(InitialBytes);
+    private byte[] _bytes = BufferPool.Bytes.Rent(InitialBytes);
     private int[] _ends = new int[InitialWords];
     private int _length;
     private int _count;
@@ -39,9 +39,9 @@ internal sealed class ArgumentBuffer(MemoryBudget budget) : IDisposable
     {
         if (_length + part.Length > _bytes.Length)
         {
-            var larger = ArrayPool<byte>.Shared.Rent(_length + part.Length);
+            var larger = BufferPool.Bytes.Rent(_length + part.Length);
             _bytes.AsSpan(0, _length).CopyTo(larger);
-            ArrayPool<byte>.Shared.Return(_bytes);
+            BufferPool.Bytes.Return(_bytes);
             _bytes = larger;
         }
 
@@ -64,8 +64,8 @@ internal sealed class ArgumentBuffer(MemoryBudget budget) : IDisposable
         if (Reserved > 0)
         {
             budget.Add(-Reserved);
-            ArrayPool<byte>.Shared.Return(_bytes);
-            (_bytes, _ends, Reserved) = (ArrayPool<byte>.Shared.Rent(InitialBytes), new int[InitialWords], 0);
+            BufferPool.Bytes.Return(_bytes);
+            (_bytes, _ends, Reserved) = (BufferPool.Bytes.Rent(InitialBytes), new int[InitialWords], 0);
         }
 
         (_length, _count) = (0, 0);
@@ -74,7 +74,7 @@ internal sealed class ArgumentBuffer(MemoryBudget budget) : IDisposable
     public void Dispose()
     {
         Clear();
-        ArrayPool<byte>.Shared.Return(_bytes);
+        BufferPool.Bytes.Return(_bytes);
         _bytes = [];
     }
 }

@@ -1,6 +1,6 @@
-using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Redis.Wire;
 
@@ -100,7 +100,7 @@ internal sealed class RespWriter(bool isResp3 = false) : IDisposable
     {
         if (Length + bytes > _buffer.Length)
         {
-            var larger = ArrayPool<byte>.Shared.Rent(Math.Max(256, Length + bytes));
+            var larger = BufferPool.Bytes.Rent(Math.Max(256, Length + bytes));
             Written.CopyTo(larger);
             Replace(larger);
         }
@@ -112,7 +112,7 @@ internal sealed class RespWriter(bool isResp3 = false) : IDisposable
     {
         if (_buffer.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_buffer);
+            BufferPool.Bytes.Return(_buffer);
         }
 
         _buffer = buffer;

@@ -93,6 +93,7 @@ internal sealed class ApiRequests(
         context.Features.Set(call);
         try
         {
+            await new ParserThread(context.Request.Body is MemoryStream body ? body.Length : 0);
             await next(context);
         }
         catch (BadHttpRequestException error) when (error.StatusCode == StatusCodes.Status400BadRequest)
