@@ -1,8 +1,10 @@
 using System.Net;
 using ClusterLog.Amqp.Connections;
 using ClusterLog.Amqp.Consuming;
+using ClusterLog.Amqp.Management;
 using ClusterLog.Amqp.Policies;
 using ClusterLog.Amqp.Topology;
+using ClusterLog.Gateways;
 using ClusterLog.Gateways.Jobs;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
@@ -19,7 +21,7 @@ internal static class AmqpSetup
         .AddSingleton(options)
         .AddSingleton<MemoryBudget>()
         .AddSingleton<TopologyCache>()
-        .AddSingleton<AmqpGateway>()
+        .AddSingleton(CreateGateway)
         .AddSingleton<IBackgroundJob, PolicyJob>()
         .AddSingleton<IBackgroundJob, LegacyLetterForwarder>()
         .AddSingleton<IBackgroundJob, ExchangeSweeper>();
@@ -33,4 +35,14 @@ internal static class AmqpSetup
         connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default,
         ((IPEndPoint)connection.RemoteEndPoint!, (IPEndPoint)connection.LocalEndPoint!),
         connection.Features.Get<TrackedConnection>());
+
+    // Another broker's management API lists these connections, even if this broker has none.
+    private static AmqpGateway CreateGateway(IServiceProvider services)
+    {
+        var gateway = ActivatorUtilities.CreateInstance<AmqpGateway>(services);
+        var node = ManagementOptions.NodeOf(services.GetRequiredService<GatewayOptions>().BrokerId);
+        gateway.Broker.Peers.Serve<ConnectionPages.Query, ConnectionPages.Page>(
+            ConnectionPages.Subject, new ConnectionPages(gateway, node).Read);
+        return gateway;
+    }
 }

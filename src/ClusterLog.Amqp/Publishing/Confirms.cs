@@ -23,6 +23,9 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
     private long _confirmed;
     private bool _isClosed;
 
+    /// <summary>Fails a mandatory message whose queues were all deleted before one stored it.</summary>
+    public static ClusterLogException QueuesDeleted { get; } = new(ErrorCode.UnknownTopic, "Its queue was deleted.");
+
     public bool IsEnabled { get; set; }
 
     /// <summary>The publishes without an outcome. The caller holds the connection's gate.</summary>
@@ -157,12 +160,12 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
         writer.ReportDropped(pending.Exchange!, report.Topic, reason);
         lock (connection.Gate)
         {
+            var earlier = pending.Refusal == QueuesDeleted ? null : pending.Refusal;
             pending.Refusal = reason switch
             {
                 DropReason.Restoring or DropReason.TenantLimit => report.Error,
-                DropReason.SchemaViolation when writer.Access.HasUsedGrant => pending.Refusal ?? RoutedViolation,
-                DropReason.SchemaViolation or DropReason.TooLarge or DropReason.Rejected =>
-                    pending.Refusal ?? report.Error,
+                DropReason.SchemaViolation when writer.Access.HasUsedGrant => earlier ?? RoutedViolation,
+                DropReason.SchemaViolation or DropReason.TooLarge or DropReason.Rejected => earlier ?? report.Error,
                 _ => pending.Refusal,
             };
         }

@@ -53,6 +53,8 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         var canRoute = !isReported || named is not null
             || await (connection.MetadataSync ??= host.Broker.TrySyncAsync()).WaitAsync(connection.Closing);
         var queues = named ?? (canRoute ? _router.Route(message) : []);
+        var isUnbound = queues.Count == 0;
+        canRoute = canRoute && await _router.TryHoldDelayedAsync(message, connection.Closing);
         var exchange = message.Exchange.Length > 0 ? message.Exchange : null;
         ClusterLogException? refusal = null;
         host.Mentioned.Add(message.RoutingKey);
@@ -67,7 +69,7 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
 
         RefuseDelayedStream(queues);
         RecordUses(queues);
-        if (canRoute && queues.Count == 0 && publication.IsMandatory)
+        if (canRoute && isUnbound && publication.IsMandatory)
         {
             lock (connection.Gate)
             {
@@ -77,6 +79,7 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
 
         var bytes = Math.Min((long)publication.Bytes * Math.Max(1, queues.Count), connection.Options.PublishBytesMax);
         var mayOverflow = exchange is not null || queues.Exists(static queue => queue.Definition.RejectsPublish);
+        refusal ??= publication.IsMandatory && !isUnbound && Confirms.IsEnabled ? Confirms.QueuesDeleted : null;
         var onDelivery = Confirms.Add(
             queues.Count, (int)bytes, isLarge: publication.Large is not null, mayOverflow, isByName: named is not null,
             exchange, canRoute ? null : Router.UnknownRoute(), refusal,

@@ -62,13 +62,12 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options, Action<
             var priority = message[Property.Priority].Integer ?? 0;
             var record = new ProducerRecord(queue.Topic, message.Body)
             {
-                Headers = queue.DelayMs == 0
-                    ? headers : MessageRecords.ToHeaders(message.AfterDelay(queue.DelayMs), isDirect: false),
+                Headers = queue.DelayMs == 0 ? headers : DelayedHeaders(message, queue),
                 DeliverAfter = queue.DelayMs == 0 ? null : TimeSpan.FromMilliseconds(queue.DelayMs),
                 Priority = AmqpPriority.LevelOf(priority, definition.MaxPriority, definition.Type),
 
                 // A queue's owner can write any numbers through the catalog, which must not fail the publisher.
-                ExpireAfter = definition.TtlOf(expiration) is { } ms
+                ExpireAfter = queue.DelayedKeys is null && definition.TtlOf(expiration) is { } ms
                     ? TimeSpan.FromMilliseconds(queue.DelayMs + Math.Clamp(ms, 1, QueueDefinition.TtlMsMax)) : null,
             };
             var report = definition is { DeadLettersRejected: true, DeadLetterBuffer: { } buffer }
@@ -116,6 +115,12 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options, Action<
         await (_routing?.DisposeAsync() ?? default);
         await (_rejected?.DisposeAsync() ?? default);
     }
+
+    private static List<RecordHeader> DelayedHeaders(Message message, Queue queue) =>
+    [
+        .. MessageRecords.ToHeaders(message.AfterDelay(queue.DelayMs), isDirect: false),
+        .. (queue.DelayedKeys ?? []).Select(static key => RecordHeader.Text(RouteTopics.KeyHeader, key)),
+    ];
 
     private async Task AddAsync(Queue queue, CancellationToken cancellationToken)
     {

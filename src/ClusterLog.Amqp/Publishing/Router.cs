@@ -36,6 +36,48 @@ internal sealed class Router(VirtualHost host)
     }
 
     /// <summary>
+    /// Replaces the delayed copies of the last route with one for each exchange that delays them, which routes it when
+    /// it is due. They stay where the exchanges cannot hold messages, and where a queue refuses all writes.
+    /// </summary>
+    /// <returns>False after a transient error, which leaves no route.</returns>
+    public async ValueTask<bool> TryHoldDelayedAsync(Message message, CancellationToken cancellationToken)
+    {
+        if (_exchanges.Delaying.Count == 0 || _queues.Exists(one => host.Broker.DescribeReadOnly(one.Topic) != null))
+        {
+            return true;
+        }
+
+        List<Queue> holders = [];
+        try
+        {
+            foreach (var exchange in _exchanges.Delaying)
+            {
+                var topic = RouteTopics.DelayedOf(host.ResourceOf(exchange));
+                if (!await host.Broker.Routes.TryOpenAsync(topic, cancellationToken)
+                    || host.Broker.FindSubscription(topic) is not var (_, id))
+                {
+                    return true;
+                }
+
+                holders.Add(new(exchange, topic, topic, id, QueueDefinition.Native)
+                {
+                    DelayMs = MessageDelay.Of(message),
+                    DelayedKeys = _keys[1..],
+                });
+            }
+        }
+        catch (ClusterLogException)
+        {
+            _queues.Clear();
+            return false;
+        }
+
+        _queues.RemoveAll(static queue => queue.DelayMs > 0);
+        _queues.AddRange(holders);
+        return true;
+    }
+
+    /// <summary>
     /// Removes from the last route each queue on which neither the publisher nor the maker of its bindings has a right.
     /// Fails if that leaves none.
     /// </summary>
@@ -53,7 +95,10 @@ internal sealed class Router(VirtualHost host)
 
             granted ??= _exchanges.Route(
                 host.Exchanges, host.Name, message.Exchange, _keys, message, access.IsTrusted);
-            if (!_exchanges.HasReached(_queues[i].Name))
+            var isReached = _queues[i].DelayedKeys is null
+                ? _exchanges.HasReached(_queues[i].Name)
+                : _exchanges.Delaying.Contains(_queues[i].Name);
+            if (!isReached)
             {
                 var source = host.ResourceOf(message.Exchange);
                 host.Broker.Routes.ReportDropped(source, _queues[i].Topic, DropReason.Unauthorized);

@@ -53,7 +53,7 @@ internal sealed class ExchangeDeclarations(VirtualHost host)
             RequireUnreserved(name);
             return Find(name) is { Bindings.Length: > 0 } && ifUnused
                 ? throw AmqpException.Precondition($"{host.Describe("exchange", name)} in use")
-                : ApplyAsync(ExchangeChanges.Delete(Catalog, host.ResourceOf(name)), token);
+                : ApplyAsync(ExchangeChanges.Delete(Catalog, host.ResourceOf(name), ifUnused), token);
         },
         cancellationToken);
 

@@ -11,4 +11,9 @@ internal sealed record Queue(string Name, string Subscription, string Topic, lon
 
     /// <summary>In the route of a message: the delay of this queue's copy, in milliseconds.</summary>
     public long DelayMs { get; init; }
+
+    /// <summary>
+    /// Set if it is where a delayed-message exchange of this name holds a message: the message's further routing keys.
+    /// </summary>
+    public IReadOnlyList<string>? DelayedKeys { get; init; }
 }

@@ -89,6 +89,13 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
             return 0;
         }
 
+        if (!ResourceOwner.IsAmqp(host.Broker.Catalog, queue.Subscription) && host.Exists(queue))
+        {
+            host.Authorize("AmqpQueue", queue.Subscription, AclOperation.Delete, AclResourceType.Subscription);
+            host.Authorize("AmqpQueue", queue.Subscription, AclOperation.Delete);
+            throw AmqpException.Precondition(ResourceOwner.DescribeForeign("queue", name));
+        }
+
         try
         {
             var count = await CountAsync(queue, cancellationToken);
@@ -97,8 +104,13 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
                 throw AmqpException.Precondition($"{host.Describe("queue", name)} {(ifEmpty && count > 0 ? "not empty" : "in use")}");
             }
 
-            await host.Admin.Queues.DeleteAsync(queue.Subscription, cancellationToken);
+            await host.Admin.Queues.DeleteIfAsync(queue.Subscription, ifUnused, ifEmpty, cancellationToken);
             return count;
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.QueueInUse)
+        {
+            var isUsed = ifUnused && (!ifEmpty || Streams.CountConsumers(queue) > 0);
+            throw AmqpException.Precondition($"{host.Describe("queue", name)} {(isUsed ? "in use" : "not empty")}");
         }
         catch (ClusterLogException error) when (error.Code is ErrorCode.UnknownSubscription or ErrorCode.UnknownTopic)
         {

@@ -2,6 +2,7 @@ using ClusterLog.Aws.Resources;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Aws.Kinesis;
@@ -65,12 +66,17 @@ internal static class StreamActions
     public static async Task DeleteAsync(AwsCall call)
     {
         var stream = await DataStream.OfAsync(call, AclOperation.Delete);
+        if (!ResourceOwner.IsKinesis(call.Catalog, stream.Name))
+        {
+            throw KinesisErrors.InUse(ResourceOwner.DescribeForeign("topic", stream.Name));
+        }
+
         var isForced = call.Input["EnforceConsumerDeletion"].Flag();
-        if (!isForced && stream.Topic.Subscriptions.Any())
+        if (stream.Topic.Subscriptions.Any())
         {
             throw KinesisErrors.InUse(
                 $"Stream {stream.Name} has the messages of a queue, a subscription or a Redis consumer group. "
-                + "Delete that first, or set EnforceConsumerDeletion to delete it with the stream.");
+                + "Delete that first.");
         }
 
         if (!isForced && KinesisResource.Consumers(call.Catalog, stream.Name).Any())

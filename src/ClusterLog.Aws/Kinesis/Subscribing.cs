@@ -12,6 +12,8 @@ internal sealed class Subscribing(TimeProvider time, SubscriptionTimes? shorter 
 {
     public const int EventBytesMax = 1 << 20;
 
+    private const string TakeoverSubject = "kinesis.takeover";
+
     private static readonly TimeSpan ThrottledPauseMin = TimeSpan.FromMilliseconds(200);
 
     private readonly SubscriptionTimes _times = shorter ?? new();
@@ -29,6 +31,7 @@ internal sealed class Subscribing(TimeProvider time, SubscriptionTimes? shorter 
         var reader = new ShardReader(call, stream, start) { TracksContinuation = true };
         var records = await ReadAsync(call, reader, mayWait: false);
         using var claim = _registry.Open(start.TopicId, consumer.Key.Name, start.Shard, _times.Exclusive);
+        await TakeOverElsewhereAsync(call, new(start.TopicId, consumer.Key.Name, start.Shard));
         call.Connection?.Hold(call.Response, ResourceUse.Consumer(stream.Name));
         call.Broker.AddKinesisSubscriptions(1);
         try
@@ -38,6 +41,19 @@ internal sealed class Subscribing(TimeProvider time, SubscriptionTimes? shorter 
         finally
         {
             call.Broker.AddKinesisSubscriptions(-1);
+        }
+    }
+
+    // This broker has its claim first, so of two concurrent subscriptions at least one sees the other.
+    private async Task TakeOverElsewhereAsync(AwsCall call, Takeover wanted)
+    {
+        var peers = call.Broker.Peers;
+        peers.Serve<Takeover, bool>(
+            TakeoverSubject, asked => _registry.TryYield(asked.Topic, asked.Consumer, asked.Shard, _times.Exclusive));
+        var answers = await peers.AskAllAsync<bool?>(TakeoverSubject, wanted, call.Aborted);
+        if (Array.Exists(answers, static hasYielded => hasYielded == false))
+        {
+            throw SubscriptionRegistry.TooYoung(wanted.Consumer, wanted.Shard, _times.Exclusive);
         }
     }
 
@@ -102,4 +118,6 @@ internal sealed class Subscribing(TimeProvider time, SubscriptionTimes? shorter 
             return [];
         }
     }
+
+    private sealed record Takeover(Guid Topic, string Consumer, int Shard);
 }

@@ -20,9 +20,7 @@ internal sealed class SubscriptionRegistry(TimeProvider time)
             var older = _claims.GetValueOrDefault(key);
             if (older is not null && time.GetElapsedTime(older.OpenedAt) < exclusive)
             {
-                throw KinesisErrors.InUse(
-                    $"Consumer {consumer} subscribed to {ShardMap.IdOf(shard)} less than "
-                    + $"{(int)exclusive.TotalSeconds} seconds ago.");
+                throw TooYoung(consumer, shard, exclusive);
             }
 
             if (_count >= CountMax)
@@ -35,6 +33,27 @@ internal sealed class SubscriptionRegistry(TimeProvider time)
             return _claims[key] = new(time.GetTimestamp(), claim => Close(key, claim));
         }
     }
+
+    /// <summary>Ends a subscription for one on another broker. False if it is too young for that.</summary>
+    public bool TryYield(Guid topic, string consumer, int shard, TimeSpan exclusive)
+    {
+        lock (_gate)
+        {
+            var older = _claims.GetValueOrDefault((topic, consumer, shard));
+            if (older is not null && time.GetElapsedTime(older.OpenedAt) < exclusive)
+            {
+                return false;
+            }
+
+            older?.IsTakenOver = true;
+            _claims.Remove((topic, consumer, shard));
+            return true;
+        }
+    }
+
+    public static Exception TooYoung(string consumer, int shard, TimeSpan exclusive) => KinesisErrors.InUse(
+        $"Consumer {consumer} subscribed to {ShardMap.IdOf(shard)} less than "
+        + $"{(int)exclusive.TotalSeconds} seconds ago.");
 
     private void Close((Guid, string, int) key, Claim claim)
     {

@@ -41,6 +41,11 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
             await PrepareAsync(target);
         }
 
+        if (topic.IsFifo)
+        {
+            await new TopicDeduplication(call, topic).ApplyAsync(notifications, routes);
+        }
+
         // As in SNS, the envelopes of FIFO topics are not signed.
         if (!topic.IsFifo && routes.Exists(static route => route.Exists(static one => !one.IsRaw)))
         {

@@ -45,11 +45,11 @@ internal sealed class Notification
         }
     }
 
-    public string Id { get; } = Guid.NewGuid().ToString();
+    public string Id { get; set; } = Guid.NewGuid().ToString();
 
     public QueueMessage Message { get; }
 
-    public string? SequenceNumber { get; init; }
+    public string? SequenceNumber { get; set; }
 
     /// <summary>Filters do not see binary attributes.</summary>
     public static JsonElement FilterInputOf(IEnumerable<MessageAttribute> attributes) =>

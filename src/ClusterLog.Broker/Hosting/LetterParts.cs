@@ -1,14 +1,16 @@
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Services;
+using ClusterLog.Broker.Services.Routes;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Hosting;
 
-/// <summary>Builds and runs what forwards dead letters to exchanges and looks after their queues.</summary>
+/// <summary>Builds and runs what routes dead letters and delayed messages, and looks after their queues.</summary>
 internal sealed class LetterParts : IAsyncDisposable
 {
     private readonly LetterForwarder _forwarder;
     private readonly LetterSweeper _sweeper;
+    private readonly DelayForwarder _delays;
 
     public LetterParts(ClientServices services, LetterBox box, DeadLetterCourier courier, ILogger logger)
     {
@@ -17,6 +19,7 @@ internal sealed class LetterParts : IAsyncDisposable
             Metadata = () => services.Metadata.Snapshot,
             SyncMetadata = services.MetadataBarrier.TryPassAsync,
             NewForwarding = () => new(courier.AppendAsync, box.BytesMax, services.Clock),
+            TryOpen = new RouteTopicService(services).TryOpenAsync,
             Letters = services.WaitingLetters,
             Reader = services.ColdFetches.Leases,
             Authorization = services.Options.Authorization,
@@ -30,13 +33,19 @@ internal sealed class LetterParts : IAsyncDisposable
             partition => LeaderRead.ReadLatestAsync(services, partition, isUncommitted: true),
             _forwarder,
             services.Time);
+        _delays = new(services, courier);
         box.OnAppended = _forwarder.Wake;
     }
 
-    public void Start() => _sweeper.Start();
+    public void Start()
+    {
+        _sweeper.Start();
+        _delays.Start();
+    }
 
     public async ValueTask DisposeAsync()
     {
+        await _delays.DisposeAsync();
         await _sweeper.DisposeAsync();
         await _forwarder.DisposeAsync();
     }

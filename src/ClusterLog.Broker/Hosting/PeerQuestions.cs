@@ -59,6 +59,8 @@ internal sealed class PeerQuestions(
 
     public ShareLeaders? Shares { get; init; }
 
+    public GatewayQuestions? Gateways { get; init; }
+
     public LinkHost? Links { get; init; }
 
     /// <summary>The answer; what cannot be read is answered in words by the metadata service.</summary>
@@ -88,6 +90,7 @@ internal sealed class PeerQuestions(
                 ReleaseQuestion.AnswerAsync(members.Snapshot, shards, request),
             PartitionProbe.Kind when reader.Ok && shards is not null => PartitionProbe.AnswerAsync(shards, request),
             ParticipantLink.Kind when reader.Ok && transactions is not null => transactions.AnswerAsync(request),
+            ParticipantLink.AddKind when reader.Ok && transactions is not null => transactions.AnswerAddAsync(request),
             SyncReport.Kind when reader.Ok && Sync is not null => ValueTask.FromResult(Sync.OnReport(peer, request)),
             UploadQuorum.Kind when reader.Ok && Uploads is not null => Uploads.AnswerAsync(request, cancellationToken),
             PauseLink.Kind when reader.Ok && Pauses is not null => Pauses.AnswerAsync(request, cancellationToken),
@@ -96,6 +99,7 @@ internal sealed class PeerQuestions(
             ShareLeaders.Kind when reader.Ok && Shares is not null => Shares.AnswerAsync(request),
             LinkHost.Kind or LinkHost.LeaderKind when reader.Ok && Links is { IsAvailable: true } =>
                 Links.Engine.AnswerAsync(request, cancellationToken),
+            GatewayQuestions.Kind when reader.Ok && Gateways is not null => Gateways.AnswerAsync(request),
             QuorumQuestion.Kind when reader.Ok && shards is not null => QuorumQuestion.AnswerAsync(shards),
             _ => metadata.OnRequestAsync(peer, request, cancellationToken),
         };

@@ -154,7 +154,9 @@ internal sealed class ApiTable
         ApiRoute.Async<AlterSubscriptionRequest>(async (request, body) => request.Succeed(new AlterSubscriptionResponse(
             await subscriptions.AlterAsync(request, body.Name, body.Settings, body.TimeoutMs, body.Changes)))),
         ApiRoute.Command<DeleteSubscriptionRequest, DeleteSubscriptionResponse>((request, body) =>
-            body.WithTopic ? queues.DeleteAsync(request, body.Name, body.TimeoutMs) : subscriptions.DeleteAsync(request, body.Name, body.TimeoutMs)),
+            body.WithTopic
+                ? queues.DeleteAsync(request, body.Name, body.TimeoutMs, body.IfUnused, body.IfEmpty)
+                : subscriptions.DeleteAsync(request, body.Name, body.TimeoutMs)),
     ];
 
     private static ApiRoute[] Queues(ReceiveService receive, SettleService settle, SeekService seek, PeekService peek, TraceService trace) =>
@@ -224,7 +226,9 @@ internal sealed class ApiTable
             });
         }),
         ApiRoute.Async<TrimPartitionRequest>(async (request, body) => request.Succeed(new TrimPartitionResponse(
-            await trim.TrimAsync(request, new(body.Topic, body.Partition, body.TopicId), body.Offset, body.TimeoutMs)))),
+            await trim.TrimAsync(
+                request, new(body.Topic, body.Partition, body.TopicId), body.Offset, body.TimeoutMs,
+                body.Transaction.ToProducer())))),
     ];
 
     private static ApiRoute[] Moves(MoveService moves) =>

@@ -3,6 +3,7 @@ using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
 
@@ -164,11 +165,22 @@ internal readonly struct Authorizer(ServiceRequest request)
     }
 
     /// <summary>What the ACLs say, whatever the mode. A wildcard on topics alone does not open the internal ones.</summary>
-    public bool Allows(AclResourceType type, string name, AclOperation operation) =>
-        FindsLeaders(type, operation) || AclsAllow(
-            type,
-            type == AclResourceType.Topic ? RetirementRules.AclNameOf(request.Services.Metadata.Snapshot, name) : name,
-            operation);
+    public bool Allows(AclResourceType type, string name, AclOperation operation)
+    {
+        if (type != AclResourceType.Topic)
+        {
+            return AclsAllow(type, name, operation);
+        }
+
+        if (FindsLeaders(type, operation))
+        {
+            return true;
+        }
+
+        return RouteTopics.SourceOf(name) is { } source
+            ? AllowsRouteTopic(name, source, operation)
+            : AclsAllow(type, RetirementRules.AclNameOf(request.Services.Metadata.Snapshot, name), operation);
+    }
 
     /// <summary>As <see cref="Allows"/>, for every name with a prefix.</summary>
     public bool AllowsPrefix(AclResourceType type, string prefix, AclOperation operation) =>
@@ -179,6 +191,17 @@ internal readonly struct Authorizer(ServiceRequest request)
     public bool Denies(AclResourceType type, string name, bool isPrefix, AclOperation operation) =>
         Rules.Denies(User, request.Caller.Host, type, name, isPrefix, operation)
         || (request.Caller.ForwardedHost is { } host && Rules.Denies(User, host, type, name, isPrefix, operation));
+
+    // Only a gateway writes there, because it checks what a message claims. Without logins it cannot be told apart.
+    private bool AllowsRouteTopic(string topic, string source, AclOperation operation)
+    {
+        var isGateway = request.Caller.Principal.IsRouting
+            || request.Services.Options.Authentication.Mode == AuthenticationMode.Off;
+        var readsIds = operation == AclOperation.Read && isGateway && !RouteTopics.IsDelayed(topic);
+        return operation == AclOperation.Write || readsIds
+            ? isGateway && AclsAllow(AclResourceType.Topic, source, AclOperation.Write)
+            : AclsAllow(AclResourceType.Topic, source, operation);
+    }
 
     // A gateway looks up where to send its copies, and shows the publisher nothing of that.
     private bool FindsLeaders(AclResourceType type, AclOperation operation) =>

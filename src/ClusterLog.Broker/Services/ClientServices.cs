@@ -97,6 +97,8 @@ internal sealed class ClientServices
     /// <summary>First used while the broker is built, on one thread.</summary>
     public CatalogPeers CatalogPeers { get => field ??= new(Metadata, Peers, Shards, Time); init; }
 
+    public GatewayQuestions GatewayQuestions => LazyInitializer.EnsureInitialized(ref field, () => new(this));
+
     public LeasedLetters LeasedLetters =>
         field ??= new(Options.BrokerId, Metadata, Shards, ColdFetches.Leases, Leaders, Peers, Time);
 

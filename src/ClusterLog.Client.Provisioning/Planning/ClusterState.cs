@@ -100,6 +100,7 @@ internal sealed class ClusterState
         topic.Name == ReplyNames.SharedTopic
         || (topic.Name.StartsWith("sns.", StringComparison.Ordinal) && IsDeadLetterTopic(topic.Name))
         || RetiredTopics.IsName(topic.Name)
+        || RouteTopics.SourceOf(topic.Name) is not null
         || OwnsTopic(topic.Name);
 
     /// <summary>Whether a subscription is temporary, or serves a redrive, a gateway or a Kafka share group.</summary>
@@ -108,6 +109,7 @@ internal sealed class ClusterState
         || SnapshotNames.Parse(queue.Name) is not null || RetiredTopics.IsName(queue.Topic)
         || Catalog.OwnerOf(queue.Name) is not null
         || Catalog.Find(DeadLetterRoute.KeyOf(queue.Name)) is not null
+        || RouteTopics.IsDelayed(queue.Name)
         || _snsQueues.Contains(queue.Name)
         || NameOf(queue.Name).Name.StartsWith("amq.gen-", StringComparison.Ordinal)
         || queue.Settings.Any(static one => one is { Key: "share.group" }

@@ -58,10 +58,19 @@ public sealed class QueueAdmin
     }
 
     /// <summary>Deletes the subscription, and the topic if it was created with it and has no other subscription.</summary>
-    public Task DeleteAsync(string name, CancellationToken cancellationToken = default)
+    public Task DeleteAsync(string name, CancellationToken cancellationToken = default) =>
+        DeleteIfAsync(name, isUnused: false, isEmpty: false, cancellationToken);
+
+    /// <summary>For gateways: fails with QueueInUse unless the conditions hold at the moment of the deletion.</summary>
+    internal Task DeleteIfAsync(string name, bool isUnused, bool isEmpty, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        var request = new DeleteSubscriptionRequest(name, _access.BrokerTimeoutMs) { WithTopic = true };
+        var request = new DeleteSubscriptionRequest(name, _access.BrokerTimeoutMs)
+        {
+            WithTopic = true,
+            IfUnused = isUnused,
+            IfEmpty = isEmpty,
+        };
         return _admin.ChangeAsync(
             token => _access.CallAnyOnceAsync<DeleteSubscriptionRequest, DeleteSubscriptionResponse>(request, token),
             ErrorCode.UnknownSubscription,

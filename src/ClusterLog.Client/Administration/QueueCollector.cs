@@ -33,6 +33,7 @@ internal static class QueueCollector
         return
         [
             .. subscriptions.Where(one => !helpers.Contains(one.Name) && SnapshotNames.Parse(one.Name) is null)
+                .Where(static one => !RouteTopics.IsDelayed(one.Name))
                 .Select(one => Summarize(one, [.. entries[one.Name]]))
                 .OrderBy(static queue => queue.VirtualHost, StringComparer.Ordinal)
                 .ThenBy(static queue => queue.Name, StringComparer.Ordinal),

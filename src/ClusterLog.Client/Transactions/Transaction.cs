@@ -1,6 +1,8 @@
 using ClusterLog.Client.Abstractions;
+using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Producing;
 using ClusterLog.Client.Transactions;
+using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Client;
 
@@ -120,6 +122,19 @@ public sealed class Transaction : ITransaction, IFailableTransaction
     {
         await Task.WhenAny(_producer.FlushAsync(Enlistment.Failed)).WaitAsync(cancellationToken).ConfigureAwait(false);
         return Enlistment.Failure is null;
+    }
+
+    /// <summary>For gateways: the commit deletes all records before this one of the transaction.</summary>
+    internal Task TrimBeforeAsync(DeliveryReport first, CancellationToken cancellationToken)
+    {
+        var (access, partition) = (_producer.Access, first.Partition);
+        var request = new TrimPartitionRequest(
+            partition.Topic, partition.Partition, access.BrokerTimeoutMs, first.Offset.Value)
+        {
+            Transaction = Enlistment.Ref,
+        };
+        return access.AskLeaderAsync<TrimPartitionRequest, TrimPartitionResponse>(
+            partition, request, cancellationToken);
     }
 
     internal void ThrowIfUnknown()

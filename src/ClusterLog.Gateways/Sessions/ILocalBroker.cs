@@ -38,12 +38,17 @@ internal interface ILocalBroker
     /// <summary>Whether the feature level allows the arguments and attributes that older gateways reject.</summary>
     bool HasCompatibility { get; }
 
+    /// <summary>Whether the feature level lets a transaction trim a partition.</summary>
+    bool HasTransactionalTrims { get; }
+
     /// <summary>The delivery limit of new AMQP quorum queues that declare none; null for no limit.</summary>
     int? DefaultDeliveryLimit { get; }
 
     CatalogSnapshot Catalog { get; }
 
     ILocalRoutes Routes { get; }
+
+    IGatewayPeers Peers { get; }
 
     /// <summary>
     /// The cluster time, for the timestamps, delays and expiry times of records. This machine's clock may be wrong.
@@ -72,7 +77,7 @@ internal interface ILocalBroker
 
     /// <summary>
     /// Deletes and audits the topic of an expiry entry whose time has passed, without checking ACLs again. Does nothing
-    /// if the entry has changed, or is not <see cref="ExpiryEntry.IsAuthorized"/>.
+    /// if the entry has changed. The caller authorizes one that is not <see cref="ExpiryEntry.IsAuthorized"/>.
     /// </summary>
     Task DeleteExpiredTopicAsync(CatalogEntry entry, CancellationToken cancellationToken);
 

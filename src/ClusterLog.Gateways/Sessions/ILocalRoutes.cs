@@ -22,4 +22,9 @@ internal interface ILocalRoutes
 
     /// <summary>Counts and logs a copy that its destination does not get. Both names are those in ACLs.</summary>
     void ReportDropped(string source, string destination, DropReason reason);
+
+    /// <summary>
+    /// Creates one of the <see cref="RouteTopics"/> if it is missing. False if it cannot be used, as during an upgrade.
+    /// </summary>
+    ValueTask<bool> TryOpenAsync(string topic, CancellationToken cancellationToken);
 }

@@ -20,4 +20,7 @@ internal sealed record LocalTopic(string Name, Guid Id, int Partitions, int Reco
 
     /// <summary>Null if records are not deleted by age.</summary>
     public long? RetentionMs { get; init; }
+
+    /// <summary>Whether it has hidden.retention.time, as a Redis stream does from its creation on.</summary>
+    public bool HasHiddenRetention { get; init; }
 }

@@ -7,6 +7,8 @@ using ClusterLog.Kafka.Configs;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Kafka.Admin;
 
@@ -139,6 +141,13 @@ internal sealed class TopicHandler(ClientServices services)
         var name = topic.Name ?? ClusterLookup.TopicNameOf(services, topic.Id)
             ?? throw new KafkaErrorException(KafkaError.UnknownTopicId, "The topic id is unknown.");
         var id = services.Metadata.Snapshot.Topics.GetValueOrDefault(name)?.Id ?? topic.Id;
+        if (services.Metadata.Snapshot.Topics.ContainsKey(name)
+            && ResourceOwner.IsGateways(services.Metadata.Snapshot.Catalog, name))
+        {
+            call.Access.Topic(name, AclOperation.Delete);
+            throw new KafkaErrorException(KafkaError.PolicyViolation, ResourceOwner.DescribeForeign("topic", name));
+        }
+
         await _topics.DeleteAsync(call, name, topic.Id, timeoutMs);
         return new(name, id, KafkaError.None, null);
     }

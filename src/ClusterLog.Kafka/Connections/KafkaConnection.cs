@@ -4,6 +4,7 @@ using System.IO.Pipelines;
 using ClusterLog.Broker.Connections;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
+using ClusterLog.Kafka.Transactions;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using Microsoft.AspNetCore.Connections;
@@ -32,6 +33,8 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
     public SaslExchange Sasl { get; } = new();
 
     public SequenceGaps Gaps { get; } = new();
+
+    public Enlistments Enlistments => field ??= new(Services);
 
     /// <summary>The library that the client has named in its ApiVersions request.</summary>
     public ClientSoftware Software { get; set; }

@@ -4,8 +4,8 @@ using ClusterLog.Broker.State.Metadata;
 namespace ClusterLog.Kafka.Connections;
 
 /// <summary>
-/// The features in ApiVersions. None can be changed. Those that are missing, such as transaction.version and
-/// streams.version, are at level 0 for clients.
+/// The features in ApiVersions. None can be changed. Those that are missing, such as streams.version, are
+/// at level 0 for clients.
 /// </summary>
 internal static class KafkaFeatures
 {
@@ -14,14 +14,18 @@ internal static class KafkaFeatures
 
     public static ApiVersionsResponse AddTo(ApiVersionsResponse response, MetadataSnapshot snapshot)
     {
-        ApiVersionsResponse.Feature[] always =
-            [new("metadata.version", MetadataVersion, MetadataVersion), new("group.version", 1, 1)];
-        ApiVersionsResponse.Feature[] all = [.. always, new("share.version", 1, 1)];
+        (ApiVersionsResponse.Feature Feature, int Level)[] all =
+        [
+            (new("metadata.version", MetadataVersion, MetadataVersion), FeatureLevel.First),
+            (new("group.version", 1, 1), FeatureLevel.First),
+            (new("share.version", 1, 1), FeatureLevel.KafkaTools),
+            (new("transaction.version", 2, 2), FeatureLevel.Failover),
+        ];
         return response with
         {
-            Supported = all,
+            Supported = [.. all.Select(static one => one.Feature)],
             FeaturesEpoch = (long)snapshot.FeatureLevelSince.Value,
-            Finalized = snapshot.FeatureLevel >= FeatureLevel.KafkaTools ? all : always,
+            Finalized = [.. all.Where(one => snapshot.FeatureLevel >= one.Level).Select(static one => one.Feature)],
         };
     }
 }

@@ -49,6 +49,7 @@ internal sealed class ProduceHandler(ClientServices services)
 
     private async ValueTask<Queue<StartedBatch>> StartAllAsync(KafkaRequest request, ProduceRequest body)
     {
+        var enlisted = await request.Connection.Enlistments.AddAsync(request, body);
         if (body.Topics.Any(static topic => topic.Partitions.Any(static partition => KafkaBatchHeader.IsCompressed(partition.Records.Span))))
         {
             // Codecs are too slow for a socket thread.
@@ -66,6 +67,7 @@ internal sealed class ProduceHandler(ClientServices services)
             foreach (var partition in topic.Partitions)
             {
                 var target = new TopicPartition(topic.Name, partition.Index);
+                var sequence = -1;
                 try
                 {
                     RequireWithinLimit(request);
@@ -78,6 +80,12 @@ internal sealed class ProduceHandler(ClientServices services)
                     var stored = body.Acks is -1 or 0 or 1
                         ? Import(importer, topic.Name, partition.Records, out var header)
                         : throw new KafkaErrorException(KafkaError.InvalidRequiredAcks, $"acks must be 0, 1 or all; found {body.Acks}.");
+                    if (enlisted.Error != KafkaError.None)
+                    {
+                        sequence = header.BaseSequence;
+                        throw new KafkaErrorException(enlisted.Error, enlisted.Message!);
+                    }
+
                     var isTransactional = header.IsTransactional || body.TransactionalId is { Length: > 0 };
                     var batch = new ImportedBatch(stored, partition.Records.Length, isTransactional);
                     var call = await StartAsync(request, target, batch, body, startedAt);
@@ -87,7 +95,7 @@ internal sealed class ProduceHandler(ClientServices services)
                 {
                     var call = new KafkaCall(request);
                     call.Fail(ErrorCode.InvalidBatch, refusal.Message);
-                    batches.Enqueue(new(target, -1, call, refusal.Error));
+                    batches.Enqueue(new(target, sequence, call, refusal.Error));
                 }
             }
         }

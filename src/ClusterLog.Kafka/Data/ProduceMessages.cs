@@ -2,7 +2,7 @@ using ClusterLog.Kafka.Wire;
 
 namespace ClusterLog.Kafka.Data;
 
-[Api(0, 3, 9, Flexible = 9)]
+[Api(0, 3, 12, Flexible = 9)]
 internal sealed record ProduceRequest(string? TransactionalId, short Acks, int TimeoutMs, ProduceRequest.Topic[] Topics)
 {
     public sealed record Topic(string Name, Partition[] Partitions);

@@ -32,6 +32,8 @@ internal readonly record struct KafkaBatchHeader(
     private const int CrcAt = 17;
     private const int AttributesAt = 21;
     private const int LastDeltaAt = 23;
+    private const int ProducerAt = 43;
+    private const int ProducerEpochAt = 51;
     private const int CountAt = 57;
     private const int CodecBits = 0x07;
     private const int AppendTimeBit = 0x08;
@@ -39,6 +41,10 @@ internal readonly record struct KafkaBatchHeader(
     private const int ControlBit = 0x20;
 
     public static bool IsCompressed(ReadOnlySpan<byte> batch) => batch.Length >= Size && (batch[AttributesAt + 1] & CodecBits) != 0;
+
+    public static (long Id, short Epoch) ProducerOf(ReadOnlySpan<byte> batch) => (
+        BinaryPrimitives.ReadInt64BigEndian(batch[ProducerAt..]),
+        BinaryPrimitives.ReadInt16BigEndian(batch[ProducerEpochAt..]));
 
     /// <summary>Validates the one batch that a producer may send per partition.</summary>
     public static KafkaBatchHeader Read(ReadOnlyMemory<byte> batch)

@@ -15,7 +15,7 @@ internal static class TransactionApis
             KafkaApi.Of<AddPartitionsToTxnRequest, TxnPartitionsResponse>(transactions.AddPartitionsAsync),
             KafkaApi.Of<AddOffsetsToTxnRequest, TxnResponse>(transactions.AddOffsetsAsync),
             KafkaApi.Of<TxnOffsetCommitRequest, TxnPartitionsResponse>(transactions.CommitOffsetsAsync),
-            KafkaApi.Of<EndTxnRequest, TxnResponse>(transactions.EndAsync, QuotaClass.Essential),
+            KafkaApi.Of<EndTxnRequest, EndTxnResponse>(transactions.EndAsync, QuotaClass.Essential),
             KafkaApi.Of<DescribeProducersRequest, DescribeProducersResponse>(admin.DescribeProducersAsync),
             KafkaApi.Of<DescribeTransactionsRequest, DescribeTransactionsResponse>(admin.DescribeAsync),
             KafkaApi.Of<ListTransactionsRequest, ListTransactionsResponse>(admin.ListAsync),

@@ -10,9 +10,15 @@ using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Kafka.Transactions;
 
-/// <summary>Producer ids and transactions. An epoch lasts until the producer initializes again, as in Kafka before KIP-890's second part.</summary>
+/// <summary>
+/// Producer ids and transactions. With transaction version 2 (KIP-890) each transaction has its own epoch. Otherwise an
+/// epoch lasts until the producer initializes again.
+/// </summary>
 internal sealed class TransactionHandler(ClientServices services)
 {
+    /// <summary>The first version of EndTxn and TxnOffsetCommit that means transaction version 2.</summary>
+    private const int Version2Since = 5;
+
     private readonly TransactionService _transactions = new(services);
     private readonly ProduceService _produce = new(services);
     private readonly GroupOffsetHandler _offsets = new(new(services));
@@ -56,7 +62,12 @@ internal sealed class TransactionHandler(ClientServices services)
             topic.Name, Array.ConvertAll(topic.Partitions, static one => new CommitPartition(one.Index, one.Offset, one.LeaderEpoch, -1, one.Metadata))));
         var (error, _, _) = await request.RunAsync(
             ErrorsOf(request), call => _transactions.FindCoordinatorAsync(call, body.Id, AclOperation.Write).AsTask());
-        if (error == KafkaError.TransactionalIdAuthorizationFailed)
+        if (error != KafkaError.TransactionalIdAuthorizationFailed)
+        {
+            error = request.Version >= Version2Since ? await EnlistGroupAsync(request, body) : KafkaError.None;
+        }
+
+        if (error != KafkaError.None)
         {
             return new(request.ThrottleMs, Array.ConvertAll(topics, topic => new TopicErrors(
                 topic.Name, Array.ConvertAll(topic.Partitions, one => new PartitionError(one.Partition, error)))));
@@ -66,11 +77,21 @@ internal sealed class TransactionHandler(ClientServices services)
         return new(response.ThrottleMs, response.Topics);
     }
 
-    public async Task<TxnResponse> EndAsync(KafkaRequest request, EndTxnRequest body)
+    public async Task<EndTxnResponse> EndAsync(KafkaRequest request, EndTxnRequest body)
     {
-        var (error, _, isCommitted) = await request.CallAsync(
-            ErrorsOf(request), call => _transactions.EndAsync(call, body.Id, new(body.ProducerId, body.Epoch), body.Commits));
-        return new(request.ThrottleMs, error == KafkaError.None && isCommitted != body.Commits ? KafkaError.InvalidTxnState : error);
+        var producer = new ProducerEpoch(body.ProducerId, body.Epoch);
+        var bumps = request.Version >= Version2Since;
+        var (error, _, state) = await request.CallAsync(ErrorsOf(request), call => bumps
+            ? _transactions.EndAndBumpAsync(call, body.Id, producer, body.Commits)
+            : _transactions.DecideAsync(call, body.Id, producer, body.Commits));
+        if (error == KafkaError.None && state!.Last.IsCommitted != body.Commits)
+        {
+            // A commit after a timeout fails in the same way in both versions.
+            error = bumps && body.Commits ? KafkaError.ProducerFenced : KafkaError.InvalidTxnState;
+        }
+
+        var next = error == KafkaError.None ? state!.Producer : ProducerEpoch.None;
+        return new(request.ThrottleMs, error, next.Id, (short)next.Epoch);
     }
 
     public static Func<ErrorCode, KafkaError> ErrorsOf(KafkaRequest request, int fencedSince = 2) => code => code switch
@@ -82,6 +103,23 @@ internal sealed class TransactionHandler(ClientServices services)
         ErrorCode.TooManyRequests => KafkaError.ConcurrentTransactions,
         _ => ErrorCodes.IsTransient(code) ? KafkaError.NotCoordinator : KafkaErrors.OfTopic(code),
     };
+
+    private async Task<KafkaError> EnlistGroupAsync(KafkaRequest request, TxnOffsetCommitRequest body)
+    {
+        var (error, _, _) = await request.RunAsync(ErrorOf, async call =>
+        {
+            var group = await _transactions.FindGroupAsync(call, body.Group);
+            await _transactions.EnlistAsync(call, body.Id, new(body.ProducerId, body.Epoch), [group]);
+        });
+        return error;
+
+        static KafkaError ErrorOf(ErrorCode code) => code switch
+        {
+            ErrorCode.AccessDenied => KafkaError.GroupAuthorizationFailed,
+            ErrorCode.UnknownTransaction => KafkaError.InvalidProducerIdMapping,
+            _ => ErrorCodes.IsTransient(code) ? KafkaError.CoordinatorNotAvailable : KafkaErrors.OfTopic(code),
+        };
+    }
 
     private Task<ProducerEpoch> InitTransactionalAsync(KafkaCall call, string id, InitProducerIdRequest body) =>
         body.TimeoutMs >= 1 && body.TimeoutMs <= _transactions.TimeoutMsMax

@@ -14,10 +14,10 @@ internal sealed record AddPartitionsToTxnRequest(string Id, long ProducerId, sho
 [Api(25, 0, 3, Flexible = 3)]
 internal sealed record AddOffsetsToTxnRequest(string Id, long ProducerId, short Epoch, string Group);
 
-[Api(26, 0, 3, Flexible = 3)]
+[Api(26, 0, 5, Flexible = 3)]
 internal sealed record EndTxnRequest(string Id, long ProducerId, short Epoch, bool Commits);
 
-[Api(28, 0, 3, Flexible = 3)]
+[Api(28, 0, 5, Flexible = 3)]
 internal sealed record TxnOffsetCommitRequest(
     string Id,
     string Group,
@@ -32,6 +32,9 @@ internal sealed record TxnOffsetCommitRequest(
 
     public sealed record Partition(int Index, long Offset, [Since(2, Default = -1)] int LeaderEpoch, string? Metadata);
 }
+
+internal sealed record EndTxnResponse(
+    int ThrottleMs, KafkaError Error, [Since(5)] long ProducerId, [Since(5)] short Epoch);
 
 internal sealed record TxnResponse(int ThrottleMs, KafkaError Error);
 

@@ -170,7 +170,7 @@ internal sealed class ShareGroupCopier(SourceContext context, BrokerDirectory br
             }
 
             var ofGroup = _settings.Settings.GetValueOrDefault(group) ?? GroupSettings.Of(local, group);
-            var settings = ofGroup.ToSubscription(group, name);
+            var settings = ofGroup.ToSubscription(group, name, local.FeatureLevel);
             var installed = existing;
             if (existing is not null && !round.Link.Definitions.ContainsKey(DefinitionHash.OfName(name)))
             {

@@ -1,6 +1,7 @@
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Patterns;
+using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Protocol.Links;
 
@@ -24,9 +25,12 @@ internal sealed class LinkFilter(IEnumerable<string> included, IEnumerable<strin
         private readonly HashSet<string> _names = [.. byIsPattern[false]];
         private readonly GlobPattern[] _patterns = [.. byIsPattern[true].Select(static text => new GlobPattern(text))];
 
-        // The hidden dead-letter buffer of an AMQP queue goes with its queue, and a retired topic with its former name.
-        public bool Has(string name) =>
-            Lists(name) || ((DeadLetterRoute.QueueOf(name) ?? RetiredTopics.FormerNameOf(name)) is { } of && Lists(of));
+        // A hidden topic goes with its queue, exchange or SNS topic, and a retired topic with its former name.
+        public bool Has(string name)
+        {
+            var owner = DeadLetterRoute.QueueOf(name) ?? RetiredTopics.FormerNameOf(name) ?? RouteTopics.SourceOf(name);
+            return Lists(name) || (owner is not null && Lists(owner));
+        }
 
         private bool Lists(string name) => _names.Contains(name) || Array.Exists(_patterns, one => one.Matches(name));
     }

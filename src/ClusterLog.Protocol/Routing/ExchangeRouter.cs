@@ -10,30 +10,34 @@ internal sealed class ExchangeRouter
 {
     private readonly List<string> _queues = [];
     private readonly Stack<string> _pending = [];
-    private readonly Stack<string> _deferred = [];
     private readonly HashSet<(string Name, bool IsExchange)> _seen = [];
     private int _firstDelayed;
+
+    /// <summary>The delayed-message exchanges at which the last message has to wait, or that were reached.</summary>
+    public List<string> Delaying { get; } = [];
 
     /// <param name="follows">
     /// If given, messages pass only the bindings and alternate exchanges whose entries it accepts, and never the
     /// default exchange.
     /// </param>
+    /// <param name="stopsAtDelay">Whether to leave out the queues behind <see cref="Delaying"/>.</param>
     public List<string> Route(
         ExchangeTable table,
         string virtualHost,
         string exchange,
         List<string> keys,
         IRoutedMessage? message,
-        Func<CatalogEntry, bool>? follows = null)
+        Func<CatalogEntry, bool>? follows = null,
+        bool stopsAtDelay = false)
     {
         Start(exchange);
         Drain(table, virtualHost, keys, message, follows);
 
         // A message is delayed once, and not for a queue that it also reaches without a delayed-message exchange.
         _firstDelayed = _queues.Count;
-        while (_deferred.TryPop(out var name))
+        for (var i = 0; i < Delaying.Count && !stopsAtDelay; i++)
         {
-            _pending.Push(name);
+            _pending.Push(Delaying[i]);
             Drain(table, virtualHost, keys, message, follows);
         }
 
@@ -50,6 +54,11 @@ internal sealed class ExchangeRouter
         while (_pending.TryPop(out var name))
         {
             var found = table.Find(virtualHost, name);
+            if (found?.Definition.Type == ExchangeTypes.Delayed)
+            {
+                Delaying.Add(name);
+            }
+
             foreach (var binding in found?.Bindings ?? [])
             {
                 Visit(binding.Definition.Destination, binding.Definition.ToExchange);
@@ -71,6 +80,7 @@ internal sealed class ExchangeRouter
     {
         _queues.Clear();
         _seen.Clear();
+        Delaying.Clear();
         _firstDelayed = int.MaxValue;
         Visit(exchange, isExchange: true);
     }
@@ -96,7 +106,7 @@ internal sealed class ExchangeRouter
                 && _firstDelayed == int.MaxValue
                 && MessageDelay.Of(message) > 0)
             {
-                _deferred.Push(name);
+                Delaying.Add(name);
             }
             else if (found is not null
                 && !Follow(found, keys, message, follows)

@@ -10,6 +10,7 @@ internal static class GatewayName
 {
     private const string Prefix = "clusterlog-http/";
     private const string RoutingPrefix = "clusterlog-routes/";
+    private const string RedrivePrefix = "clusterlog-redrive/";
 
     public static string For(IPAddress caller) => Prefix + caller;
 
@@ -18,11 +19,17 @@ internal static class GatewayName
     /// </summary>
     public static string ForRouting(IPAddress caller) => RoutingPrefix + caller;
 
+    /// <summary>For a broker's redrive job. Brokers know it from feature level 32 on.</summary>
+    public static string ForRedrive(IPAddress caller) => RedrivePrefix + caller;
+
+    public static bool IsRedrive(string clientName) => clientName.StartsWith(RedrivePrefix, StringComparison.Ordinal);
+
     public static bool IsRouting(string clientName) => clientName.StartsWith(RoutingPrefix, StringComparison.Ordinal);
 
     /// <summary>Null for other names.</summary>
     public static string? CallerOf(string clientName) =>
         clientName.StartsWith(Prefix, StringComparison.Ordinal) ? clientName[Prefix.Length..]
         : IsRouting(clientName) ? clientName[RoutingPrefix.Length..]
+        : IsRedrive(clientName) ? clientName[RedrivePrefix.Length..]
         : null;
 }

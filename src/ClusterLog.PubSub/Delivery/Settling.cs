@@ -16,6 +16,8 @@ internal sealed class Settling(OpenStreams streams)
     /// <summary>Has the subscription's backoff decide when a failed record is redelivered.</summary>
     private const int ByRetryPolicy = -1;
 
+    private const string AcksSubject = "pubsub.acks";
+
     private readonly RecentAcks _recent = new();
 
     /// <summary>Acknowledge, or ModifyAckDeadline if there is a deadline.</summary>
@@ -53,8 +55,30 @@ internal sealed class Settling(OpenStreams streams)
                 }
             }
 
+            await (result is null ? Task.CompletedTask : FindRepeatsElsewhereAsync(call, groups, settles, result));
             return result;
         });
+
+    /// <summary>A client that lost the answer to an ack may repeat it at another broker.</summary>
+    private async Task FindRepeatsElsewhereAsync(
+        PubSubCall call, List<List<Item>> groups, List<SettleCall> settles, Settlement result)
+    {
+        var peers = call.Broker.Peers;
+        peers.Serve<string[], string[]>(
+            AcksSubject, asked => Array.FindAll(asked, text => AckId.Parse(text) is { } id && _recent.Contains(id)));
+        var acks = settles.FindIndex(static one => one.Verb == SettleVerb.Ack);
+        if (acks < 0 || result.Invalid.Count == 0)
+        {
+            return;
+        }
+
+        var finished = groups[acks].Where((_, index) => !settles[acks].IsOutdated(index));
+        var unknown = finished.Select(static one => one.Text).Intersect(result.Invalid).ToArray();
+        var answers = await peers.AskAllAsync<string[]>(AcksSubject, unknown, call.Aborted);
+        var repeats = answers.SelectMany(static one => one ?? []).ToHashSet();
+        result.Invalid.RemoveAll(repeats.Contains);
+        result.Done.AddRange(repeats);
+    }
 
     private static List<Item> Parse(
         StoredSubscription subscription, (string AckId, int? Seconds)[] items, Settlement? result)

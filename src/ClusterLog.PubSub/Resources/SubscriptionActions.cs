@@ -8,6 +8,7 @@ using ClusterLog.PubSub.Calls;
 using ClusterLog.PubSub.Wire;
 using Google.Cloud.PubSub.V1;
 using Google.Protobuf.WellKnownTypes;
+using Grpc.Core;
 
 namespace ClusterLog.PubSub.Resources;
 
@@ -90,6 +91,7 @@ internal static class SubscriptionActions
         var name = ResourceName.Parse(fullName, ResourceName.Subscriptions);
         var stored = call.Authorize(name, AclOperation.Delete);
         await call.SyncAsync();
+        RequireOwn(call, name);
         var isDetached = Lookup.Detached.Find(call.Broker.Catalog, stored) is not null;
         if (isDetached)
         {
@@ -111,6 +113,7 @@ internal static class SubscriptionActions
         var name = ResourceName.Parse(fullName, ResourceName.Subscriptions);
         var stored = call.Authorize(name, AclOperation.Alter, AclOperation.Delete);
         var subscription = await DescribeAsync(call, name);
+        RequireOwn(call, name);
         if (!subscription.Detached)
         {
             (subscription.Topic, subscription.DeadLetterPolicy, subscription.PushConfig) = ("", null, new());
@@ -126,6 +129,14 @@ internal static class SubscriptionActions
     public static ResourceName ParseOrInvent(string fullName, string project, string collection) => fullName.Length > 0
         ? ResourceName.ParseNew(fullName, collection)
         : new(project, collection, $"{collection[..^1]}-{Guid.NewGuid():N}");
+
+    private static void RequireOwn(PubSubCall call, ResourceName name)
+    {
+        if (call.FindSubscription(name) is { } one && Lookup.Subscriptions.Find(call.Broker.Catalog, one.Name) is null)
+        {
+            throw Statuses.Of(StatusCode.FailedPrecondition, ResourceOwner.DescribeForeign("subscription", one.Name));
+        }
+    }
 
     private static async Task<Subscription> DescribeAsync(PubSubCall call, ResourceName name)
     {

@@ -97,6 +97,15 @@ internal static class TopicActions
     public static async Task<Empty> DeleteAsync(PubSubCall call, string fullName)
     {
         var (_, topic) = await FindAsync(call, fullName, AclOperation.Delete);
+
+        // A topic without options has no stored definition, so only its settings identify it.
+        var isOwn = Lookup.Topics.Find(call.Broker.Catalog, topic.Name) is not null
+            || topic is { DeletesAcked: true, RetentionMs: >= RetentionMsMin };
+        if (!isOwn)
+        {
+            throw Statuses.Of(StatusCode.FailedPrecondition, ResourceOwner.DescribeForeign("topic", topic.Name));
+        }
+
         await call.Admin.RetireTopicAsync(topic.Name, call.Aborted);
         call.Client.ForgetTopic(topic.Name);
         return new();

@@ -29,11 +29,18 @@ internal sealed record ConsumerGroup(RedisSession Session, RedisStream Stream, s
             await session.SyncAsync();
         }
 
+        var subscription = Authorize(session, key, name, operation);
+        return stream is null || subscription is null ? null : new(session, stream, name, subscription);
+    }
+
+    /// <summary>Returns the group's subscription, or null if this broker knows none.</summary>
+    public static string? Authorize(RedisSession session, StreamKey key, string name, AclOperation operation)
+    {
         var subscription = SubscriptionOf(session, key, name);
         var scoped = QueueNames.Of(name, key.Name);
         session.Names.Add(scoped, name, key.Name);
         session.Authorize(AclResourceType.Subscription, subscription ?? scoped, operation);
-        return stream is null || subscription is null ? null : new(session, stream, name, subscription);
+        return subscription;
     }
 
     /// <summary>The group that a command's second and third word name. Fails with NOGROUP.</summary>

@@ -123,6 +123,11 @@ internal static class GroupCommands
     {
         var key = StreamKey.Read(session, arguments, 2, AclOperation.Describe);
         var group = await ConsumerGroup.FindAsync(session, key, StreamNames.Read(arguments, 3), AclOperation.Delete);
+        if (group is not null && group.Subscription != QueueNames.Of(group.Name, key.Name))
+        {
+            throw new RedisException($"ERR {ResourceOwner.DescribeForeign("subscription", group.Subscription)}");
+        }
+
         if (group is not null)
         {
             await session.Lease.Client.Admin.DeleteSubscriptionAsync(group.Subscription, session.Closing);

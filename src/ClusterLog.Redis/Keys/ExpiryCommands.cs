@@ -65,6 +65,7 @@ internal static class ExpiryCommands
             return false;
         }
 
+        KeyCommands.RequireOwn(session, key);
         var (lease, nowMs) = (session.Lease, NowMs(session));
         if (atMs <= nowMs)
         {

@@ -74,6 +74,28 @@ internal static class KeyCommands
         return keys.Count == 0 ? [] : [$"db0:keys={keys.Count},expires={ttls.Count},avg_ttl={average}"];
     }
 
+    /// <summary>Fails for a topic that Redis clients may use, but not delete.</summary>
+    public static void RequireOwn(RedisSession session, StreamKey key)
+    {
+        var broker = session.Gateway.Broker;
+        if (!ResourceOwner.IsRedis(broker.Catalog, key.Topic)
+            && broker.DescribeTopic(key.Topic) is { HasHiddenRetention: false })
+        {
+            throw new RedisException($"ERR {ResourceOwner.DescribeForeign("topic", key.Topic)}");
+        }
+    }
+
+    /// <summary>DEL. It counts the streams that <paramref name="isReplaced"/> accepts, but leaves them.</summary>
+    public static async ValueTask DeleteExceptAsync(
+        RedisSession session, Arguments arguments, Predicate<StreamKey> isReplaced)
+    {
+        var found = await FindAsync(session, arguments, arguments.Count, AclOperation.Delete);
+        var keys = found.OfType<StreamKey>().Distinct().ToList();
+        keys.ForEach(key => RequireOwn(session, key));
+        var replaced = keys.RemoveAll(isReplaced);
+        session.Reply.Integer(replaced + await DeleteAllAsync(session, keys));
+    }
+
     private static void RefuseReadOnly(RedisSession session, List<StreamKey> keys)
     {
         foreach (var key in keys)
@@ -85,11 +107,8 @@ internal static class KeyCommands
         }
     }
 
-    private static async ValueTask DeleteAsync(RedisSession session, Arguments arguments)
-    {
-        var keys = await FindAsync(session, arguments, arguments.Count, AclOperation.Delete);
-        session.Reply.Integer(await DeleteAllAsync(session, keys.OfType<StreamKey>().Distinct()));
-    }
+    private static ValueTask DeleteAsync(RedisSession session, Arguments arguments) =>
+        DeleteExceptAsync(session, arguments, static _ => false);
 
     private static async Task<int> DeleteAllAsync(RedisSession session, IEnumerable<StreamKey> keys)
     {

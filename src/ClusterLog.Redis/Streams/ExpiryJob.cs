@@ -3,6 +3,7 @@ using ClusterLog.Gateways.Jobs;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Redis.Streams;
 
@@ -25,10 +26,8 @@ internal sealed class ExpiryJob(ILocalBroker broker, TimeProvider time) : IBackg
     public async Task RunAsync(CatalogEntry entry, ClientLease lease, CancellationToken cancellationToken)
     {
         await WaitAsync(entry, cancellationToken);
-        if (broker.Catalog.Find(entry.Key)?.Version == entry.Version)
-        {
-            await StreamLookup.TryDeleteAsync(lease.Client, entry.OwnerTopic, cancellationToken);
-        }
+        broker.Authorize(lease.Caller, "ExpireTopic", AclResourceType.Topic, entry.OwnerTopic, AclOperation.Delete);
+        await broker.DeleteExpiredTopicAsync(entry, cancellationToken);
     }
 
     /// <summary>

@@ -25,6 +25,9 @@ internal sealed class StreamAppend(RedisSession session, StreamKey key) : IDefer
 
     public TrimRule Rule { get; private set; }
 
+    /// <summary>Whether the entries replace those of the stream, because a DEL precedes them.</summary>
+    public bool Replaces { get; set; }
+
     public int Count => _entries.Count;
 
     public long Bytes => _buffer.Length + ((long)Count * RecordOverheadBytes);

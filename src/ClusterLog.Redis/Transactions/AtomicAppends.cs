@@ -1,5 +1,6 @@
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Redis.Sessions;
 using ClusterLog.Redis.Streams;
 
@@ -29,6 +30,27 @@ internal sealed class AtomicAppends(RedisSession session, TransactionWriter writ
             writer.Authorize(_appends.Values.First().Key);
             _needsTransaction = true;
         }
+    }
+
+    /// <summary>
+    /// Takes over a DEL, so that the old entries go in the same commit that adds the new ones. False if the user lacks
+    /// a right for that.
+    /// </summary>
+    public bool TryReplace(StreamKey key)
+    {
+        var broker = session.Gateway.Broker;
+        var groups = broker.DescribeTopic(key.Topic)?.Subscriptions ?? [];
+        if (!broker.HasTransactionalTrims
+            || !groups.All(group => session.May(AclResourceType.Subscription, group, AclOperation.Delete))
+            || !writer.MayRun(key))
+        {
+            return false;
+        }
+
+        writer.Authorize(key);
+        _needsTransaction = true;
+        _appends[key.Name].Replaces = true;
+        return true;
     }
 
     /// <summary>Gives each append its outcome. False if they have failed, or may have.</summary>

@@ -1,4 +1,5 @@
 using ClusterLog.Protocol.Security;
+using ClusterLog.Redis.Groups;
 using ClusterLog.Redis.Keys;
 using ClusterLog.Redis.Sessions;
 using ClusterLog.Redis.Streams;
@@ -20,6 +21,9 @@ internal sealed class TransactionPlan(RedisSession session, TransactionWriter wr
     private readonly Dictionary<string, QueuedCommand> _trims = [];
     private readonly HashSet<string> _deleted = [];
 
+    /// <summary>By key, the index of the DEL that is the last command to use it.</summary>
+    private readonly Dictionary<string, int> _lastDeletes = [];
+
     /// <summary>The index of the last command that uses all keys.</summary>
     private int _barrierOfAll = -1;
     private bool _deletesAll;
@@ -29,7 +33,7 @@ internal sealed class TransactionPlan(RedisSession session, TransactionWriter wr
     /// <summary>In the order of their positions.</summary>
     public List<AtomicAppends> Writes { get; } = [];
 
-    /// <summary>Fails for a malformed XADD, and for a missing right to add or delete entries.</summary>
+    /// <summary>Fails for a malformed XADD, and for a missing right to add, acknowledge or delete entries.</summary>
     public void Add(Command command, Arguments arguments)
     {
         if (command.Name == "xadd")
@@ -38,7 +42,13 @@ internal sealed class TransactionPlan(RedisSession session, TransactionWriter wr
             return;
         }
 
-        if (command.Has(CommandTraits.Reads | CommandTraits.Writes) && command.Name != "xack")
+        if (command.Name == "xack")
+        {
+            var key = StreamKey.Read(session, arguments, 1, AclOperation.Read);
+            ConsumerGroup.Authorize(session, key, StreamNames.Read(arguments, 2), AclOperation.Read);
+            _lastDeletes.Remove(key.Name);
+        }
+        else if (command.Has(CommandTraits.Reads | CommandTraits.Writes))
         {
             NoteUse(command, arguments);
         }
@@ -64,6 +74,11 @@ internal sealed class TransactionPlan(RedisSession session, TransactionWriter wr
         if (!rule.NeedsStream && (_deleted.Remove(name) || (_deletesAll && append.Count == 0)))
         {
             session.AuthorizeCreation(append.Key);
+        }
+
+        if (_lastDeletes.Remove(name, out var delete) && !rule.NeedsStream)
+        {
+            Commands[delete].Replacements[name] = write;
         }
 
         // The trims run later, each in its place among the other commands.
@@ -123,6 +138,7 @@ internal sealed class TransactionPlan(RedisSession session, TransactionWriter wr
         if (command.Keys == default && !command.Has(CommandTraits.Blocks))
         {
             _barrierOfAll = Commands.Count;
+            _lastDeletes.Clear();
             _deletesAll |= command.Has(CommandTraits.Writes);
             return;
         }
@@ -135,6 +151,11 @@ internal sealed class TransactionPlan(RedisSession session, TransactionWriter wr
             var name = deletesKey || command.Name is "xdel" or "xtrim"
                 ? StreamKey.Read(session, arguments, at, AclOperation.Delete).Name
                 : StreamNames.Read(arguments, at);
+
+            if (!_lastDeletes.Remove(name) && command.Name is "del" or "unlink" && !_deleted.Contains(name))
+            {
+                _lastDeletes[name] = Commands.Count;
+            }
 
             if (needsOnlyKey && IsCreatedByLastWrite(name))
             {

@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Redis.Keys;
 using ClusterLog.Redis.Sessions;
 using ClusterLog.Redis.Streams;
 using ClusterLog.Redis.Wire;
@@ -86,6 +87,15 @@ internal sealed class TransactionRun(RedisSession session, TransactionPlan plan)
 
             await FinishTrimsAsync();
             await (command.Has(CommandTraits.Deferred) ? default : session.Deferred.FinishAsync());
+            if (queued.Replacements.Count > 0)
+            {
+                await KeyCommands.DeleteExceptAsync(
+                    session,
+                    queued.Arguments,
+                    key => queued.Replacements.TryGetValue(key.Name, out var write) && write.TryReplace(key));
+                return;
+            }
+
             await command.Handler(session, queued.Arguments);
         }
         catch (Exception error) when (session.CanReplyWith(error))

@@ -1,5 +1,6 @@
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Redis.Sessions;
 using ClusterLog.Redis.Streams;
@@ -21,11 +22,12 @@ internal sealed class TransactionWriter(RedisSession session) : IAsyncDisposable
     /// <summary>Fails unless the user may run transactions. The first success names the transactional id.</summary>
     public void Authorize(StreamKey first)
     {
-        // It starts with a topic's name, so that it belongs to the same tenant and prefix ACL.
-        var id = _transactionalId ?? $"{first.Topic}._redis-{session.Gateway.Shared.BrokerId}-{session.Id}";
+        var id = IdFor(first);
         session.Authorize(AclResourceType.TransactionalId, id, AclOperation.Write);
         _transactionalId = id;
     }
+
+    public bool MayRun(StreamKey key) => session.May(AclResourceType.TransactionalId, IdFor(key), AclOperation.Write);
 
     /// <summary>Returns the reports of each append, or null for one whose NOMKSTREAM found no stream.</summary>
     public async Task<DeliveryReport[]?[]> CommitAsync(List<StreamAppend> appends)
@@ -91,9 +93,35 @@ internal sealed class TransactionWriter(RedisSession session) : IAsyncDisposable
         var reports = await Task.WhenAll(appends.Select(async (append, index) => streams[index] is null
             ? null
             : await Task.WhenAll(append.ToRecords().Select(one => transaction.ProduceAsync(one, closing)))));
+        foreach (var (append, stored) in appends.Zip(reports).Where(static one => one.First.Replaces))
+        {
+            await transaction.TrimBeforeAsync(stored![0], closing);
+            await DeleteGroupsAndExpiryAsync(append.Key);
+        }
+
         await transaction.CommitAsync(closing);
         return reports;
     }
+
+    // Before the commit, so that no old group gets a new entry. Readers wait for the open transaction meanwhile.
+    private async Task DeleteGroupsAndExpiryAsync(StreamKey key)
+    {
+        var (broker, admin) = (session.Gateway.Broker, session.Lease.Client.Admin);
+        foreach (var group in broker.DescribeTopic(key.Topic)?.Subscriptions ?? [])
+        {
+            await admin.DeleteSubscriptionAsync(group, session.Closing);
+            await session.SyncAsync();
+        }
+
+        if (broker.Catalog.Find(ExpiryEntry.KeyOf(key.Topic)) is { } expiry)
+        {
+            await admin.Catalog.ChangeAsync([CatalogChange.Delete(expiry.Key)], session.Closing);
+        }
+    }
+
+    // It starts with a topic's name, so that it belongs to the same tenant and prefix ACL.
+    private string IdFor(StreamKey first) =>
+        _transactionalId ?? $"{first.Topic}._redis-{session.Gateway.Shared.BrokerId}-{session.Id}";
 
     private TransactionalProducerOptions CreateOptions(TimeSpan timeout) => new()
     {

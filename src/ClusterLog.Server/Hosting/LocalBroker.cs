@@ -46,11 +46,15 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     public bool HasCompatibility => Services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Compatibility;
 
+    public bool HasTransactionalTrims => Services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Failover;
+
     public int? DefaultDeliveryLimit => Services.Options.Amqp.DefaultDeliveryLimit is >= 0 and var limit ? limit : null;
 
     public CatalogSnapshot Catalog => Services.Metadata.Snapshot.Catalog;
 
     public ILocalRoutes Routes => field ??= new LocalRoutes(this, Services);
+
+    public IGatewayPeers Peers => field ??= new LocalPeers(Services.GatewayQuestions);
 
     public TimeProvider Clock => Services.Clock;
 
@@ -125,6 +129,7 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
             Replicas = topic.ReplicaCount,
             Subscriptions = topic.Subscriptions.Where(one => one.Topic == name).Select(static one => one.Name),
             IsRestoring = config.IsRestoring,
+            HasHiddenRetention = config.HiddenRetentionMs != TopicConfig.Default.HiddenRetentionMs,
             AppliesRetention = deletes,
             HasAppendTime = config.TimestampType == TimestampType.Append,
             RetentionMs = deletes && config.RetentionMs != TopicConfig.Unlimited ? config.RetentionMs : null,

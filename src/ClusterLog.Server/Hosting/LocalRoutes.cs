@@ -1,7 +1,10 @@
+using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Services;
+using ClusterLog.Broker.Services.Routes;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Client;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
@@ -13,6 +16,7 @@ namespace ClusterLog.Server.Hosting;
 internal sealed class LocalRoutes(ILocalBroker broker, ClientServices services) : ILocalRoutes
 {
     private readonly DroppedCopies _dropped = new(services);
+    private readonly RouteTopicService _topics = new(services);
 
     private MetadataSnapshot Snapshot => services.Metadata.Snapshot;
 
@@ -51,4 +55,16 @@ internal sealed class LocalRoutes(ILocalBroker broker, ClientServices services) 
 
     public void ReportDropped(string source, string destination, DropReason reason) =>
         _dropped.Add(source, destination, reason);
+
+    public async ValueTask<bool> TryOpenAsync(string topic, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _topics.TryOpenAsync(topic, cancellationToken);
+        }
+        catch (BrokerException error)
+        {
+            throw new ClusterLogException(error.Code, error.Message);
+        }
+    }
 }

@@ -138,20 +138,10 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
     /// <summary>Everything that a refused operation could have changed.</summary>
     public async Task<string> DescribeAsync()
     {
-        var snapshot = Snapshot;
         var depth = await Admin.Queues.CountAsync(Own, Token);
         object?[] parts =
         [
-            .. snapshot.Topics.Values.Select(static one => (one.Name, one.Id, one.Config, one.Partitions.Length)),
-            .. snapshot.Subscriptions.Values.Select(static one => (one.Name, one.Id, one.Settings)),
-            .. snapshot.Catalog.Entries.Where(static one => one.Key.Kind is not (Attachment.Kind or LiveSessions.Kind))
-                .Select(static one => (one.Key, one.Version)),
-            .. snapshot.Brokers.Values.Select(static one => one.State),
-            .. snapshot.Security.Users.Values.Select(static one => (one.Name, one.CredentialVersion, one.Roles.Length)),
-            .. snapshot.Security.Acls.Entries,
-            .. snapshot.Security.Quotas,
-            (snapshot.Schemas.SizeBytes, snapshot.Schemas.RecentChanges.LastOrDefault().Id),
-            .. snapshot.Security.Tenants.All.Select(static one => (one.Name, one.Limits)),
+            .. MetadataLines.Of(Snapshot),
             .. (await Admin.DescribeTopicAsync(Own, Token)).Partitions.Select(static one => one.LatestOffset),
             .. await Admin.ListGroupsAsync(Token),
             .. (await Admin.Transactions.ListAsync(Token)).Select(static one => (one.Id, one.Epoch)),

@@ -36,8 +36,11 @@ internal sealed class AccessTable(string[] refusals, Operation[] rows)
         foreach (var missing in rights.Length > 1 ? rights : [])
         {
             await cluster.GrantAsync(rights.Except([missing]));
-            var partial = await CallAsync(row, new(cluster, AccessCluster.User, Own));
+            var call = new Call(cluster, AccessCluster.User, Own);
+            call.NoteMetadata();
+            var partial = await CallAsync(row, call);
             Assert.True(IsRefusal(row, partial), $"Not refused without {missing}: {partial}");
+            call.AssertMetadataUnchanged($"Without {missing}");
         }
 
         await cluster.Scene.RestoreMetadataAsync();

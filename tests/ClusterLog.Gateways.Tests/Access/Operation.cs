@@ -44,6 +44,7 @@ internal sealed record Operation(string Name, string Rights, Func<Call, Task<Ans
             if (call.User == AccessCluster.User && !exists)
             {
                 await call.Cluster.Scene.Admin.Snapshots.CreateAsync("b-shop-new", "b-shop", null, AccessCluster.Token);
+                call.NoteMetadata();
             }
 
             return await CallAsync(call);
@@ -54,6 +55,18 @@ internal sealed record Operation(string Name, string Rights, Func<Call, Task<Ans
 /// <summary>Who calls, and the name from which the request's resource names are made.</summary>
 internal sealed record Call(AccessCluster Cluster, string User, string Name)
 {
+    private string[] _metadata = [];
+
+    /// <summary>Call it again after a step that only prepares the operation.</summary>
+    public void NoteMetadata() => _metadata = MetadataLines.Of(Cluster.Host.Metadata.Snapshot);
+
+    public void AssertMetadataUnchanged(string when)
+    {
+        var changed = _metadata.ToHashSet();
+        changed.SymmetricExceptWith(MetadataLines.Of(Cluster.Host.Metadata.Snapshot));
+        Assert.True(changed.Count == 0, $"{when}, the refused operation changed: {string.Join('\n', changed)}");
+    }
+
     /// <summary>Fills in the placeholder of a request template.</summary>
     public string Fill(string template) => template.Replace("$", Name, StringComparison.Ordinal);
 

@@ -161,10 +161,10 @@ public sealed class SchemaValidationTests(SecureCluster secure) : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("native", "native")]
-    [InlineData("amqp", "http")]
-    [InlineData("sqs", "sqs")]
-    public async Task Redrive_AMessageFromBeforeValidation_IsDeadLetteredAndComesBack(string owner, string redriver)
+    [InlineData("native")]
+    [InlineData("amqp")]
+    [InlineData("sqs")]
+    public async Task RedriveJob_AMessageFromBeforeValidation_IsDeadLetteredAndComesBack(string owner)
     {
         var driver = _user.Open(owner);
         await driver.CreateAsync(Other);
@@ -178,13 +178,15 @@ public sealed class SchemaValidationTests(SecureCluster secure) : IAsyncLifetime
         var native = _user.Open("native");
         await GatewayCluster.UntilAsync(async () => await native.CountDeadLettersAsync(Queue, Other) == 1);
         await secure.Admin.PurgeTopicAsync(Queue, cancellationToken: _user.Token);
-        await _user.Open(redriver).RedriveAsync(Queue, Other);
+        await (owner == "sqs"
+            ? driver.RedriveAsync(Queue, Other)
+            : secure.Admin.Redrives.StartAsync(Queue, cancellationToken: _user.Token));
 
         Assert.Equal(Invalid, Assert.Single(await driver.ReceiveAsync(Queue, 1)).Body);
     }
 
     [Fact]
-    public async Task Produce_MarkedAsACopy_IsValidatedUnlessItsSenderMayConsume()
+    public async Task Produce_MarkedAsACopy_IsValidated()
     {
         await _user.Open("native").CreateAsync(Queue);
         await ValidateAsync(Queue);
@@ -199,7 +201,8 @@ public sealed class SchemaValidationTests(SecureCluster secure) : IAsyncLifetime
         Assert.False(await TryProduceAsync(_user.Credentials, LetterOf(Queue)));
         Assert.False(await TryProduceAsync(
             _user.Credentials, record with { MessageId = "clusterlog.redrive.changed.1" }));
-        Assert.True(await TryProduceAsync(_user.Credentials, LetterOf(Other)));
+        Assert.False(await TryProduceAsync(_user.Credentials, LetterOf(Other)));
+        Assert.False(await TryProduceAsync(_user.Credentials, record with { MessageId = "clusterlog.redrive.1" }));
 
         ProducerRecord LetterOf(string topic) => record with
         {

@@ -116,10 +116,10 @@ public sealed class ManagementApiTests(SecureCluster secure) : IAsyncLifetime
 
         AssertJson(
             """[{"channels":1,"user_provided_name":"billing"}]""",
-            await CallAsync(200, "GET", "connections?columns=channels,user_provided_name", broker: 1));
+            await CallAsync(200, "GET", "connections?columns=channels,user_provided_name", broker: 2));
         AssertJson(
             """[{"consumer_tag":"tag","queue":{"name":"own"},"prefetch_count":7}]""",
-            await CallAsync(200, "GET", "consumers?columns=consumer_tag,queue.name,prefetch_count", broker: 1));
+            await CallAsync(200, "GET", "consumers?columns=consumer_tag,queue.name,prefetch_count", broker: 3));
         AssertJson(
             """{"exclusive":true,"consumers":1}""",
             await CallAsync(200, "GET", "queues/$/own?columns=exclusive,consumers", broker: 2));
@@ -128,6 +128,7 @@ public sealed class ManagementApiTests(SecureCluster secure) : IAsyncLifetime
         await using var stranger = new ManagementApiTests(secure);
         await stranger.InitializeAsync();
         AssertJson("[]", await stranger.CallAsync(200, "GET", "channels", broker: 1));
+        AssertJson("[]", await stranger.CallAsync(200, "GET", "channels", broker: 2));
     }
 
     [Fact]

@@ -205,6 +205,8 @@ public sealed class PubSubDeliveryTests(SecureCluster secure) : PubSubTest(secur
         Assert.Equal(new() { [current[1].AckId] = "TRANSIENT_FAILURE_UNORDERED_ACK_ID" }, await FailAsync(current[1]));
         await Clients.AckAsync(Work, current[0]);
         await Clients.AckAsync(Work, current);
+        using var elsewhere = Of(User, broker: 1);
+        await elsewhere.AckAsync(Work, current);
         Assert.Equal(
             new() { [late[0].AckId] = "PERMANENT_FAILURE_INVALID_ACK_ID" }, await FailAsync(late[0], current[0]));
         Assert.Equal(0, await CountAsync());

@@ -96,6 +96,31 @@ public sealed partial class RedisTransactionTests(SecureCluster secure) : IAsync
     }
 
     [Fact]
+    public async Task Exec_OfDelAndAdd_TakesEffectTogetherOrNotAtAll()
+    {
+        await AllowTransactionsAsync();
+        await _redis.PipeAsync(Parse("XADD A * n 1,XGROUP CREATE A g 0,EXPIRE A 5000"));
+        await LimitAsync(A, "1000");
+        using var reader = await RespClient.ConnectAsync(_user, broker: 2);
+
+        Assert.Contains("-ERR", await ExecAsync(Parse($"DEL A,XADD A * n {new string('x', 2000)}")));
+        Assert.Equal(":1", await reader.RunAsync($"XLEN {A}"));
+        for (var round = 0; round < 5; round++)
+        {
+            var replacing = ExecAsync(Parse($"DEL A,XADD A * n {round}"));
+            while (!replacing.IsCompleted)
+            {
+                Assert.Equal(":1", await reader.RunAsync($"XLEN {A}"));
+            }
+
+            Assert.Equal("[:1 ID]", Id().Replace(await replacing, "ID"));
+        }
+
+        Assert.Equal("[[ID [n 4]]]", Id().Replace(await reader.RunAsync($"XRANGE {A} - +"), "ID"));
+        Assert.Equal(["[]", ":-1"], await reader.PipeAsync([$"XINFO GROUPS {A}", $"TTL {A}"]));
+    }
+
+    [Fact]
     public async Task Info_AfterATransaction_LeavesOutItsMarker()
     {
         await AllowTransactionsAsync();
@@ -130,6 +155,7 @@ public sealed partial class RedisTransactionTests(SecureCluster secure) : IAsync
     [Theory]
     [InlineData("XADD A * n 1,XADD B * n 1", "-NOPERM")]
     [InlineData("XADD A * n 1,DEL other", "-NOPERM")]
+    [InlineData("XADD A * n 1,XACK other g 1-1", "-NOPERM")]
     [InlineData("XADD A * n 1,XADD A 1-1 n 1", "-ERR Explicit IDs")]
     [InlineData("XADD A * n 1,INCR B", "-ERR unknown command")]
     public async Task Queue_OfACommandThatCannotBeHonoured_DiscardsTheTransaction(string script, string error)

@@ -100,7 +100,8 @@ public sealed class ClusterApiTests(SingleBroker cluster) : IDisposable
             new DescribeClusterRequest(false, EndpointType.Controllers));
 
         Assert.Equal(
-            ["metadata.version", "group.version", "share.version"], versions.Finalized!.Select(one => one.Name));
+            ["metadata.version", "group.version", "share.version", "transaction.version"],
+            versions.Finalized!.Select(one => one.Name));
         Assert.Equal(KafkaError.MismatchedEndpointType, controllers.Error);
     }
 

@@ -127,22 +127,22 @@ public sealed class ShareGroupTests(SingleBroker cluster)
     public async Task BadHeartbeats_GetKafkasErrors()
     {
         using var group = await RawShareGroup.OpenAsync(cluster);
-        var compacted = NewName();
+        var inMemory = NewName();
         await group.Client.AskAsync<CreateTopicsResponse>(
-            new CreateTopicsRequest([new(compacted, 1, 1, [], [new("cleanup.policy", "compact")])], 60_000, false));
+            new CreateTopicsRequest([new(inMemory, 1, 1, [], [new("durability", "memory")])], 60_000, false));
 
         Assert.Equal(KafkaError.InvalidRequest, (await group.BeatAsync()).Error);
         Assert.Equal(KafkaError.UnknownMemberId, (await group.BeatAsync(epoch: 3)).Error);
         await group.UntilAssignedAsync(0, NewName());
         Assert.Equal(KafkaError.FencedMemberEpoch, (await group.BeatAsync(epoch: group.Epoch + 1)).Error);
-        var refused = await group.BeatAsync([compacted]);
+        var refused = await group.BeatAsync([inMemory]);
         Assert.Equal(KafkaError.InvalidRequest, refused.Error);
-        Assert.Contains("cleanup=compact", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("durability=memory", refused.Message, StringComparison.Ordinal);
 
-        using var librdkafka = new ShareConsumer(cluster.Config($"group.id={group.Name}"), compacted);
+        using var librdkafka = new ShareConsumer(cluster.Config($"group.id={group.Name}"), inMemory);
         Exception? shown = null;
         await UntilAsync(() => (shown = Record.Exception(() => librdkafka.Poll(TimeSpan.FromSeconds(1)))) is not null);
-        Assert.Contains("cleanup=compact", shown!.Message, StringComparison.Ordinal);
+        Assert.Contains("durability=memory", shown!.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -203,14 +203,14 @@ public sealed class ShareGroupTests(SingleBroker cluster)
     }
 
     [Fact]
-    public async Task CompactingAGroupsTopic_FailsWithTheGroupAndARemedy()
+    public async Task MovingAGroupsTopicToMemory_FailsWithTheGroupAndARemedy()
     {
         var topic = await cluster.CreateTopicAsync();
         using var group = await RawShareGroup.OpenAsync(cluster);
         await group.UntilAssignedAsync(1, topic);
-        Dictionary<string, string> compact = new() { ["cleanup"] = "compact" };
+        Dictionary<string, string> memory = new() { ["durability"] = "memory" };
 
-        var error = await Record.ExceptionAsync(() => cluster.Native.Admin.AlterTopicAsync(topic, compact, Cancelled));
+        var error = await Record.ExceptionAsync(() => cluster.Native.Admin.AlterTopicAsync(topic, memory, Cancelled));
 
         Assert.Contains($"Share group '{group.Name}'", error!.Message, StringComparison.Ordinal);
         Assert.Contains("--delete-offsets", error.Message, StringComparison.Ordinal);

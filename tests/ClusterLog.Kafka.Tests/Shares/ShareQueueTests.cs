@@ -168,6 +168,54 @@ public sealed class ShareQueueTests(SingleBroker cluster)
         Assert.Equal(("committed", 1), Next(consumer, ShareVerdict.Accept));
     }
 
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task CompactedTopic_DeliversWhatIsLeft_EvenOfReleasedRecords()
+    {
+        var topic = await cluster.CreateTopicAsync();
+        using var group = await RawShareGroup.OpenAsync(cluster);
+        await group.UntilAssignedAsync(1, topic);
+        using var member = new RawShareMember(cluster, group.Name, [topic]);
+        await ProduceAsync(topic, new Message<string?, string?> { Key = "k", Value = "old" });
+        Assert.Equal("0:1", await member.FetchAsync());
+        await member.AcknowledgeAsync(0, 0, Release);
+
+        Dictionary<string, string> compact = new() { ["cleanup"] = "compact", ["compaction.lag.max"] = "1s" };
+        await cluster.Native.Admin.AlterTopicAsync(topic, compact, Cancelled);
+        await ProduceAsync(topic, new() { Key = "k", Value = "older" }, new() { Key = "k", Value = "new" });
+        await UntilAsync(async () => (await cluster.ReadNativeAsync(topic)).Length == 1);
+
+        Assert.Equal("2:1", await member.FetchAsync());
+        await member.AcknowledgeAsync(2, 2, Accept);
+        await UntilAsync(async () => await group.OffsetsAsync() is [(3, 0)]);
+    }
+
+    [Fact]
+    public async Task ReadUncommitted_DeliversAbortedAndOpenRecords_ButNoMarker()
+    {
+        var topic = await cluster.CreateTopicAsync();
+        using var group = await RawShareGroup.OpenAsync(cluster);
+        await group.UntilAssignedAsync(1, topic);
+        Dictionary<string, string> settings = new() { ["share.isolation.level"] = "read_uncommitted" };
+        await cluster.Native.Admin.AlterSubscriptionAsync(group.Name, settings, Cancelled);
+        using var member = new RawShareMember(cluster, group.Name, [topic]);
+        using var producer = cluster.Producer($"transactional.id={topic}");
+        producer.InitTransactions(Patience);
+
+        producer.BeginTransaction();
+        await producer.ProduceAsync(topic, Record("aborted"), Cancelled);
+        producer.AbortTransaction(Patience);
+        Assert.Equal("0:1", await member.FetchAsync());
+        await member.AcknowledgeAsync(0, 0, Accept);
+        producer.BeginTransaction();
+        await producer.ProduceAsync(topic, Record("open"), Cancelled);
+
+        Assert.Equal("2:1", await member.FetchAsync());
+        await member.AcknowledgeAsync(2, 2, Accept);
+        Assert.Equal([(3, 0)], await group.OffsetsAsync());
+        producer.CommitTransaction(Patience);
+    }
+
     private static Message<string?, string?> Record(string value, params string[] headers)
     {
         var message = new Message<string?, string?> { Value = value, Headers = [] };

@@ -21,12 +21,12 @@ public sealed class TransactionAdminTests(SingleBroker cluster) : IDisposable
         using var recovered = cluster.Connect();
         var commit = new EndTxnRequest(topic, id, epoch, true);
 
-        Assert.Equal(KafkaError.None, (await recovered.AskAsync<TxnResponse>(commit)).Error);
-        Assert.Equal(KafkaError.None, (await recovered.AskAsync<TxnResponse>(commit)).Error);
+        Assert.Equal(KafkaError.None, (await recovered.AskAsync<EndTxnResponse>(commit)).Error);
+        Assert.Equal(KafkaError.None, (await recovered.AskAsync<EndTxnResponse>(commit)).Error);
         Assert.Equal(2, (await cluster.ReadNativeAsync(topic)).Length);
         await UntilAsync(async () => (await DescribeAsync(topic)).State == "CompleteCommit");
         await InitAsync(topic);
-        Assert.Equal(KafkaError.ProducerFenced, (await recovered.AskAsync<TxnResponse>(commit)).Error);
+        Assert.Equal(KafkaError.ProducerFenced, (await recovered.AskAsync<EndTxnResponse>(commit)).Error);
     }
 
     [Fact]

@@ -67,11 +67,14 @@ public sealed class TransactionTests(KafkaCluster cluster, SingleBroker single)
         await UntilAsync(async () => await FetchAsync(isStable: true) == (KafkaError.None, 3));
         Assert.Equal(KafkaError.InvalidProducerEpoch, await StageAsync());
         var late = RawClient.Produce(name, RawClient.Batch(producer: init.ProducerId, sequence: 0)) with { TransactionalId = name };
-        Assert.Equal(KafkaError.InvalidProducerEpoch, (await client.AskAsync<ProduceResponse>(late)).Topics[0].Partitions[0].Error);
+        Assert.Equal(KafkaError.InvalidProducerEpoch,
+            (await client.AskAsync<ProduceResponse>(late, 11)).Topics[0].Partitions[0].Error);
 
-        async Task<KafkaError> StageAsync() => (await client.AskAsync<TxnPartitionsResponse>(commit)).Topics[0].Partitions[0].Error;
+        async Task<KafkaError> StageAsync() =>
+            (await client.AskAsync<TxnPartitionsResponse>(commit, 4)).Topics[0].Partitions[0].Error;
 
-        async Task<KafkaError> EndAsync(bool commits) => (await client.AskAsync<TxnResponse>(new EndTxnRequest(name, init.ProducerId, 0, commits))).Error;
+        async Task<KafkaError> EndAsync(bool commits) =>
+            (await client.AskAsync<TxnResponse>(new EndTxnRequest(name, init.ProducerId, 0, commits), 4)).Error;
 
         async Task<(KafkaError, long)> FetchAsync(bool isStable)
         {

@@ -16,10 +16,17 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
     private const int TimeoutMs = 4_000;
 
     private readonly string _name = $"id{id}";
+    private readonly Dictionary<(ProducerEpoch Producer, string Topic), int> _sequences = [];
     private int _generation;
 
     /// <summary>The producers that are still running, zombies included.</summary>
     public int Running { get; private set; }
+
+    /// <summary>Whether they are Kafka producers with transaction version 2.</summary>
+    public bool IsKafka { get; init; }
+
+    /// <summary>If set, transactions also trim <see cref="Cleaned"/>, and are listed here with the offset.</summary>
+    public List<(Transaction Transaction, long Offset)>? Trims { get; init; }
 
     /// <summary>Runs one producer until it is replaced or the work is done.</summary>
     public async void Start(Func<bool> isDone)
@@ -29,8 +36,9 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
         try
         {
             var nonce = random.NextInt64();
-            var producer = await calls.CallAsync(InternalTopics.Transactions, at => at.InitAsync(_name, nonce, TimeoutMs));
-            for (var generation = ++_generation; !isDone(); producer = producer with { Epoch = producer.Epoch + 1 })
+            var producer = await calls.CallAsync(
+                InternalTopics.Transactions, at => at.InitAsync(_name, nonce, TimeoutMs, IsKafka));
+            for (var generation = ++_generation; !isDone();)
             {
                 await calls.PauseAsync(random.Chance(500) ? 1 : 1_000);
                 if (!isReplaced && calls.Misbehaves(100))
@@ -39,7 +47,7 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
                     world.After(random.Between(0, 200) * WorldSettings.Millisecond, () => Start(isDone));
                 }
 
-                await RunAsync(producer, generation, isDone);
+                producer = await RunAsync(producer, generation, isDone);
             }
         }
         catch (BrokerException)
@@ -53,7 +61,8 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
         Running--;
     }
 
-    private async Task RunAsync(ProducerEpoch producer, int generation, Func<bool> isDone)
+    /// <summary>Returns the epoch of the next transaction.</summary>
+    private async Task<ProducerEpoch> RunAsync(ProducerEpoch producer, int generation, Func<bool> isDone)
     {
         var transaction = new Transaction(id, $"{_name} {producer}");
         history.Transactions.Add(transaction);
@@ -62,20 +71,36 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
         if (isDone())
         {
             // Only the timeout can end it.
-            return;
+            return producer;
         }
 
         if (!commits && random.Chance(500))
         {
             // A record that races with the abort marker, or arrives during the next transaction.
             var (_, batch) = Build(transaction, producer, Journal);
-            calls.SendLate(Journal, at => at.ProduceAsync(batch));
+            calls.SendLate(Journal, at => ProduceAsync(at, producer, batch));
         }
 
         (transaction.WantsCommit, transaction.IsFenced) = (commits, generation < _generation);
-        var isCommitted = await calls.CallAsync(InternalTopics.Transactions, at => at.EndAsync(_name, producer, commits));
+        var (isCommitted, next) = await calls.CallAsync(
+            InternalTopics.Transactions, at => EndAsync(at, producer, commits));
         Observe(transaction, isCommitted, $"the coordinator answered committed={isCommitted}");
+        if (IsKafka && calls.Misbehaves(500))
+        {
+            // An earlier attempt, which arrives during the next transaction.
+            calls.SendLate(InternalTopics.Transactions, at => EndAsync(at, producer, commits));
+        }
+
+        return next;
     }
+
+    private Task<long?> ProduceAsync(TransactionRequests at, ProducerEpoch producer, byte[] batch) =>
+        IsKafka ? at.EnlistAndProduceAsync(_name, producer, batch) : at.ProduceAsync(batch);
+
+    private async Task<(bool, ProducerEpoch)> EndAsync(TransactionRequests at, ProducerEpoch producer, bool commits) =>
+        IsKafka
+            ? await at.EndAndBumpAsync(_name, producer, commits)
+            : (await at.EndAsync(_name, producer, commits), producer with { Epoch = producer.Epoch + 1 });
 
     private async Task<bool> TryWorkAsync(Transaction transaction, ProducerEpoch producer)
     {
@@ -83,11 +108,20 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
         {
             // The first record has no message id and is never deleted, so it reveals the outcome.
             string[] topics = [Journal, .. new[] { Journal, Cleaned, Cleaned, Queue }.Where(_ => !world.IsHealed && random.Chance(550))];
-            await AddAsync(producer, [.. topics.Distinct()]);
+            if (!IsKafka)
+            {
+                await AddAsync(producer, [.. topics.Distinct()]);
+            }
+
             foreach (var topic in topics)
             {
                 var (write, batch) = Build(transaction, producer, topic);
-                write.Offset = await calls.CallAsync(topic, at => at.ProduceAsync(batch));
+                write.Offset = await calls.CallAsync(topic, at => ProduceAsync(at, producer, batch));
+                if (Trims is not null && topic == Cleaned && write.Offset is { } offset && random.Chance(300))
+                {
+                    await calls.CallAsync(topic, at => at.ProposeAsync(new HoldTrimCommand(producer, offset)));
+                    Trims.Add((transaction, offset));
+                }
             }
 
             await AckAsync(transaction, producer);
@@ -133,8 +167,10 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
 
     private (Write Write, byte[] Batch) Build(Transaction transaction, ProducerEpoch producer, string topic)
     {
-        var sequence = history.Writes.Count(write => write.Transaction == transaction && write.Topic == topic);
-        var messageId = topic == Journal && sequence == 1 ? $"m{random.Next(12)}" : "";
+        var sequence = _sequences.GetValueOrDefault((producer, topic));
+        _sequences[(producer, topic)] = sequence + 1;
+        var earlier = history.Writes.Count(write => write.Transaction == transaction && write.Topic == topic);
+        var messageId = topic == Journal && earlier == 1 ? $"m{random.Next(12)}" : "";
         var write = new Write(transaction, topic, (byte)random.Next(6), messageId);
         using var builder = new RecordBatchBuilder();
         builder.Append(0, new[] { write.Key }, BitConverter.GetBytes((long)history.Writes.Count), delivery: new() { MessageId = messageId });

@@ -34,9 +34,11 @@ internal sealed class TransactionRequests(BrokerLife life, PartitionInfo partiti
 
     private SubscriptionInfo Subscription => partition.Subscriptions is [var only] ? only : throw Retry();
 
-    public async Task<ProducerEpoch> InitAsync(string id, long nonce, int timeoutMs)
+    public async Task<ProducerEpoch> InitAsync(string id, long nonce, int timeoutMs, bool isKafka = false)
     {
-        var init = new TransactionCommand(TransactionVerb.Init, id, new(life.MetadataService.NextProducerId().Value, 0), nonce) { TimeoutMs = timeoutMs };
+        var verb = isKafka ? TransactionVerb.InitKafka : TransactionVerb.Init;
+        var producer = new ProducerEpoch(life.MetadataService.NextProducerId().Value, 0);
+        var init = new TransactionCommand(verb, id, producer, isKafka ? -1 : nonce) { TimeoutMs = timeoutMs };
         var state = (await ProposeAsync(init)).State!;
         return await life.Transactions.FinishAsync(partition.Group, state) ? state.Producer : throw Retry();
     }

@@ -78,7 +78,12 @@ internal sealed class TransactionWorkload : IWorkload
     public async void Start(World world)
     {
         await CreateTopicsAsync();
-        TransactionClient[] clients = [new(0, world, _random, _calls, _history), new(1, world, _random, _calls, _history)];
+        var isCurrent = world.Settings.StartLevel >= FeatureLevel.Failover;
+        TransactionClient[] clients =
+        [
+            new(0, world, _random, _calls, _history) { Trims = isCurrent && !Compacts ? [] : null },
+            new(1, world, _random, _calls, _history) { IsKafka = isCurrent },
+        ];
         Array.ForEach(clients, client => client.Start(() => _isDrained));
         Array.ForEach(Topics, Follow);
         var backups = new BackupClient(world, _calls, _history);
@@ -100,6 +105,10 @@ internal sealed class TransactionWorkload : IWorkload
         _isDrained = true;
         await UntilAsync("a transaction is stuck", () => clients.All(static client => client.Running == 0) && AllTopics.All(IsSettled));
         await JudgeAsync(clients.Length);
+        var trims = (clients[0].Trims ?? []).Where(static one => one.Transaction.IsCommitted == true);
+        await UntilAsync(
+            "a committed trim is lost",
+            () => Leader(Cleaned) is Partition cleaned && trims.All(one => one.Offset <= cleaned.StartOffset));
         backups.Judge();
         CompareReplicas();
         (world.Statistics.Transactions, _missing) = (_history.Committed.Count(), null);

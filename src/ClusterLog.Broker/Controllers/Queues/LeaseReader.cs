@@ -59,7 +59,7 @@ internal sealed class LeaseReader(
             var bytes = (int)Math.Min(cursor.BytesLeft, cursor.Count * BytesPerRecord);
             var part = NewBuffers();
             memory.Keep(part);
-            var (start, entries) = await ReadFromAsync(partition, offset, bytes, part, isLeased);
+            var (start, entries) = await ReadFromAsync(partition, offset, bytes, part, isLeased, isUncommitted: true);
 
             // Retention goes before work.
             cursor.PassTo(start);
@@ -79,10 +79,20 @@ internal sealed class LeaseReader(
     /// </summary>
     /// <inheritdoc cref="ReadAsync"/>
     /// <param name="offset">The offset, below the high watermark.</param>
+    /// <param name="isUncommitted">For offsets that a queue has chosen by its own isolation level.</param>
     public async Task<(long Start, IReadOnlyList<LogEntry> Entries)> ReadFromAsync(
-        PartitionInfo partition, long offset, int bytesMax, ReadBuffers memory, bool isLeased = false)
+        PartitionInfo partition,
+        long offset,
+        int bytesMax,
+        ReadBuffers memory,
+        bool isLeased = false,
+        bool isUncommitted = false)
     {
-        var work = new FetchWork(partition, offset, bytesMax, isForWork: true) { IsLeased = isLeased };
+        var work = new FetchWork(partition, offset, bytesMax, isForWork: true)
+        {
+            IsLeased = isLeased,
+            IsUncommitted = isUncommitted,
+        };
         if (!shards.Post(partition.Group, work))
         {
             work.Abandon();

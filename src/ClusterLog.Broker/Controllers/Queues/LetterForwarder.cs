@@ -3,8 +3,10 @@ using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
 using Microsoft.Extensions.Logging;
@@ -33,6 +35,9 @@ internal sealed class LetterForwarder : IAsyncDisposable
 
     public required Func<LetterForwarding> NewForwarding { get; init; }
 
+    /// <summary>Creates one of the <see cref="RouteTopics"/>; false if it cannot be used.</summary>
+    public required Func<string, CancellationToken, ValueTask<bool>> TryOpen { get; init; }
+
     public required WaitingLetters Letters { get; init; }
 
     public required LeaseReader Reader { get; init; }
@@ -57,12 +62,12 @@ internal sealed class LetterForwarder : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _loops.DisposeAsync();
 
-    private static List<BatchRecord> Decode(IEnumerable<LogEntry> entries)
+    public static List<BatchRecord> Decode(IEnumerable<ReadOnlyMemory<byte>> batches)
     {
         List<BatchRecord> records = [];
-        foreach (var entry in entries.Where(static entry => entry.Kind == EntryKind.Data))
+        foreach (var bytes in batches)
         {
-            var opened = RecordBatchReader.TryOpen(entry.Payload, out var batch);
+            var opened = RecordBatchReader.TryOpen(bytes, out var batch);
             while (opened.IsValid && batch.TryRead(out var record))
             {
                 records.Add(record);
@@ -70,7 +75,7 @@ internal sealed class LetterForwarder : IAsyncDisposable
 
             if (!opened.IsValid || batch.Error is not null)
             {
-                throw new InvalidDataException($"The dead letters below offset {entry.NextOffset} cannot be read.");
+                throw new InvalidDataException($"A batch of messages cannot be read: {batch.Error ?? opened.Message}");
             }
         }
 
@@ -127,7 +132,8 @@ internal sealed class LetterForwarder : IAsyncDisposable
             return "This broker cannot reach the controller.";
         }
 
-        var router = new LetterRouter(Metadata(), entry, Authorization.Mode);
+        var stopsAtDelay = await TryOpenDelaysAsync(route, cancellationToken);
+        var router = new LetterRouter(Metadata(), entry, Authorization.Mode) { StopsAtDelay = stopsAtDelay };
         if (!router.MayUseBuffer(AclOperation.Read))
         {
             return $"User '{entry.Writer}', who declared the queue, may not read '{entry.Key.Resource}'.";
@@ -148,7 +154,8 @@ internal sealed class LetterForwarder : IAsyncDisposable
             }
 
             var page = OffsetRanges.Intersect([(offset, end)], waiting).ToList();
-            var records = Decode(entries)
+            var batches = entries.Where(static one => one.Kind == EntryKind.Data).Select(static one => one.Payload);
+            var records = Decode(batches)
                 .Where(one => page.Exists(range => range.First <= one.Offset && one.Offset < range.End));
             var kept = await buffer.Forwarding.ForwardAsync(records, route, router, cancellationToken);
             var done = OffsetRanges.Except(page, kept.Select(static one => (one, one + 1))).ToList();
@@ -159,6 +166,21 @@ internal sealed class LetterForwarder : IAsyncDisposable
 
         return buffer.Forwarding.Refusal
             ?? (isHeld ? $"A consumer holds dead letters of '{entry.Key.Resource}'." : null);
+    }
+
+    private async Task<bool> TryOpenDelaysAsync(DeadLetterRoute route, CancellationToken cancellationToken)
+    {
+        var router = new ExchangeRouter();
+        router.Reach(ExchangeTable.Of(Metadata().Catalog), route.VirtualHost, route.Exchange ?? string.Empty);
+        foreach (var exchange in router.Delaying)
+        {
+            if (!await TryOpen(RouteTopics.DelayedOf(QueueNames.Of(exchange, route.VirtualHost)), cancellationToken))
+            {
+                return false;
+            }
+        }
+
+        return router.Delaying.Count > 0;
     }
 
     private sealed record Buffer(

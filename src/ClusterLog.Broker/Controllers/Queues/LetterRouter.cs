@@ -17,6 +17,9 @@ internal sealed class LetterRouter(MetadataSnapshot snapshot, CatalogEntry entry
     private readonly ExchangeRouter _router = new();
     private readonly Dictionary<string, LetterTarget?> _targets = [];
 
+    /// <summary>Whether all delayed-message exchanges on the way have their queues.</summary>
+    public bool StopsAtDelay { get; init; }
+
     /// <summary>Whether the declarer may do this with the buffer and its topic.</summary>
     public bool MayUseBuffer(AclOperation operation) =>
         Allows(AclResourceType.Subscription, entry.Key.Resource, operation)
@@ -27,6 +30,7 @@ internal sealed class LetterRouter(MetadataSnapshot snapshot, CatalogEntry entry
     {
         List<(LetterTarget, string?)> targets = [];
         var names = route.Exchange is null ? [] : Find(route, letter, follows: null);
+        string[] delaying = StopsAtDelay ? [.. _router.Delaying] : [];
         foreach (var (name, isDelayed) in names.Select((name, i) => (name, _router.IsDelayed(i))).ToArray())
         {
             if (!letter.Trail.IsCycle(name) && TargetOf(QueueNames.Of(name, route.VirtualHost)) is { } target)
@@ -46,7 +50,26 @@ internal sealed class LetterRouter(MetadataSnapshot snapshot, CatalogEntry entry
             }
         }
 
+        foreach (var exchange in delaying)
+        {
+            if (TargetOf(RouteTopics.DelayedOf(QueueNames.Of(exchange, route.VirtualHost))) is { } target)
+            {
+                var refusal = MayReach(route, letter, exchange)
+                    ? null
+                    : $"User '{entry.Writer}', who declared the queue, may not publish to exchange '{exchange}'.";
+                targets.Add((target with { PassesOn = true }, refusal));
+                letter.DelayFor(target);
+            }
+        }
+
         return targets;
+    }
+
+    private bool MayReach(DeadLetterRoute route, RoutedLetter letter, string delaying)
+    {
+        Find(route, letter, link => mode != AuthorizationMode.Enforce || RouteGrants.IsTrusted(snapshot, link));
+        return _router.Delaying.Contains(delaying)
+            && Allows(AclResourceType.Topic, QueueNames.Of(route.Exchange!, route.VirtualHost), AclOperation.Write);
     }
 
     /// <summary>
@@ -57,16 +80,20 @@ internal sealed class LetterRouter(MetadataSnapshot snapshot, CatalogEntry entry
         && Find(route, letter, link => RouteGrants.IsTrusted(snapshot, link)).Contains(queue);
 
     private List<string> Find(DeadLetterRoute route, RoutedLetter letter, Func<CatalogEntry, bool>? follows) =>
-        _router.Route(_exchanges, route.VirtualHost, route.Exchange!, [.. letter.Trail.RoutingKeys], letter, follows);
+        _router.Route(
+            _exchanges,
+            route.VirtualHost,
+            route.Exchange!,
+            [.. letter.Trail.RoutingKeys],
+            letter,
+            follows,
+            StopsAtDelay);
 
     private LetterTarget? TargetOf(string queue)
     {
         if (!_targets.TryGetValue(queue, out var target))
         {
-            _targets[queue] = target = snapshot.Subscriptions.GetValueOrDefault(queue) is { } subscription
-                && snapshot.FindPartition(subscription.Topic, 0) is { } partition
-                    ? LetterTarget.Of(subscription, partition, snapshot.Catalog)
-                    : null;
+            _targets[queue] = target = LetterTarget.Find(snapshot, queue);
         }
 
         return target;

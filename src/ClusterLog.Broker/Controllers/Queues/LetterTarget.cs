@@ -19,6 +19,12 @@ internal sealed record LetterTarget(string Queue, PartitionInfo Partition, long 
     /// <summary>Whether it is deleted when its consumers leave.</summary>
     public bool IsTemporary { get; init; }
 
+    public static LetterTarget? Find(MetadataSnapshot snapshot, string queue) =>
+        snapshot.Subscriptions.GetValueOrDefault(queue) is { } subscription
+        && snapshot.FindPartition(subscription.Topic, 0) is { } partition
+            ? Of(subscription, partition, snapshot.Catalog)
+            : null;
+
     public static LetterTarget Of(SubscriptionInfo queue, PartitionInfo partition, CatalogSnapshot catalog)
     {
         var declared = FindArguments(queue.Name, catalog);

@@ -14,11 +14,15 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
     /// <summary>After a longer gap between rounds, clients may have had no broker to talk to, so all timeouts restart.</summary>
     private const long GapMsMax = 5_000;
 
+    /// <summary>A seal that is this old was left by a broker that died.</summary>
+    private const long SealMsMax = 5_000;
+
     /// <summary>The rest waits for the next round.</summary>
     private const int RemovalsPerRoundMax = 64;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
+    private (long AtMs, CatalogEntry[] All) _seals = (0, []);
     private Rounds? _rounds;
     private (long Since, long Last)? _watching;
     private (MetadataSnapshot? Source, Watched[] All) _watched = (null, []);
@@ -64,6 +68,7 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
         await (Snapshots?.RunOnceAsync(cancellationToken) ?? Task.CompletedTask);
+        await RemoveOldSealsAsync(cancellationToken);
         if (metadata.Snapshot is var snapshot && !ReferenceEquals(snapshot, _watched.Source))
         {
             RestartResumed(_watched.Source, snapshot);
@@ -89,6 +94,22 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
             var overdue = _watched.All.Where(one => one.KeptUntilMs <= nowMs).Where(one =>
                 Math.Min(peers.Activity.AgeOf(one.Id) - (time.GetMilliseconds() - askedAt), askedAt - since) > one.TimeoutMs);
             await Task.WhenAll(overdue.Take(RemovalsPerRoundMax).Select(one => RemoveAsync(one, cancellationToken)));
+        }
+    }
+
+    private async Task RemoveOldSealsAsync(CancellationToken cancellationToken)
+    {
+        if (!metadata.IsLeader || time.GetMilliseconds() - _seals.AtMs < SealMsMax)
+        {
+            return;
+        }
+
+        var earlier = _seals.All;
+        _seals = (time.GetMilliseconds(), [.. metadata.Snapshot.Catalog.List(QueueSeal.Kind)]);
+        foreach (var seal in _seals.All.Intersect(earlier))
+        {
+            var removal = QueueSeal.Remove(seal.Key.Resource, seal.Version);
+            await RemoveAsync(new(0, seal.Key.Resource, SealMsMax, removal) { IsAbandoned = true }, cancellationToken);
         }
     }
 

@@ -131,7 +131,8 @@ internal sealed class QueueSorter : IAsyncDisposable
             return plain;
         }
 
-        var (start, entries) = await _reader.ReadFromAsync(task.Partition, task.Gap.First, _readBytes, memory);
+        var (start, entries) = await _reader.ReadFromAsync(
+            task.Partition, task.Gap.First, _readBytes, memory, isUncommitted: true);
         // To sort takes long, and this may be a thread that others wait for.
         await Task.Yield();
         sorter.PassTo(start);

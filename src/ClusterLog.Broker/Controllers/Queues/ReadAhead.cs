@@ -103,7 +103,7 @@ internal sealed class ReadAhead : IAsyncDisposable
         var offset = records[next].Offset;
         try
         {
-            var (_, entries) = await _reader.ReadFromAsync(partition, offset, bytesMax: 1, memory);
+            var (_, entries) = await _reader.ReadFromAsync(partition, offset, bytesMax: 1, memory, isUncommitted: true);
             await Task.Yield();
             return entries.FirstOrDefault(entry => entry.Kind == EntryKind.Data && entry.BaseOffset <= offset && offset < entry.NextOffset) is { } found
                 ? BatchExcerpt.Of(found, Below(records, next, found.NextOffset))

@@ -32,7 +32,7 @@ internal static class RecordScanner
             IReadOnlyList<LogEntry> entries;
             try
             {
-                (start, entries) = await reader.ReadFromAsync(partition, first, bytes, memory);
+                (start, entries) = await reader.ReadFromAsync(partition, first, bytes, memory, isUncommitted: true);
             }
             catch (BrokerException error) when (error.Code == ErrorCode.OffsetOutOfRange)
             {

@@ -29,6 +29,16 @@ internal sealed class RoutedLetter : IRoutedMessage
         Trail = before.Add(route.Queue, reason, record.Timestamp, route.Exchange ?? string.Empty, route.RoutingKey);
     }
 
+    /// <summary>For a message that has waited in a delayed-message exchange. It adds no death.</summary>
+    public RoutedLetter(BatchRecord record)
+    {
+        _record = record;
+        _source = string.Empty;
+        var keys = record.Headers.Where(static one => one.Key is Prefix + "routing-key" or RouteTopics.KeyHeader);
+        Trail = LetterTrail.Parse(Find(LetterTrail.Header))
+            ?? new(string.Empty, [.. keys.Select(static one => ShortText(one.Value) ?? string.Empty)], []);
+    }
+
     /// <summary>Includes this death.</summary>
     public LetterTrail Trail { get; }
 
@@ -52,15 +62,11 @@ internal sealed class RoutedLetter : IRoutedMessage
     /// <summary>Adds the copy for one queue. Unless it is the letter, it does not name its source.</summary>
     public void AppendTo(RecordBatchBuilder batch, LetterTarget target, bool isLetter, long unixNow)
     {
-        var header = Find(Prefix + "priority").GetValueOrDefault();
-        var priority = byte.TryParse(header.Span, CultureInfo.InvariantCulture, out var published)
-            ? published
-            : _record.Delivery.Priority;
         var delay = _delayedQueues?.Contains(target.Queue) == true ? MessageDelay.Of(this) : 0;
         var dueAt = unixNow + delay;
         var delivery = _record.Delivery.OfCopy() with
         {
-            Priority = AmqpPriority.LevelOf(priority, target.MaxPriority, target.Type),
+            Priority = PriorityIn(target),
             NotBefore = delay > 0 ? dueAt : 0,
             ExpiresAt = target.MessageTtl is { } ms
                 ? dueAt + Math.Clamp(ms, 0, DeliveryAttributes.NotBeforeMax - dueAt)
@@ -75,6 +81,15 @@ internal sealed class RoutedLetter : IRoutedMessage
         }
 
         batch.Append(unixNow, _record.Key, _record.Value, [.. kept, new(LetterTrail.Header, Trail.Encode())], delivery);
+    }
+
+    public byte PriorityIn(LetterTarget target)
+    {
+        var header = Find(Prefix + "priority").GetValueOrDefault();
+        var priority = byte.TryParse(header.Span, CultureInfo.InvariantCulture, out var published)
+            ? published
+            : _record.Delivery.Priority;
+        return AmqpPriority.LevelOf(priority, target.MaxPriority, target.Type);
     }
 
     /// <inheritdoc/>
@@ -149,6 +164,7 @@ internal sealed class RoutedLetter : IRoutedMessage
     private (char Type, ReadOnlyMemory<byte> Value)? FindField(string name)
     {
         if (name.StartsWith("x-", StringComparison.Ordinal)
+            && Trail.Deaths.Length > 0
             && Array.Find(Trail.Summarize(), one => one.Name == name).Value is { } death)
         {
             return ('S', Encoding.UTF8.GetBytes(death));

@@ -13,12 +13,16 @@ using ClusterLog.Raft;
 namespace ClusterLog.Broker.Controllers.Transactions;
 
 /// <summary>
-/// Brings a coordinator's command to a participant's leader, on this broker or another. Thread safe.
-/// <code>request [12, group, command]     response [error, message]</code>
+/// Carries commands between a transaction's coordinator and its participants, on this broker or another. Thread safe.
+/// <code>
+/// to a participant  [12, group, command]     response [error, message]
+/// to a coordinator  [107, group, command]    response [error, message, number]
+/// </code>
 /// </summary>
 internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests peers, ILeaderLookup leaders, Func<MetadataSnapshot> metadata, TimeProvider time)
 {
     public const int Kind = 12;
+    public const int AddKind = 107;
 
     private const int AttemptMs = 3_000;
 
@@ -58,6 +62,40 @@ internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests 
         var command = ParticipantCommand.ReadFields(ref reader, fields - 1);
         var result = reader.Ok ? await ApplyAsync(new(group), command) : new(ErrorCode.MalformedRequest, reader.Error);
         return LetterQuestion.EncodeResponse(result.Error, result.Message ?? string.Empty);
+    }
+
+    /// <summary>Tries once to log participants at the coordinator's leader. Needs feature level 32.</summary>
+    public async Task<AddAnswer> AddAsync(AddQuestion question, CancellationToken cancellationToken)
+    {
+        var leader = leaders.LeaderOf(question.Coordinator).Leader;
+        if (leader.IsNone || leader.Value == broker)
+        {
+            return await ApplyAsync(question);
+        }
+
+        try
+        {
+            var response = await peers.RequestAsync(
+                leader, PeerMessage.Encode(question, AddKind), TimeSpan.FromMilliseconds(AttemptMs), cancellationToken);
+            return PeerMessage.Decode<AddAnswer>(response) ?? AddAnswer.Malformed;
+        }
+        catch (PeerUnavailableException error)
+        {
+            return new(ErrorCode.LeaderNotAvailable, $"The coordinator did not respond: {error.Message}", 0);
+        }
+    }
+
+    public async ValueTask<ReadOnlyMemory<byte>> AnswerAddAsync(ReadOnlyMemory<byte> request)
+    {
+        var question = PeerMessage.Decode<AddQuestion>(request, AddKind);
+        return PeerMessage.Encode(question is null ? AddAnswer.Malformed : await ApplyAsync(question));
+    }
+
+    private async Task<AddAnswer> ApplyAsync(AddQuestion question)
+    {
+        var work = new TransactionWork<TransactionCommand>(question.Coordinator, question.Command);
+        var result = await work.PostAsync(shards, time.GetMilliseconds() + AttemptMs);
+        return new(result.Error, result.Message ?? string.Empty, result.State?.Active?.Number ?? 0);
     }
 
     private Task<TransactionResult> ApplyAsync(GroupId group, ParticipantCommand command) =>

@@ -35,6 +35,31 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
         return [.. results];
     }
 
+    /// <summary>
+    /// On any broker: logs participants at the coordinator, and then opens the transaction on them. Retries transient
+    /// failures.
+    /// </summary>
+    public async Task<TransactionResult> EnlistAsync(
+        GroupId coordinator, TransactionCommand add, CancellationToken cancellationToken)
+    {
+        var deadline = time.GetMilliseconds() + RoundMs;
+        var answer = await link.AddAsync(new(coordinator, add), cancellationToken);
+        while (ErrorCodes.IsTransient(answer.Error) && time.GetMilliseconds() < deadline)
+        {
+            await Task.Delay(RetryPause, time, cancellationToken);
+            answer = await link.AddAsync(new(coordinator, add), cancellationToken);
+        }
+
+        if (answer.Error != ErrorCode.None)
+        {
+            return new(answer.Error, answer.Message);
+        }
+
+        var open = new ParticipantCommand(add.Producer with { Id = add.Argument }, answer.Number, IsCommitted: null);
+        var results = await SendAsync(add.Participants, open, cancellationToken);
+        return Array.Find(results, static result => result.Error != ErrorCode.None);
+    }
+
     /// <summary>Completes the id's decided transaction, if it has one. Concurrent calls share the work. False if that must be tried again.</summary>
     public Task<bool> FinishAsync(GroupId coordinator, TransactionState state)
     {

@@ -47,7 +47,10 @@ namespace ClusterLog.Broker.Foundation.Features;
 /// 29     links and mirror topics
 /// 30     record ids; hidden records; pending records with named consumers; channels
 /// 31     backoff after an expired lease; further state of the stream gateways
-/// 32     demoted topics; what a link stores about failovers and deleted topics
+/// 32     demoted topics; what a link stores about failovers and deleted topics; Kafka's transaction version 2
+///        (transaction verbs 10 to 12); trims in transactions (partition command 115); conditional deletions; share
+///        groups on compacted topics, and their isolation level; the topics of exchanges and SNS topics; peer questions
+///        107 and 108
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -156,8 +159,8 @@ internal static class FeatureLevel
     public const int StreamLifecycle = 31;
 
     /// <summary>
-    /// Enables demoted topics, the replicated state for failovers and the way back, large transactions, and deletions
-    /// that depend on an expiry time.
+    /// Enables demoted topics, the replicated state for failovers and the way back, and further rules of the front
+    /// ends: see level 32 in the table above.
     /// </summary>
     public const int Failover = 32;
 

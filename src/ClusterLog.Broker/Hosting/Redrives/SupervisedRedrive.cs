@@ -1,5 +1,6 @@
 using System.Net;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Broker.Services;
@@ -106,7 +107,7 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
             await options.RunRedrive!(new RedriveRun(entry.Key.Resource, _progress)
             {
                 Address = access.ClientAddress().ToString(),
-                ClientName = IPAddress.TryParse(entry.WriterHost, out var host) ? GatewayName.For(host) : "redrive",
+                ClientName = IPAddress.TryParse(entry.WriterHost, out var host) ? NameFor(host) : "redrive",
                 Dialer = access.Dialer,
                 IssueTicket = IsAnonymous(entry) ? null : IssueTicket,
                 FrameBytesMax = options.Limits.FrameBytesMax,
@@ -203,4 +204,8 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
 
     private static StoredRedrive Fail(StoredRedrive failed, ErrorCode code, string message) =>
         failed with { State = RedriveState.Failed, Error = code, Failure = message };
+
+    private string NameFor(IPAddress host) => Services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Failover
+        ? GatewayName.ForRedrive(host)
+        : GatewayName.For(host);
 }

@@ -51,6 +51,9 @@ internal sealed class ShardServices
     /// <summary>Whether a subscription was declared through AMQP. Its TTL and length follow RabbitMQ's rules.</summary>
     public Func<string, bool> IsAmqpQueue { get; init; } = static _ => false;
 
+    /// <summary>Says whether a topic's queue is about to be deleted if it is empty.</summary>
+    public Func<string, bool> IsSealed { get; init; } = static _ => false;
+
     /// <summary>Says whether a broker session has ended, as far as this broker has heard.</summary>
     public Func<long, bool> HasSessionEnded { get; init; } = static _ => false;
 

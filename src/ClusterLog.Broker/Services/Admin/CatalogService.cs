@@ -125,7 +125,7 @@ internal sealed class CatalogService(ClientServices services)
         { Action: > CatalogAction.Delete } or { Expected: < CatalogChange.Any } => "known actions and versions of at least -1",
         { Entry.Value.Length: > ValueBytesMax } => $"values of at most {ValueBytesMax} bytes; found {change.Entry.Value.Length}",
         { Entry.Key.Kind: "" or Attachment.Kind or QueueRules.OwnershipKind or LiveSessions.Kind }
-            or { Entry.Key.Kind: GroupSettings.Kind or BrokerThrottles.Kind }
+            or { Entry.Key.Kind: GroupSettings.Kind or BrokerThrottles.Kind or QueueSeal.Kind }
             or { Action: CatalogAction.Put, Entry.Key.Kind: KinesisDefinition.ShardsKind } =>
             $"kinds other than '{change.Entry.Key.Kind}'",
         { Entry.Key: { Type: AclResourceType.Cluster, Resource: not SecurityNames.Any } } => "* as the name of the cluster",

@@ -12,12 +12,23 @@ namespace ClusterLog.Broker.Services.Admin;
 /// </summary>
 internal static class SubscriptionConflict
 {
-    public static bool Is(BrokerException error) => error.Code == ErrorCode.InvalidArgument
-        && error.Message.Contains(SubscriptionRules.ReliedOn, StringComparison.Ordinal);
-
-    public static BrokerException Explain(ServiceRequest request, string topic, BrokerException error)
+    /// <summary>The error with a remedy; null if no subscription is in the way of the change.</summary>
+    public static BrokerException? Explain(
+        ServiceRequest request, string topic, TopicConfigChange change, BrokerException error)
     {
-        var remedy = SubscriptionRules.RelyingOn(request.Services.Metadata.Snapshot, topic)
+        var snapshot = request.Services.Metadata.Snapshot;
+        if (error.Code != ErrorCode.InvalidArgument || !snapshot.Topics.TryGetValue(topic, out var found))
+        {
+            return null;
+        }
+
+        var config = change.ApplyTo(found.Config);
+        if (SubscriptionRules.RefuseForQueues(snapshot, topic, config) is null)
+        {
+            return null;
+        }
+
+        var remedy = SubscriptionRules.RelyingOn(snapshot, topic, config)
             .Select(subscription => RemedyFor(request, topic, subscription))
             .FirstOrDefault(static text => text is not null);
         remedy ??= "An administrator can find the subscription with 'clusterlog subscription list', and delete it.";

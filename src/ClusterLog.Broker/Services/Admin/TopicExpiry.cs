@@ -40,9 +40,7 @@ internal static class TopicExpiry
     public static async Task DeleteAsync(ClientServices services, CatalogEntry due, CancellationToken cancellationToken)
     {
         var (snapshot, name) = (services.Metadata.Snapshot, due.OwnerTopic);
-        if (snapshot.Catalog.Find(due.Key) is not { } entry
-            || entry.Version != due.Version
-            || !ExpiryEntry.IsAuthorized(entry))
+        if (snapshot.Catalog.Find(due.Key) is not { } entry || entry.Version != due.Version)
         {
             return;
         }

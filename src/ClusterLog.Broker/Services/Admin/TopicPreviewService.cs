@@ -42,9 +42,9 @@ internal sealed class TopicPreviewService(ClientServices services)
         {
             services.MetadataService.Preview(new AlterTopicCommand(name, change) { IsWide = change.IsWide });
         }
-        catch (BrokerException error) when (SubscriptionConflict.Is(error))
+        catch (BrokerException error) when (SubscriptionConflict.Explain(request, name, change, error) is { } better)
         {
-            throw SubscriptionConflict.Explain(request, name, error);
+            throw better;
         }
 
         return request.Caller.MayMoveKeys

@@ -62,9 +62,9 @@ internal sealed class TopicService(ClientServices services)
             return await services.MetadataService.AlterTopicAsync(
                 name, change, services.AdminTimeout(timeoutMs), request.Caller.Closed, topicId);
         }
-        catch (BrokerException error) when (SubscriptionConflict.Is(error))
+        catch (BrokerException error) when (SubscriptionConflict.Explain(request, name, change, error) is { } better)
         {
-            throw SubscriptionConflict.Explain(request, name, error);
+            throw better;
         }
     }
 

@@ -1,5 +1,9 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Services.Producing;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 
@@ -8,7 +12,9 @@ namespace ClusterLog.Broker.Services.Admin;
 /// <summary>Deletes the oldest records of a partition on request.</summary>
 internal sealed class TrimService(ClientServices services)
 {
-    public async Task<long> TrimAsync(ServiceRequest request, PartitionKey target, long offset, int timeoutMs)
+    /// <param name="transaction">If set, the trim takes effect when that commits.</param>
+    public async Task<long> TrimAsync(
+        ServiceRequest request, PartitionKey target, long offset, int timeoutMs, ProducerEpoch? transaction = null)
     {
         request.Access.Topic(target.Topic, AclOperation.Delete);
         if (offset < 0)
@@ -22,6 +28,14 @@ internal sealed class TrimService(ClientServices services)
         if (partition.IsInternal)
         {
             throw new BrokerException(ErrorCode.InvalidTopicName, AuditLog.ReadOnly);
+        }
+
+        if (transaction is { } producer)
+        {
+            FeatureGate.Require(FeatureLevel.Failover, "a trim in a transaction", services.Metadata);
+            var hold = new HoldTrimCommand(ProducerOwnership.Resolve(request, producer), offset);
+            await services.ProposeAsync(partition.Group, hold);
+            return offset;
         }
 
         var work = new TrimWork(partition, offset)

@@ -69,7 +69,7 @@ internal sealed class GroupSettingsService(ClientServices services)
         }
 
         // Only what the request names, so that a change made on the subscription itself stays.
-        var named = GroupSetting.OfSubscriptions
+        var named = GroupSetting.OfSubscriptions(services.Metadata.Snapshot.FeatureLevel)
             .Where(one => isReplacement || changes.Any(set => set.Name == one.Name));
         await ApplyAsync(request, group, [.. named]);
     }

@@ -46,6 +46,12 @@ internal sealed class ShareLeaders(ClientServices services)
         LogIndex subscription, (PartitionInfo, long)[] offsets, CancellationToken cancellationToken) =>
         AskAsync(ShareOperation.Seek, subscription, offsets, cancellationToken);
 
+    /// <summary>Counts the records that are ready or being written, once the leaders know a queue's seal.</summary>
+    public Task<ShareOffset[]> CountSealedAsync(
+        LogIndex subscription, IEnumerable<PartitionInfo> partitions, long seal, CancellationToken cancellationToken) =>
+        AskAsync(
+            ShareOperation.CountSealed, subscription, [.. partitions.Select(one => (one, seal))], cancellationToken);
+
     /// <summary>Answers a request. A malformed one gets an empty answer.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> bytes)
     {
@@ -127,6 +133,9 @@ internal sealed class ShareLeaders(ClientServices services)
             (ShareOperation.Locate, { IsInternal: false }, _) => await LocateHereAsync(partition, asked.Value),
             (ShareOperation.Read, not null, not null) => await ReadHereAsync(partition, subscription),
             (ShareOperation.Seek, not null, not null) => await SeekHereAsync(partition, subscription, asked.Value),
+            (ShareOperation.CountSealed, not null, not null)
+                when (long)services.Metadata.Snapshot.Version.Value >= asked.Value =>
+                await CountHereAsync(partition, subscription),
             _ => ShareOffset.Failed(ErrorCode.MetadataNotAvailable),
         };
     }
@@ -161,6 +170,19 @@ internal sealed class ShareLeaders(ClientServices services)
         });
     }
 
+    private Task<ShareOffset> CountHereAsync(PartitionInfo info, SubscriptionInfo subscription)
+    {
+        return new LeaderWork<Partition, ShareOffset>(info.Group, Count)
+            .PostAsync(services.Shards, services.Time.GetMilliseconds() + TimeoutMs);
+
+        ShareOffset Count(Partition partition)
+        {
+            var end = partition.Replica.Log.NextOffset;
+            var beingWritten = end - partition.StableOffset;
+            return new(ErrorCode.None, end, partition.Queues.EstimateOf(subscription).Ready + beingWritten);
+        }
+    }
+
     private async Task<ShareOffset> SeekHereAsync(PartitionInfo partition, SubscriptionInfo subscription, long offset)
     {
         var work = new SeekWork(partition, subscription, offset, skipsEarlier: true)
@@ -178,6 +200,7 @@ internal enum ShareOperation : byte
     Locate,
     Read,
     Seek,
+    CountSealed,
 }
 
 [WireRecord]

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
@@ -87,7 +88,8 @@ internal sealed class ShareSubscriber(ClientServices services)
     private async Task CreateAsync(
         ServiceRequest request, string group, TopicInfo topic, bool isOnlyTopic, bool isAwaited)
     {
-        if (topic.Config.RefuseQueues() is { } problem)
+        var level = services.Metadata.Snapshot.FeatureLevel;
+        if (topic.Config.RefuseQueues(allowsCompaction: level >= FeatureLevel.Failover) is { } problem)
         {
             throw new BrokerException(ErrorCode.InvalidArgument, $"It does not support subscriptions: {problem}.");
         }
@@ -102,7 +104,7 @@ internal sealed class ShareSubscriber(ClientServices services)
         var (timeout, closed) = (services.AdminTimeout(0), request.Caller.Closed);
         var starts = await FindStartsAsync(topic, settings.ValueOf(GroupSetting.OffsetReset), isAwaited, closed);
         await services.MetadataService.CreateSubscriptionAsync(
-            name, topic.Name, starts, settings.ToSubscription(group, name), timeout, closed, topic.Id);
+            name, topic.Name, starts, settings.ToSubscription(group, name, level), timeout, closed, topic.Id);
         services.Audit.Record(
             request.Caller,
             request.ApiName,
@@ -112,10 +114,10 @@ internal sealed class ShareSubscriber(ClientServices services)
 
         // A change of the settings that was committed meanwhile did not see this subscription.
         var current = GroupSettings.Of(services.Metadata.Snapshot, group);
-        if (current.ToSubscription(group, name) != settings.ToSubscription(group, name))
+        if (current.ToSubscription(group, name, level) != settings.ToSubscription(group, name, level))
         {
             await services.MetadataService.AlterSubscriptionAsync(
-                name, current.ToChange(GroupSetting.OfSubscriptions), timeout, closed);
+                name, current.ToChange(GroupSetting.OfSubscriptions(level)), timeout, closed);
         }
     }
 

@@ -3,6 +3,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Services.Admin;
+using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
@@ -61,20 +62,27 @@ internal sealed class QueueService(ClientServices services)
         return id;
     }
 
-    public async Task DeleteAsync(ServiceRequest request, string name, int timeoutMs)
+    public async Task DeleteAsync(
+        ServiceRequest request, string name, int timeoutMs, bool ifUnused = false, bool ifEmpty = false)
     {
         var snapshot = services.Metadata.Snapshot;
         AuthorizeDeletion(request, snapshot, name);
         request.AuditChange($"subscription:{name}", "delete the subscription and its topic");
         var queue = Find(snapshot, name);
 
-        // The consumers of an AMQP stream have subscriptions of their own, which would keep its topic.
-        var readers = QueueRules.OwnsTopic(snapshot, queue)
-            ? snapshot.Topics[queue.Topic].Subscriptions.Where(one => QueueNames.IsReader(one.Name, queue.Topic))
-            : [];
-        foreach (var one in readers.Append(queue))
+        var hasConditions = snapshot.FeatureLevel >= FeatureLevel.Failover;
+        var delete = new DeleteQueueCommand(name, queue.Id, IfIdle: false) { IfUnused = ifUnused && hasConditions };
+        if (!QueueRules.OwnsTopic(snapshot, queue))
         {
-            await _catalog.CommitAsync(request, new DeleteQueueCommand(one.Name, one.Id, IfIdle: false), timeoutMs);
+            await _catalog.CommitAsync(request, delete, timeoutMs);
+        }
+        else if (ifEmpty && hasConditions)
+        {
+            await DeleteIfEmptyAsync(request, snapshot.Topics[queue.Topic], delete, timeoutMs);
+        }
+        else
+        {
+            await DeleteWithReadersAsync(request, snapshot.Topics[queue.Topic], delete, timeoutMs);
         }
     }
 
@@ -105,6 +113,49 @@ internal sealed class QueueService(ClientServices services)
             ? QueueActivity.IdOf(known!)
             : throw new BrokerException(
                 ErrorCode.MetadataNotAvailable, "This broker cannot forward heartbeats to the controller.");
+    }
+
+    private async Task DeleteIfEmptyAsync(
+        ServiceRequest request, TopicInfo topic, DeleteQueueCommand delete, int timeoutMs)
+    {
+        var seal = new CatalogEntry(QueueSeal.KeyOf(topic.Name), default) { OwnerSubscription = delete.Name };
+        var put = new AlterCatalogCommand(services.MetadataService.NextChangeId(), [CatalogChange.Put(seal)]);
+        var version = await _catalog.CommitAsync(request, put, timeoutMs);
+        try
+        {
+            var counts = await new ShareLeaders(services)
+                .CountSealedAsync(delete.QueueId, topic.Partitions, version, request.Caller.Closed);
+            if (Array.Exists(counts, static one => one.Error != ErrorCode.None))
+            {
+                throw new BrokerException(ErrorCode.LeaderNotAvailable, $"Queue '{delete.Name}' cannot be counted.");
+            }
+
+            if (Array.Exists(counts, static one => one.Lag > 0))
+            {
+                throw new BrokerException(ErrorCode.QueueInUse, $"Queue '{delete.Name}' is not empty.");
+            }
+
+            await DeleteWithReadersAsync(request, topic, delete with { SealVersion = version }, timeoutMs);
+        }
+        catch (BrokerException)
+        {
+            // If this fails too, the controller removes the seal.
+            Task removing = _catalog.CommitAsync(request, QueueSeal.Remove(topic.Name, version), timeoutMs);
+            await removing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+    }
+
+    // The consumers of an AMQP stream have subscriptions of their own, which would keep its topic.
+    private async Task DeleteWithReadersAsync(
+        ServiceRequest request, TopicInfo topic, DeleteQueueCommand delete, int timeoutMs)
+    {
+        foreach (var reader in topic.Subscriptions.Where(one => QueueNames.IsReader(one.Name, topic.Name)))
+        {
+            await _catalog.CommitAsync(request, delete with { Name = reader.Name, QueueId = reader.Id }, timeoutMs);
+        }
+
+        await _catalog.CommitAsync(request, delete, timeoutMs);
     }
 
     private static CatalogEntry ToEntry(ServiceRequest request, Attachment attachment) =>

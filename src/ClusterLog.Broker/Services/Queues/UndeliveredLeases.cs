@@ -38,7 +38,7 @@ internal sealed class UndeliveredLeases(IShards shards, TimeProvider time, Func<
     /// <remarks>So it does with records that another leader had, and compaction has removed from this one.</remarks>
     public LeaseRead RemoveExpired(SubscribedPartition asked, LeaseRead read, LeaseExpiry expiry)
     {
-        if (asked.Partition.Config.WasCompacted)
+        if (asked.Subscription.MayLackRecords(asked.Partition))
         {
             read = Remove(asked, read, MissingRecords.Of(read.Batches), DiscardReason.Purged);
         }

@@ -1,5 +1,6 @@
 using System.Text;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.State.Groups;
@@ -7,6 +8,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.Services.Transactions;
 
@@ -21,6 +23,9 @@ internal sealed class TransactionService(ClientServices services)
 
     /// <summary>The longest timeout that a producer may ask for.</summary>
     public int TimeoutMsMax => (int)services.Options.Limits.TransactionTimeoutMax.TotalMilliseconds;
+
+    /// <summary>Whether the feature level allows Kafka's transaction version 2.</summary>
+    public bool HasVersion2 => services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Failover;
 
     /// <summary>Creates the coordinators on first use.</summary>
     public async ValueTask<PartitionInfo> FindCoordinatorAsync(ServiceRequest request, string id, AclOperation operation = AclOperation.Describe)
@@ -64,8 +69,7 @@ internal sealed class TransactionService(ClientServices services)
             .Concat(acked.Select(key => FindParticipant(request, key, AclOperation.Read).Group)).ToHashSet();
         foreach (var group in groups)
         {
-            request.Access.Group(group, AclOperation.Read);
-            participants.Add((await OpenInternalAsync(request, InternalTopics.Groups)).CoordinatorOf(group).Group);
+            participants.Add(await FindGroupAsync(request, group));
         }
 
         var add = new TransactionCommand(TransactionVerb.Add, id, producer, ProducerOwnership.Resolve(request, producer).Id) { Participants = [.. participants] };
@@ -76,6 +80,37 @@ internal sealed class TransactionService(ClientServices services)
             // Not NotLeader, which would mean the coordinator.
             throw new BrokerException(ErrorCodes.IsTransient(failure.Error) ? ErrorCode.TooManyRequests : failure.Error, failure.Message!, RetryMs);
         }
+    }
+
+    /// <summary>As <see cref="AddAsync"/>, on any broker. Needs <see cref="HasVersion2"/>.</summary>
+    /// <param name="participants">From <see cref="FindParticipant"/> or <see cref="FindGroupAsync"/>.</param>
+    public async Task EnlistAsync(
+        ServiceRequest request, string id, ProducerEpoch producer, IEnumerable<GroupId> participants)
+    {
+        var coordinator = await FindCoordinatorAsync(request, id, AclOperation.Write);
+        RequireVersion2();
+        var knownAs = ProducerOwnership.Resolve(request, producer).Id;
+        var add = new TransactionCommand(TransactionVerb.Add, id, producer, knownAs)
+        {
+            Participants = [.. participants],
+        };
+        var result = await services.Transactions.EnlistAsync(coordinator.Group, add, request.Caller.Closed);
+        if (result.Error != ErrorCode.None)
+        {
+            throw new BrokerException(result.Error, result.Message!);
+        }
+    }
+
+    /// <summary>As <see cref="DecideAsync"/>, and gives a Kafka producer its next epoch.</summary>
+    public async Task<TransactionState> EndAndBumpAsync(
+        ServiceRequest request, string id, ProducerEpoch producer, bool commits)
+    {
+        var coordinator = await FindCoordinatorAsync(request, id, AclOperation.Write);
+        RequireVersion2();
+        var verb = commits ? TransactionVerb.CommitAndBump : TransactionVerb.AbortAndBump;
+        var state = await ChangeAsync(coordinator, new(verb, id, producer, ProducerOwnership.NewId(request).Value));
+        await services.Transactions.FinishAsync(coordinator.Group, state);
+        return state;
     }
 
     /// <summary>
@@ -129,6 +164,16 @@ internal sealed class TransactionService(ClientServices services)
             var partition => partition,
         };
     }
+
+    /// <summary>The participant that takes a consumer group's offsets.</summary>
+    public async ValueTask<GroupId> FindGroupAsync(ServiceRequest request, string group)
+    {
+        request.Access.Group(group, AclOperation.Read);
+        return (await OpenInternalAsync(request, InternalTopics.Groups)).CoordinatorOf(group).Group;
+    }
+
+    private void RequireVersion2() =>
+        FeatureGate.Require(FeatureLevel.Failover, "transaction version 2", services.Metadata);
 
     private TopicInfo? FindInternal(string name) => services.Metadata.Snapshot.Topics.GetValueOrDefault(name) is { IsInternal: true } topic ? topic : null;
 

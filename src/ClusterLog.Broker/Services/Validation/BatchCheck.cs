@@ -27,7 +27,7 @@ internal sealed class BatchCheck
     private int _next;
 
     /// <param name="batch">Its header and checksum have been validated.</param>
-    /// <param name="trustsCopies">Whether dead letters and redriven copies are exempt.</param>
+    /// <param name="trustsCopies">Whether redriven copies are exempt.</param>
     public BatchCheck(ClientServices services, PartitionInfo partition, ReadOnlyMemory<byte> batch, bool trustsCopies)
     {
         (_services, _partition, _batch, _trustsCopies) = (services, partition, batch, trustsCopies);
@@ -115,10 +115,9 @@ internal sealed class BatchCheck
         End(reader.Error);
     }
 
-    /// <summary>Whether it is another topic's dead letter, or a letter that returns unchanged to its own.</summary>
-    private bool IsExempt(in BatchRecord record) => _trustsCopies
-        && (RedriveMessageId.IsOfUnchanged(record.Delivery.MessageId)
-            || (DeadLetter.Is(record) && DeadLetter.TopicOf(record) != _partition.Topic));
+    /// <summary>Whether it is a dead letter that returns unchanged to its topic.</summary>
+    private bool IsExempt(in BatchRecord record) =>
+        _trustsCopies && RedriveMessageId.IsOfUnchanged(record.Delivery.MessageId);
 
     private void Add(string reason)
     {

@@ -33,7 +33,7 @@ internal sealed class SchemaValidator(ClientServices services)
     {
         var (partition, reply) = (work.Address, request.ProduceReply);
         var check = partition.Config.ValidatesSchemas && work.Refusal is null
-            ? new BatchCheck(services, partition, work.Batch, TrustsCopies(request, partition.Topic))
+            ? new BatchCheck(services, partition, work.Batch, TrustsCopies(request))
             {
                 FindsAll = request.IsUnacknowledged && work.Header.ProducerId < 0,
             }
@@ -62,10 +62,10 @@ internal sealed class SchemaValidator(ClientServices services)
         return true;
     }
 
-    /// <summary>Any client can mark a record as a copy, so that counts only for one that may also consume.</summary>
-    private static bool TrustsCopies(ServiceRequest request, string topic) =>
-        request.Access.Mode == AuthorizationMode.Off
-        || request.Access.Allows(AclResourceType.Topic, topic, AclOperation.Read);
+    /// <summary>Any client can mark a record as a copy, so that counts only for a broker's redrive job.</summary>
+    private static bool TrustsCopies(ServiceRequest request) =>
+        GatewayName.IsRedrive(request.Caller.ClientName)
+        && (request.Caller.HasTicket || request.Access.Mode == AuthorizationMode.Off);
 
     private async Task<BatchValidation?> RunAsync(
         BatchCheck check, ProduceWork work, ValidationQueue queue, long arrivedAt)

@@ -70,8 +70,19 @@ internal sealed record PartitionInfo(
     /// Those whose workers get its records: none where the topic's settings do not go with queues. Patterns may describe such topics, and
     /// have them from the first record on once that has changed.
     /// </summary>
-    public ImmutableArray<SubscriptionInfo> ServedSubscriptions =>
-        IsDurabilityPending || Config.IsRestoring || Config.RefuseQueues() is not null ? [] : Subscriptions;
+    public ImmutableArray<SubscriptionInfo> ServedSubscriptions
+    {
+        get
+        {
+            if (IsDurabilityPending || Config.IsRestoring || Config.RefuseQueues(allowsCompaction: true) is not null)
+            {
+                return [];
+            }
+
+            var isCompacted = Config.Cleanup.Has(CleanupPolicy.Compact);
+            return isCompacted ? SubscriptionIndex.Of(Subscriptions).OfShareGroups : Subscriptions;
+        }
+    }
 
     /// <summary>
     /// The metadata entry as of which <see cref="Subscriptions"/> are all there are: one that is not among them, and has no higher

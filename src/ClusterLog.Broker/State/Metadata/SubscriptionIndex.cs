@@ -26,7 +26,12 @@ internal sealed class SubscriptionIndex
                 _byShareGroup.TryAdd(subscription.Settings.ShareGroup, subscription);
             }
         }
+
+        OfShareGroups = [.. subscriptions.Where(static one => one.Settings.ShareGroup.Length > 0)];
     }
+
+    /// <summary>Those that were created for Kafka share groups.</summary>
+    public ImmutableArray<SubscriptionInfo> OfShareGroups { get; }
 
     /// <summary>The index of a list, made when it is first asked for. Any thread.</summary>
     public static SubscriptionIndex Of(ImmutableArray<SubscriptionInfo> subscriptions) =>

@@ -88,4 +88,11 @@ internal sealed record SubscriptionInfo(
 
     /// <summary>The producer id of the dead letters that come from a partition: nobody else writes with it.</summary>
     public long LetterProducerOf(PartitionInfo partition) => ProducerIds + NumberOf(partition);
+
+    /// <summary>
+    /// Whether an unfinished offset may have lost its record: to compaction, or because a share group has read an
+    /// aborted one, which links and backups leave out.
+    /// </summary>
+    public bool MayLackRecords(PartitionInfo partition) =>
+        partition.Config.MayHaveCompacted || Settings.ShareGroup.Length > 0;
 }

@@ -15,7 +15,11 @@ internal sealed class FetchWork(PartitionInfo address, long offset, int bytesMax
     /// <inheritdoc cref="PartitionQuestion.IsLeased"/>
     public bool IsLeased { get; init; }
 
-    private PartitionQuestion Question => new(address, offset, bytesMax) { IsForWork = isForWork, IsLeased = IsLeased };
+    /// <inheritdoc cref="PartitionQuestion.IsUncommitted"/>
+    public bool IsUncommitted { get; init; }
+
+    private PartitionQuestion Question =>
+        new(address, offset, bytesMax) { IsForWork = isForWork, IsLeased = IsLeased, IsUncommitted = IsUncommitted };
 
     public void Run(Shard shard)
     {

@@ -211,6 +211,9 @@ internal sealed partial class Partition
             case HoldAcksCommand hold:
                 (Transactions ??= new()).Apply(this, hold);
                 break;
+            case HoldTrimCommand trim:
+                (Transactions ??= new()).Apply(trim);
+                break;
             case TrackResumedCommand:
                 _appender.Producers.TracksResumed = true;
                 break;
@@ -228,7 +231,7 @@ internal sealed partial class Partition
         }
     }
 
-    private void ApplyTrim(TrimCommand trim)
+    public void ApplyTrim(TrimCommand trim)
     {
         Trimmer.Apply(trim);
         Transactions?.TrimTo(Math.Min(Trimmer.KeptFrom, MessageIdsFrom));

@@ -9,7 +9,7 @@ using ClusterLog.Raft;
 namespace ClusterLog.Broker.State.Partitions;
 
 /// <content>The state that is created on first use: queues, message ids, transactions and mirroring.</content>
-internal sealed partial class Partition
+internal sealed partial class Partition : ITransactionLog<HoldTrimCommand>
 {
     private PartitionQueues? _queues;
     private ArrivalRate? _arrivals;
@@ -136,6 +136,12 @@ internal sealed partial class Partition
             return false;
         }
 
+        if (!Address.Subscriptions.IsEmpty && Replica.Services.IsSealed(Address.Topic))
+        {
+            write.Fail(ErrorCode.LeaderNotAvailable, $"{Address} is about to be deleted if it is empty.");
+            return false;
+        }
+
         return Admits(write);
     }
 
@@ -151,6 +157,14 @@ internal sealed partial class Partition
         }
 
         Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, (command with { Now = UnixNow }).Encode());
+    }
+
+    public void Propose(Proposal proposal, HoldTrimCommand command)
+    {
+        if (Admits(proposal))
+        {
+            Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command.Encode());
+        }
     }
 
     private void RestoreQueues(QueueTable? table)

@@ -44,7 +44,7 @@ internal readonly struct PartitionQuestion(PartitionInfo address, long offset, i
 
         // A follower may be behind, so only the leader reports an offset as out of range.
         var isFollowerRead = Rack.CanReadFrom(replica) && offset >= partition.FirstOffset && offset <= replica.Log.NextOffset;
-        var hasLeased = IsLeased && !replica.IsStopped && offset < partition.StableOffset;
+        var hasLeased = IsLeased && !replica.IsStopped && offset < partition.HighWatermark;
         if (!replica.IsReadyToServe && !isFollowerRead && !hasLeased)
         {
             return PartitionRead.Failed(

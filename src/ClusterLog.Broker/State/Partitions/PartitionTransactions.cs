@@ -149,6 +149,18 @@ internal sealed class PartitionTransactions
             // An ack uses the time for statistics only.
             partition.Queues.Apply(entry, new QueueCommand(partition.UnixNow, acks));
         }
+
+        if (command.IsCommitted == true && ended.TrimTo > 0)
+        {
+            partition.ApplyTrim(new(ended.TrimTo));
+        }
+    }
+
+    public void Apply(HoldTrimCommand command)
+    {
+        var work = Ledger.WorkOf(command.Producer);
+        LastResult = work is null ? TransactionResult.NotOpen(command.Producer) : default;
+        work?.TrimTo = command.StartOffset;
     }
 
     /// <summary>Stops at the first lost lease. The client must then abort.</summary>

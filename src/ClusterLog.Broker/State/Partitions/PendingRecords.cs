@@ -7,7 +7,7 @@ namespace ClusterLog.Broker.State.Partitions;
 
 /// <summary>
 /// What an open transaction has written to a partition, and the acks that it holds there. Replicated.
-/// <code>[firstIndex, [gap, count ...], [[subscription, first, count, token], leasedUntil ...]]</code>
+/// <code>[firstIndex, [gap, count ...], [[subscription, first, count, token], leasedUntil ...], trimTo if not 0]</code>
 /// </summary>
 internal sealed class PendingRecords : IPendingWork
 {
@@ -24,6 +24,9 @@ internal sealed class PendingRecords : IPendingWork
 
     /// <summary>With the time at which each lease ends if the transaction aborts.</summary>
     public OrderedDictionary<HeldAck, long> Acks { get; } = [];
+
+    /// <summary>The offset below which the commit deletes all records.</summary>
+    public long TrimTo { get; set; }
 
     public bool Contains(long offset) => ~Ranges.BinarySearch((offset, long.MaxValue)) is > 0 and var next && offset < Ranges[next - 1].End;
 
@@ -42,7 +45,7 @@ internal sealed class PendingRecords : IPendingWork
 
     public void Write(ref WireWriter writer)
     {
-        writer.WriteArrayHeader(3);
+        writer.WriteArrayHeader(TrimTo == 0 ? 3 : 4);
         writer.Write(FirstIndex.Value);
         QueueRangesCodec.Write(ref writer, Ranges, start: 0);
         writer.WriteArrayHeader(2 * Acks.Count);
@@ -51,16 +54,24 @@ internal sealed class PendingRecords : IPendingWork
             HeldAck.Write(ref writer, ack);
             writer.Write(leasedUntil);
         }
+
+        if (TrimTo != 0)
+        {
+            writer.Write(TrimTo);
+        }
     }
 
     public void Read(ref WireReader reader)
     {
-        TransactionCodec.ReadHeader(ref reader, 3);
+        var fields = reader.ReadArrayHeader();
+        TransactionCodec.RequireFields(ref reader, fields, Math.Clamp(fields, 3, 4));
         FirstIndex = new(reader.ReadUInt64());
         Ranges.AddRange(QueueRangesCodec.Read(ref reader));
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left -= 2)
         {
             Acks[HeldAck.Read(ref reader)] = reader.ReadInt64();
         }
+
+        TrimTo = fields > 3 ? reader.ReadInt64() : 0;
     }
 }

@@ -49,7 +49,7 @@ internal sealed partial class PartitionQueue
         }
 
         Next = change.End;
-        _counts += new QueueCounts(Filtered: CountRecords(change.First, change.End) - kept);
+        _counts += new QueueCounts(Filtered: Math.Max(0, CountRecords(change.First, change.End) - kept));
         return ErrorCode.None;
     }
 

@@ -251,7 +251,7 @@ internal sealed partial class PartitionQueues
     /// </summary>
     private QueueCount CountByState(SubscriptionInfo subscription, long delayed)
     {
-        var (runs, now, end) = (QueueOf(subscription).Runs, UnixNow, _partition.StableOffset);
+        var (runs, now, end) = (QueueOf(subscription).Runs, UnixNow, EndFor(subscription.Id));
         var (retrying, inFlight) = (runs.Waiting - CountDue(RunState.Waiting), runs.Leased - CountDue(RunState.Leased));
         var ready = WaitingOf(subscription, end).Count + runs.Leased - delayed - retrying - inFlight;
         inFlight += Table.Find(subscription.Id)?.Pending?.Count ?? 0;

@@ -31,7 +31,7 @@ internal sealed partial class PartitionQueues
     /// <summary>From where on the log has to be read to say what a queue has ready, and how far it goes; null where it has not.</summary>
     public (long First, long HighWatermark)? FindUnsorted(SubscriptionInfo subscription) =>
         BacklogOf(subscription) is { } backlog && (backlog.Delayed.NeedsMore ? 0 : FindGap(backlog, QueueOf(subscription))?.First) is { } first
-            ? (first, _partition.StableOffset)
+            ? (first, EndFor(subscription.Id))
             : null;
 
     /// <summary>Whether any of these records is aborted, or may still be.</summary>
@@ -77,8 +77,8 @@ internal sealed partial class PartitionQueues
         var task = exchange is null && FindGap(backlog, queue) is { } gap
             ? new SortTask(_partition.Address, info, backlog, gap)
             {
-                PlainEnd = _partition.Address.Config.WasCompacted ? 0 : Bounds.PlainEnd,
-                Aborted = _partition.Aborted,
+                PlainEnd = _partition.Address.Config.MayHaveCompacted ? 0 : Bounds.PlainEnd,
+                Aborted = info.Settings.ReadsUncommitted ? default : _partition.Aborted,
             }
             : null;
         return new SortNeed(backlog.Delayed, backlog.Delayed.HasTimetable, exchange, task);
@@ -116,7 +116,7 @@ internal sealed partial class PartitionQueues
     private bool IsSorted(SubscriptionInfo subscription) =>
         subscription.Settings.IsSorted
         || _sortedForDiscards.Contains(subscription.Id)
-        || _partition.Address.Config.WasCompacted
+        || _partition.Address.Config.MayHaveCompacted
         || _partition.DeliveriesFrom < _partition.HighWatermark
         || Table.Find(subscription.Id) is { Aside.Count: > 0 };
 
@@ -129,8 +129,14 @@ internal sealed partial class PartitionQueues
         // New records wait where too many are aside for the partition's state, which has to fit into one frame.
         var bytesMax = Replica.Services.AsideBytesMax / SubscriptionCount;
         var hasRoom = queue.Aside.SizeBytes < bytesMax && queue.Aside.Count < _share.AsideMax;
-        return hasRoom && queue.AsideRoom >= BacklogGap.RecordsMax ? _partition.StableOffset : queue.Next;
+        return hasRoom && queue.AsideRoom >= BacklogGap.RecordsMax ? EndFor(queue.Subscription) : queue.Next;
     }
+
+    /// <summary>One past the last record that a subscription's isolation level lets it see.</summary>
+    private long EndFor(LogIndex subscription) =>
+        _partition.Address.FindSubscription(subscription) is { Settings.ReadsUncommitted: true }
+            ? _partition.HighWatermark
+            : _partition.StableOffset;
 
     /// <summary>When any records are due of which a queue has room for one, in Unix milliseconds.</summary>
     private static long NextDueOf(PartitionQueue queue, Backlog? backlog, QueueLimits limits) =>

@@ -41,6 +41,15 @@ internal enum TransactionVerb
     /// Needs <see cref="Foundation.Features.FeatureLevel.Failover"/>.
     /// </summary>
     AddMany = 10,
+
+    /// <summary>
+    /// The producer id to change to if the epochs are used up. Ends a Kafka client's transaction with a new epoch, as
+    /// transaction version 2 does. Needs <see cref="Foundation.Features.FeatureLevel.Failover"/>.
+    /// </summary>
+    CommitAndBump = 11,
+
+    /// <inheritdoc cref="CommitAndBump"/>
+    AbortAndBump = 12,
 }
 
 /// <summary>An entry of a coordinator's log. Repeating one is harmless.</summary>
@@ -64,6 +73,8 @@ internal sealed partial record TransactionCommand(
     /// <summary>Anything but the default needs <see cref="Foundation.Features.FeatureLevel.Tenants"/>.</summary>
     [WireOptional(Inline = true)]
     public IdOwner Owner { get; init; }
+
+    public bool IsCommit() => Verb is TransactionVerb.Commit or TransactionVerb.CommitAndBump;
 }
 
 /// <summary>What a command came to on a coordinator or a participant. The default is success.</summary>

@@ -47,7 +47,7 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
 
     public void Propose(Proposal proposal, TransactionCommand command)
     {
-        if (command.Verb == TransactionVerb.Commit && Replica.NowMilliseconds < _pausedUntil)
+        if (command.IsCommit() && Replica.NowMilliseconds < _pausedUntil)
         {
             proposal.Fail(ErrorCode.TooManyRequests, "Commits are paused while a backup starts.");
             return;
@@ -74,7 +74,7 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
         var hasTenants = Replica.Services.FeatureLevel() >= FeatureLevel.Tenants;
         command = command with { At = UnixNow, Owner = hasTenants ? IdOwner.Of(command.Id, Tenants()) : default };
         Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, TransactionCodec.Encode(command));
-        if (command.Verb == TransactionVerb.Commit)
+        if (command.IsCommit())
         {
             // A refused proposal has index 0.
             _commitProposed = LogIndex.Max(_commitProposed, proposal.Index);
@@ -101,7 +101,7 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
         if (entry.Kind == EntryKind.Command)
         {
             var command = TransactionCodec.DecodeCommand(entry.Payload);
-            _commitApplied = command.Verb == TransactionVerb.Commit ? entry.Index : _commitApplied;
+            _commitApplied = command.IsCommit() ? entry.Index : _commitApplied;
             LastTransactionResult = Table.Apply(entry.Index, command);
             if (_serves && LastTransactionResult.State is { } state)
             {

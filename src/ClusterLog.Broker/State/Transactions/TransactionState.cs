@@ -7,7 +7,7 @@ namespace ClusterLog.Broker.State.Transactions;
 /// <summary>What the coordinator knows of one transactional id. Replicated.</summary>
 /// <param name="Producer">Only this id and epoch may act. Each initialization issues a new id, which fences the earlier holder.</param>
 /// <param name="Nonce">Identifies the last initialization, so that a retry of it changes nothing.</param>
-/// <param name="KeepsEpoch">True for Kafka clients. Native ones get a new epoch for each transaction.</param>
+/// <param name="KeepsEpoch">True for Kafka clients, which get a new epoch only if they ask for one.</param>
 /// <param name="UsedAt">Unix ms.</param>
 internal sealed record TransactionState(string Id, ProducerEpoch Producer, int TimeoutMs, long Nonce, bool KeepsEpoch, long UsedAt)
 {

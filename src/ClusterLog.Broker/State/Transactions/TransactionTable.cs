@@ -26,6 +26,9 @@ internal sealed class TransactionTable
     /// <summary>Kafka's epochs have 16 bits. They may wrap at an initialization, because the producer id changes too.</summary>
     private const int InitialEpochs = 1 << 14;
 
+    /// <summary>From here on a Kafka client gets a new producer id. The epochs above are left for timeouts.</summary>
+    private const int LastEpoch = 32_000;
+
     public SortedDictionary<string, TransactionState> Ids { get; } = new(StringComparer.Ordinal);
 
     public LogIndex NotedAssignment { get; set; }
@@ -48,6 +51,7 @@ internal sealed class TransactionTable
             _ when state is null => new(ErrorCode.UnknownTransaction, $"Transactional id '{command.Id}' is not initialized, or has expired."),
             TransactionVerb.Add or TransactionVerb.AddMany => Add(state, command, (long)index.Value),
             TransactionVerb.Commit or TransactionVerb.Abort => End(state, command),
+            TransactionVerb.CommitAndBump or TransactionVerb.AbortAndBump => EndAndBump(state, command),
             _ when state.Active?.Number != command.Argument => Done(state),
             TransactionVerb.ForceAbort => Done(AbortOpen(state)),
             _ => Done(state.Active.IsCommitted is null ? state : state with { Active = null }),
@@ -83,7 +87,7 @@ internal sealed class TransactionTable
     /// <summary>Whether the sender was initialized before this command.</summary>
     private static bool IsFromEarlierProducer(TransactionCommand command) =>
         command is { Verb: TransactionVerb.Add or TransactionVerb.Commit or TransactionVerb.Abort }
-            or { Verb: TransactionVerb.AddMany }
+            or { Verb: TransactionVerb.AddMany or TransactionVerb.CommitAndBump or TransactionVerb.AbortAndBump }
             or { Verb: TransactionVerb.InitKafka, Argument: not -1 };
 
     // Told that its id is unknown, a client initializes it again. That would let a zombie back in.
@@ -194,6 +198,28 @@ internal sealed class TransactionTable
         }
 
         return Done(Decide(state, command.Verb == TransactionVerb.Commit, bumpsEpoch: !state.KeepsEpoch));
+    }
+
+    // The caller is told the state's producer, so a replaced one must never succeed.
+    private static TransactionResult EndAndBump(TransactionState state, TransactionCommand command)
+    {
+        var caller = command.Producer;
+        if (caller != state.Producer)
+        {
+            var isHolder = caller.Id == state.Producer.Id || caller.Id == state.Nonce;
+            var isRetry = isHolder && caller == state.Last.Producer && state.Producer.Epoch < short.MaxValue;
+            return isRetry ? Done(state) : Fenced(state);
+        }
+
+        if (command.IsCommit() && state.Active is not { IsCommitted: null })
+        {
+            return TransactionResult.NotOpen(caller);
+        }
+
+        var decided = Decide(state, command.IsCommit(), bumpsEpoch: true);
+        return caller.Epoch < LastEpoch
+            ? Done(decided)
+            : Done(decided with { Producer = new(command.Argument, 0), Nonce = caller.Id });
     }
 
     // Always a new epoch: the client does not know, and would otherwise commit the rest of its records as a new transaction.

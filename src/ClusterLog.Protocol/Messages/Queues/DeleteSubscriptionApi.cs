@@ -10,6 +10,14 @@ internal sealed partial record DeleteSubscriptionRequest(string Name, int Timeou
     /// <summary>Also delete the topic, if it was created with the subscription and has no other.</summary>
     [WireOptional]
     public bool WithTopic { get; init; }
+
+    /// <summary>With <c>withTopic</c>: fail with QueueInUse if a consumer is attached. From feature level 32.</summary>
+    [WireOptional]
+    public bool IfUnused { get; init; }
+
+    /// <summary>The same if the topic would be deleted with records that are ready.</summary>
+    [WireOptional]
+    public bool IfEmpty { get; init; }
 }
 
 /// <summary>The subscription is deleted.</summary>

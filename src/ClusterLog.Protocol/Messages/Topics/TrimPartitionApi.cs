@@ -13,6 +13,10 @@ internal sealed partial record TrimPartitionRequest(string Topic, int Partition,
     /// <summary>The id that the topic must have; all zeros matches any topic.</summary>
     [WireOptional]
     public Guid TopicId { get; init; }
+
+    /// <summary>Trim when this transaction commits. Send it only from feature level 32 on.</summary>
+    [WireOptional(IfNull = NullField.WriteNil)]
+    public TransactionRef? Transaction { get; init; }
 }
 
 /// <summary>The trim is committed.</summary>

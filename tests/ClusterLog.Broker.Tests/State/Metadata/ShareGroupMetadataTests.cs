@@ -55,7 +55,7 @@ public sealed class ShareGroupMetadataTests
             Assert.True(error is null or BrokerException { Code: ErrorCode.InvalidArgument }, $"{error}");
             Assert.Equal(settings.Encode(), GroupSettings.Decode(settings.Encode()).Encode());
             var damaged = GroupSettings.Decode([.. settings.Encode(), .. Encoding.UTF8.GetBytes($"\n{name}={text}")]);
-            Assert.Null(damaged.ToSubscription("g", "g").Refuse());
+            Assert.Null(damaged.ToSubscription("g", "g", 32).Refuse());
         }
 
         Assert.InRange(accepted, 1, 999);
@@ -84,7 +84,8 @@ public sealed class ShareGroupMetadataTests
     [Fact]
     public void SecondSubscription_OfOneGroupAndTopic_IsRefused()
     {
-        var second = new CreateSubscriptionCommand("other", "t", 9, [], GroupSettings.None.ToSubscription("a g", "s"));
+        var settings = GroupSettings.None.ToSubscription("a g", "s", 32);
+        var second = new CreateSubscriptionCommand("other", "t", 9, [], settings);
 
         Assert.Equal(ErrorCode.SubscriptionAlreadyExists, MetadataState.Apply(WithGroup(), second).Result.Error);
         Assert.Equal(FeatureLevel.KafkaTools, FeatureGate.Needed(second).Level);
@@ -109,7 +110,7 @@ public sealed class ShareGroupMetadataTests
         [
             new CreateTopicCommand("t", 1, 1, 5, []),
             new CreateTopicCommand("s.dead", 1, 1, 6, []),
-            new CreateSubscriptionCommand("s", "t", 7, [], settings.ToSubscription("a g", "s")),
+            new CreateSubscriptionCommand("s", "t", 7, [], settings.ToSubscription("a g", "s", 32)),
             new AlterCatalogCommand(8, [CatalogChange.Put(new(GroupSettings.KeyOf("a g"), settings.Encode()))]),
         ];
         return commands.Aggregate(Empty, Apply);

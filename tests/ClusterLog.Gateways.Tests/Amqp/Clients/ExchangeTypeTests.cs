@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using ClusterLog.Gateways.Tests.Amqp.Clusters;
+using ClusterLog.Gateways.Tests.Clusters;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 
@@ -61,22 +62,62 @@ public sealed class ExchangeTypeTests(SharedCluster shared) : AmqpTest(shared)
     }
 
     [Fact]
-    public async Task Delayed_ToAStream_IsRefusedWhole_AndALetterIsNotDelayed()
+    public async Task Delayed_ToAStream_IsAppendedWhenDue()
     {
-        await DeclareDelayedAsync("plain");
         await DeclareDelayedAsync("log", ("x-queue-type", "stream"));
-        await One.DeclareAsync("work", ("x-dead-letter-exchange", "later"), ("x-dead-letter-routing-key", "k"));
         await Two.BasicQosAsync(0, 10, false);
         var inbox = await Two.ListenAsync("log");
-        var refused = await OpenAsync();
 
-        await Rabbit.FailsAsync(406, () => refused.SendAsync("k", "refused", Delay(1), "later"));
-        await One.SendAsync("k", "now", Delay(0), "later");
-        await One.SendAsync("work", "letter", Delay(Hour));
-        await One.BasicRejectAsync((await One.BasicGetAsync("work", false))!.DeliveryTag, false);
+        await One.SendAsync("k", "never", Delay(Hour), "later");
+        await One.SendAsync("k", "due", Delay(1), "later");
 
-        Assert.Equal(("now", "letter"), ((await inbox.NextAsync()).Body, (await inbox.NextAsync()).Body));
-        Assert.Equal("now", await One.DrainAsync("plain"));
+        var got = await inbox.NextAsync();
+        Assert.Equal(("due", 0L), (got.Body, got.Properties.Headers!["x-stream-offset"]));
+    }
+
+    [Fact]
+    public async Task Delayed_IsRoutedByTheBindingsWhenDue_AlsoByItsHiddenKeys()
+    {
+        await DeclareDelayedAsync("unbound");
+        await One.SendAsync("k", "never", Delay(Hour), "later");
+        await PauseRoutingAsync("true");
+        var properties = Delay(1);
+        properties.Headers!["BCC"] = new List<object> { "b" };
+        await One.SendAsync("k", "m", properties, "later");
+
+        await One.QueueUnbindAsync("unbound", "later", "k");
+        await One.DeclareAsync("late");
+        await One.QueueBindAsync("late", "later", "b");
+        await PauseRoutingAsync("false");
+
+        var got = await (await Two.ListenAsync("late")).NextAsync();
+        Assert.Equal(("m", "x-delay"), (got.Body, Assert.Single(got.Properties.Headers!).Key));
+        Assert.Equal("", await Two.DrainAsync("unbound"));
+
+        async Task PauseRoutingAsync(string value)
+        {
+            Dictionary<string, string> settings = new() { ["paused"] = value };
+            await Cluster.Client.Admin.AlterSubscriptionAsync($"{Host}._.later._delayed", settings);
+            await Cluster.SyncAsync();
+        }
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Delayed_WaitsForAFullQueue_AndItsTopicGoesWithTheExchange()
+    {
+        await DeclareDelayedAsync("free");
+        await DeclareDelayedAsync("full", ("x-max-length", 1), ("x-overflow", "reject-publish"));
+        await One.FillAsync("full", "a");
+        await One.SendAsync("k", "b", Delay(1), "later");
+        await GatewayCluster.UntilAsync(async () => await Two.MessageCountAsync("free") > 0);
+
+        var inbox = await Two.ListenAsync("full");
+        Assert.Equal(("a", "b"), ((await inbox.NextAsync()).Body, (await inbox.NextAsync()).Body));
+
+        await One.ExchangeDeleteAsync("later");
+        await GatewayCluster.UntilAsync(() =>
+            Task.FromResult(!Cluster.Brokers[0].Metadata.Snapshot.Topics.ContainsKey($"{Host}._.later._delayed")));
     }
 
     [Theory]

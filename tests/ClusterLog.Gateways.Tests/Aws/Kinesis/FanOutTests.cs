@@ -3,6 +3,7 @@ using Amazon.Kinesis.Model;
 using ClusterLog.Aws.Kinesis;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Gateways.Tests.Aws.Clusters;
+using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Testing;
 using static ClusterLog.Gateways.Tests.Aws.Clusters.AwsCluster;
 using static ClusterLog.Gateways.Tests.Aws.Kinesis.TestStream;
@@ -23,9 +24,10 @@ public sealed class FanOutTests(AwsCluster cluster)
     }
 
     [Theory]
+    [Trait("Category", "Sweep")]
     [InlineData("AT_SEQUENCE_NUMBER")]
     [InlineData("AFTER_SEQUENCE_NUMBER")]
-    public async Task SubscribeToShard_PushesRecords_AndContinuesOnAnotherBroker(string type)
+    public async Task SubscribeToShard_PushesRecords_AndIsTakenOverOnAnotherBroker(string type)
     {
         var stream = await CreateAsync(cluster.Kinesis[0], "k-fan-" + type);
         var consumer = await stream.RegisterAsync("c");
@@ -35,11 +37,21 @@ public sealed class FanOutTests(AwsCluster cluster)
         await stream.PutAsync("first");
         var first = await NextAsync(events);
         await stream.PutAsync("second");
-        await using var resumed = await (stream with { Client = cluster.Kinesis[1] })
-            .SubscribeAsync(consumer, type, first.ContinuationSequenceNumber);
+        var elsewhere = stream with { Client = cluster.Kinesis[1] };
+        IAsyncEnumerator<SubscribeToShardEvent> taken = null!;
+        await GatewayCluster.UntilAsync(async () => await Xunit.Record.ExceptionAsync(async () =>
+            taken = await elsewhere.SubscribeAsync(consumer, type, first.ContinuationSequenceNumber))
+            is not ResourceInUseException);
+        await using var resumed = taken;
 
         Assert.Equal("first", TextOf(Assert.Single(first.Records)));
         Assert.Equal("second", TextOf(Assert.Single((await NextAsync(resumed)).Records)));
+        var error = await Assert.ThrowsAsync<KinesisEventStreamException>(async () =>
+        {
+            await NextAsync(events);
+            await NextAsync(events);
+        });
+        Assert.IsType<ResourceInUseException>(error.InnerException);
     }
 
     [Fact]

@@ -9,6 +9,7 @@ using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Schemas.Formats.Protobuf;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using static ClusterLog.Gateways.Tests.Aws.Clusters.AwsCluster;
@@ -234,6 +235,25 @@ public sealed class TopicTests(AwsCluster aws)
 
         Assert.Equal("Invalid parameter: SQS endpoint ARN", malformed.Message);
         Assert.Contains("parameter: Invalid parameter: Endpoint Reason: FIFO", fifo.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Publish_ARepeatedId_ReachesNoNewQueue_UntilTheTopicIsCreatedAgain()
+    {
+        var queue = await aws.CreateAsync("subscribed-late");
+        var topic = await CreateAsync("repeats.fifo", ("FifoTopic", "true"));
+        var request = new PublishRequest(topic, "x") { MessageGroupId = "g", MessageDeduplicationId = "d" };
+        var first = await aws.Sns[0].PublishAsync(request, Token);
+        await SubscribeAsync(topic, ArnOf(queue));
+
+        var repeat = await aws.Sns[1].PublishAsync(request, Token);
+
+        Assert.Equal((first.MessageId, first.SequenceNumber), (repeat.MessageId, repeat.SequenceNumber));
+        Assert.Equal((0, 0, 0), await aws.CountAsync(queue));
+        await aws.Sns[0].DeleteTopicAsync(topic, Token);
+        await SubscribeAsync(await CreateAsync("repeats.fifo", ("FifoTopic", "true")), ArnOf(queue));
+        await aws.Sns[1].PublishAsync(request, Token);
+        Assert.Equal((1, 0, 0), await aws.CountAsync(queue));
     }
 
     private static (string Name, string Value) Redrive(string url) => ("RedrivePolicy", $$"""{"deadLetterTargetArn":"{{ArnOf(url)}}"}""");

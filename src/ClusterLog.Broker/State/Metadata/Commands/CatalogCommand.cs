@@ -59,4 +59,16 @@ internal sealed partial record AttachQueueCommand(LogIndex QueueId, CatalogEntry
 
 /// <summary>Deletes a subscription and the topic that was created for it. With <c>IfIdle</c>, only an unattached one with an idle timeout.</summary>
 [Command(93, Level = FeatureLevel.Gateways, Feature = Feature)]
-internal sealed partial record DeleteQueueCommand(string Name, LogIndex QueueId, bool IfIdle) : CatalogCommand;
+internal sealed partial record DeleteQueueCommand(string Name, LogIndex QueueId, bool IfIdle) : CatalogCommand
+{
+    /// <summary>Refuses if the queue <see cref="QueueRules.IsInUse"/>.</summary>
+    [WireOptional]
+    public bool IfUnused { get; init; }
+
+    /// <summary>If not 0, the version that the queue's <see cref="QueueSeal"/> must still have.</summary>
+    [WireOptional]
+    public long SealVersion { get; init; }
+
+    public override (int Level, string What) NeededByValues() =>
+        IfUnused || SealVersion != 0 ? (FeatureLevel.Failover, "a conditional deletion") : FeatureGate.None;
+}

@@ -1,5 +1,8 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -35,6 +38,11 @@ internal static class CatalogRules
                     before, ErrorCode.CatalogConflict, $"Catalog entry {entry.Key}: expected version {change.Expected}, found {found} (0 is absent).");
             }
 
+            if (before.FeatureLevel >= FeatureLevel.Failover && ExchangeChanges.FailsAsBound(catalog, change))
+            {
+                return Applied.Refuse(before, ErrorCode.CatalogConflict, $"Exchange '{entry.Key.Resource}' is in use.");
+            }
+
             if (RefuseOwners(before, entry) is { } refusal)
             {
                 return refusal;
@@ -50,7 +58,7 @@ internal static class CatalogRules
 
         return catalog.SizeBytes > BytesMax
             ? Applied.Refuse(before, ErrorCode.CatalogFull, $"The catalog would take {catalog.SizeBytes} bytes; the limit is {BytesMax}.")
-            : Applied.Done(before with { Catalog = catalog });
+            : Applied.Done(changes.Aggregate(before with { Catalog = catalog }, ForgetPublished));
     }
 
     /// <summary>Removes the entries whose owner a command has deleted.</summary>
@@ -59,6 +67,22 @@ internal static class CatalogRules
         var after = applied.Snapshot;
         var orphans = after.Catalog.Entries.Where(entry => RefuseOwners(after, entry) is not null);
         return applied with { Snapshot = after with { Catalog = orphans.Aggregate(after.Catalog, static (rest, entry) => rest.Without(entry.Key)) } };
+    }
+
+    // A new SNS topic of the same name must not take its messages for duplicates.
+    private static MetadataSnapshot ForgetPublished(MetadataSnapshot snapshot, CatalogChange change)
+    {
+        if (snapshot.FeatureLevel < FeatureLevel.Failover
+            || change is not { Action: CatalogAction.Delete, Entry.Key.Kind: SnsTopicDefinition.Kind })
+        {
+            return snapshot;
+        }
+
+        var key = change.Entry.Key;
+        var topic = snapshot.Topics.GetValueOrDefault(RouteTopics.PublishedOf(key.Resource));
+        return topic is { Config.IsMirror: false } && key is { Type: AclResourceType.Topic, Name: "" }
+            ? RemoveOrphans(TopicRules.Delete(snapshot, topic.Name)).Snapshot
+            : snapshot;
     }
 
     private static Applied? RefuseOwners(MetadataSnapshot snapshot, CatalogEntry entry) =>

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
 
@@ -90,11 +91,37 @@ internal static class QueueRules
     }
 
     /// <summary>Succeeds if the queue is gone already, so that it can be retried.</summary>
-    public static Applied Delete(MetadataSnapshot before, DeleteQueueCommand command) =>
-        Find(before, command.Name, command.QueueId) is not { } queue ? Applied.Done(before)
-        : command.IfIdle && !CanExpire(before, queue)
-            ? Applied.Refuse(before, ErrorCode.QueueInUse, $"Queue '{queue.Name}' is no longer idle.")
-        : Drop(before, queue);
+    public static Applied Delete(MetadataSnapshot before, DeleteQueueCommand command)
+    {
+        if (Find(before, command.Name, command.QueueId) is not { } queue)
+        {
+            return Applied.Done(before);
+        }
+
+        if ((command.IfIdle && !CanExpire(before, queue)) || (command.IfUnused && IsInUse(before, queue)))
+        {
+            return Applied.Refuse(before, ErrorCode.QueueInUse, $"Queue '{queue.Name}' is no longer idle.");
+        }
+
+        var seal = before.Catalog.Find(QueueSeal.KeyOf(queue.Topic));
+        return command.SealVersion != 0 && seal?.Version != command.SealVersion
+            ? Applied.Refuse(before, ErrorCode.MetadataNotAvailable, $"Queue '{queue.Name}' may have new records.")
+            : Drop(before, queue);
+    }
+
+    /// <summary>Whether it has a consumer, or holds the delayed messages of an exchange that exists.</summary>
+    public static bool IsInUse(MetadataSnapshot snapshot, SubscriptionInfo queue)
+    {
+        if (RouteTopics.SourceOf(queue.Name) is { } exchange)
+        {
+            return snapshot.Catalog.Find(ExchangeDefinition.KeyOf(exchange)) is not null;
+        }
+
+        var others = snapshot.Topics.GetValueOrDefault(queue.Topic)?.Subscriptions ?? [];
+        return others.Where(one => QueueNames.IsReader(one.Name, queue.Name))
+            .Append(queue)
+            .Any(one => snapshot.Catalog.CountConsumers(one.Name) > 0);
+    }
 
     private static CatalogEntry OwnershipOf(string queue) => new(new(OwnershipKind, AclResourceType.Subscription, queue), default) { OwnerSubscription = queue };
 

@@ -49,7 +49,8 @@ internal sealed class RouteGrants
     public IEnumerable<string> SourcesOf(string topic)
     {
         HashSet<string> exchanges = [];
-        Queue<(string, bool)> pending = new([(topic, false)]);
+        var start = RouteTopics.IsDelayed(topic) ? (RouteTopics.SourceOf(topic)!, true) : (topic, false);
+        Queue<(string, bool)> pending = new([start]);
         while (pending.TryDequeue(out var target))
         {
             foreach (var route in _leadingTo[target])

@@ -8,7 +8,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// <summary>Applies the commands that create, alter and delete subscriptions.</summary>
 internal static class SubscriptionRules
 {
-    public const string ReliedOn = "a subscription relies on it";
+    private const string ReliedOn = "a subscription relies on it";
 
     private const string LettersLoop = "its dead-letter topic must differ from the topic that it consumes";
 
@@ -118,12 +118,19 @@ internal static class SubscriptionRules
 
     /// <summary>Why a topic cannot have settings that others can, in words: it has subscriptions, or takes their dead letters.</summary>
     public static string? RefuseForQueues(MetadataSnapshot before, string topic, TopicConfig config) =>
-        config.RefuseQueues() is { } problem && RelyingOn(before, topic).Any() ? $"{ReliedOn}, and {problem}" : null;
+        config.RefuseQueues() is { } problem && RelyingOn(before, topic, config).Any()
+            ? $"{ReliedOn}, and {problem}"
+            : null;
 
-    /// <summary>The subscriptions that consume a topic or send dead letters to it. Some may be repeated.</summary>
-    public static IEnumerable<SubscriptionInfo> RelyingOn(MetadataSnapshot snapshot, string topic) =>
+    /// <summary>
+    /// The subscriptions that keep a topic from getting settings that refuse queues. Some may be repeated.
+    /// </summary>
+    public static IEnumerable<SubscriptionInfo> RelyingOn(
+        MetadataSnapshot snapshot, string topic, TopicConfig config) =>
         (snapshot.Topics.GetValueOrDefault(topic)?.Partitions ?? [])
+            .Where(one => snapshot.FeatureLevel >= FeatureLevel.Failover || one.Config.RefuseQueues() is null)
             .SelectMany(static partition => partition.ServedSubscriptions)
+            .Where(one => config.RefuseQueues(AllowsCompaction(snapshot, one.Settings)) is not null)
             .Concat(snapshot.Subscriptions.Values.Where(one => one.Settings.DeadLetterTopic == topic));
 
     public static string DescribeSubscriptionsMax(MetadataSnapshot before) => before.FeatureLevel >= FeatureLevel.WideQueues
@@ -182,7 +189,7 @@ internal static class SubscriptionRules
 
         return RefuseCreation(before, command.Name, command.Settings)
             ?? (command.Settings.DeadLetterTopic == topic.Name ? LettersLoop : null)
-            ?? RefuseQueues(topic);
+            ?? RefuseQueues(topic, AllowsCompaction(before, command.Settings));
     }
 
     /// <summary>What is wrong with a new subscription, whatever it is to.</summary>
@@ -207,8 +214,12 @@ internal static class SubscriptionRules
             ? $"a dead-letter topic that starts with two underscores needs feature level {FeatureLevel.KafkaTools}"
             : RefuseQueues(topic);
 
-    private static string? RefuseQueues(TopicInfo topic) =>
-        topic.Config.RefuseQueues() is { } problem ? $"topic '{topic.Name}' does not support subscriptions: {problem}"
+    private static bool AllowsCompaction(MetadataSnapshot before, SubscriptionSettings settings) =>
+        settings.ShareGroup.Length > 0 && before.FeatureLevel >= FeatureLevel.Failover;
+
+    private static string? RefuseQueues(TopicInfo topic, bool allowsCompaction = false) =>
+        topic.Config.RefuseQueues(allowsCompaction) is { } problem
+            ? $"topic '{topic.Name}' does not support subscriptions: {problem}"
         : topic.Partitions.Any(static partition => partition.IsDurabilityPending)
             ? $"topic '{topic.Name}' is still changing to durability=disk"
         : null;

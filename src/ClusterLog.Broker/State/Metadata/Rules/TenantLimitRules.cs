@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Redrives;
@@ -69,6 +70,7 @@ internal static class TenantLimitRules
         from change in changes
         where change.Action == CatalogAction.Put
         let key = change.Entry.Key
+        where key.Kind != QueueSeal.Kind || before.FeatureLevel < FeatureLevel.Failover
         where key.Kind != StoredRedrive.Kind
             || before.Catalog.Find(key) is null
             || change.Entry.Value.Length > 2 * TenantCensus.DefinitionBytes

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using System.Xml;
+using ClusterLog.Broker.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -54,19 +55,18 @@ internal sealed partial record GroupSetting(
         Type = ConfigType.Boolean,
     };
 
-    /// <summary>Those that are settings of a share group's subscriptions, which know them by the same names.</summary>
-    public static IReadOnlyList<GroupSetting> OfSubscriptions { get; } = [LockDuration, DeliveryLimit, RecordLocks];
+    public static GroupSetting Isolation { get; } = new(
+        "share.isolation.level",
+        "read_committed",
+        "read_committed or read_uncommitted",
+        static text => text is "read_committed" or "read_uncommitted" ? text : null);
 
     public static IReadOnlyList<GroupSetting> All { get; } =
     [
-        ConsumerSession, ConsumerHeartbeat, ShareSession, ShareHeartbeat, .. OfSubscriptions, OffsetReset, Renew,
+        ConsumerSession, ConsumerHeartbeat, ShareSession, ShareHeartbeat, LockDuration, DeliveryLimit, RecordLocks,
+        OffsetReset, Renew, Isolation,
 
-        // The rest are stored and reported, and have no effect. Subscriptions deliver only committed records.
-        new(
-            "share.isolation.level",
-            "read_committed",
-            "read_committed or read_uncommitted",
-            static text => text is "read_committed" or "read_uncommitted" ? text : null),
+        // The rest are stored and reported, and have no effect.
         Number("consumer.assignment.interval.ms", 1_000, 0),
         Number("share.assignment.interval.ms", 1_000, 0),
         Number("streams.session.timeout.ms", 45_000, 1),
@@ -77,6 +77,11 @@ internal sealed partial record GroupSetting(
     ];
 
     public ConfigType Type { get; private init; } = ConfigType.String;
+
+    /// <summary>Those that are settings of a share group's subscriptions, which know them by the same names.</summary>
+    public static IReadOnlyList<GroupSetting> OfSubscriptions(int level) => level >= FeatureLevel.Failover
+        ? [LockDuration, DeliveryLimit, RecordLocks, Isolation]
+        : [LockDuration, DeliveryLimit, RecordLocks];
 
     public static GroupSetting? Find(string name) => All.FirstOrDefault(setting => setting.Name == name);
 

@@ -91,8 +91,8 @@ internal sealed class GroupSettings
             SubscriptionSettings.Default);
 
     /// <summary>The settings of a new subscription. As in Kafka, records come again at once and in order.</summary>
-    public SubscriptionSettings ToSubscription(string group, string name) =>
-        ToChange(GroupSetting.OfSubscriptions).ApplyTo(new SubscriptionSettings
+    public SubscriptionSettings ToSubscription(string group, string name, int level) =>
+        ToChange(GroupSetting.OfSubscriptions(level)).ApplyTo(new SubscriptionSettings
         {
             ShareGroup = group,
             DeadLetterTopic = ShareSubscriptions.DeadLetterTopicOf(name),

@@ -238,6 +238,16 @@ internal static class SubscriptionDescriptors
         IsListed = settings => settings.RetriesWithoutLetterTopic,
     };
 
+    public static readonly Setting<SubscriptionSettings, bool> Isolation = new(
+        "share.isolation.level",
+        Either("read_committed", "read_uncommitted"),
+        settings => settings.ReadsUncommitted,
+        (settings, value) => settings with { ReadsUncommitted = value })
+    {
+        Level = FeatureLevel.Failover,
+        IsListed = settings => settings.ReadsUncommitted,
+    };
+
     /// <summary>The stored layout. A new setting is a new group at the end.</summary>
     public static readonly SettingTable<SubscriptionSettings> Table = new(
         "subscription",
@@ -254,7 +264,8 @@ internal static class SubscriptionDescriptors
         new(Paused),
         new(RetentionAcked, KeyRedelivery, SnapshotExpiry),
         new(LeaseBackoff),
-        new(DeadLetterMissing));
+        new(DeadLetterMissing),
+        new(Isolation));
 
     private static ChoiceType<bool> Either(string whenFalse, string whenTrue) =>
         new((whenFalse, false), (whenTrue, true));

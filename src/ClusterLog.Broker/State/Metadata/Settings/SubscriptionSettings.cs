@@ -107,6 +107,9 @@ internal sealed record SubscriptionSettings
     /// <summary>Whether a dead record is delivered again while its dead-letter topic does not exist.</summary>
     public bool RetriesWithoutLetterTopic { get; init; }
 
+    /// <summary>Whether a share group also gets the records of open and aborted transactions.</summary>
+    public bool ReadsUncommitted { get; init; }
+
     /// <summary>Which of the records that are ready comes next.</summary>
     public QueueOrder Order => IsByKey ? QueueOrder.Key : IsWeighted ? QueueOrder.Weighted : QueueOrder.Strict;
 
@@ -142,6 +145,7 @@ internal sealed record SubscriptionSettings
             SettingText.FormatTime(BackoffMaxMs)),
         { DeadLetterTopic: "", FailuresMax: not 0 } =>
             $"failures.max={FailuresMax} needs a dead.letter.topic; set one, or set failures.max=0 to retry forever",
+        { ReadsUncommitted: true, ShareGroup: "" } => "share.isolation.level is only for Kafka share groups",
         { SnapshotExpiresAt: > 0, IsPaused: false } => "a snapshot must stay paused",
         { IsParking: true, IsByKey: false } => "dead.keys=park needs order=key",
         { IsParking: true, DeadLetterTopic: "" } => "dead.keys=park needs a dead.letter.topic",

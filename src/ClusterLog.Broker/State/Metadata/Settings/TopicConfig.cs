@@ -189,8 +189,9 @@ internal sealed record TopicConfig
     /// What is committed in memory only may be lost, and its indexes given to other entries: a lease would then be taken for a
     /// later one, and a dead letter for one that is there already.
     /// </remarks>
-    public string? RefuseQueues() =>
-        Cleanup.Has(CleanupPolicy.Compact) ? "cleanup=compact could delete unacknowledged records"
+    /// <param name="allowsCompaction">For a share group, which skips replaced records as it does in Kafka.</param>
+    public string? RefuseQueues(bool allowsCompaction = false) =>
+        !allowsCompaction && Cleanup.Has(CleanupPolicy.Compact) ? "cleanup=compact could delete unacknowledged records"
         : Durability == Durability.Memory ? "durability=memory could lose acknowledgements"
         : null;
 

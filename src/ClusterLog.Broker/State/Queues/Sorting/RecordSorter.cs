@@ -20,7 +20,7 @@ internal sealed class RecordSorter(SortTask task) : IDisposable
     private readonly RecordFilter? _filter = task.Gap.IsNew ? task.Subscription.Filter : null;
 
     // A record that another leader has set aside may be compacted away here. Only a receive can end its wait.
-    private readonly bool _addsMissing = !task.Gap.IsNew && task.Partition.Config.WasCompacted;
+    private readonly bool _addsMissing = !task.Gap.IsNew && task.Subscription.MayLackRecords(task.Partition);
 
     private long _end = task.Gap.First;
 

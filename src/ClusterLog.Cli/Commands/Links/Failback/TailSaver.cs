@@ -5,6 +5,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Naming;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Storage.Disk;
 
 namespace ClusterLog.Cli.Commands.Links.Failback;
@@ -65,6 +66,11 @@ internal sealed class TailSaver(ClusterLogClient client, SiteReader here, SiteRe
         if (DeadLetterRoute.QueueOf(topic.Name) is not null)
         {
             return "these dead letters may also be in the file of their destination";
+        }
+
+        if (RouteTopics.SourceOf(topic.Name) is not null)
+        {
+            return "only brokers write to this topic of an exchange or SNS topic";
         }
 
         if (other is null)

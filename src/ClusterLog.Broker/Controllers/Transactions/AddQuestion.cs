@@ -1,0 +1,18 @@
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Controllers.Transactions;
+
+/// <summary>A participant's leader asks to be added to a transaction.</summary>
+[WireRecord]
+internal sealed partial record AddQuestion(GroupId Coordinator, TransactionCommand Command) : IPeerMessage<AddQuestion>;
+
+/// <param name="Number">Of the open transaction.</param>
+[WireRecord]
+internal sealed partial record AddAnswer(ErrorCode Error, string Message, long Number) : IPeerMessage<AddAnswer>
+{
+    public static AddAnswer Malformed { get; } = new(ErrorCode.MalformedRequest, "A peer's message is malformed.", 0);
+}

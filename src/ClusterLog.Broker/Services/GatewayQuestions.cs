@@ -1,0 +1,60 @@
+using System.Collections.Concurrent;
+using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Protocol.Serialization;
+
+namespace ClusterLog.Broker.Services;
+
+/// <summary>
+/// Lets a front end ask its counterparts on other brokers for what they hold in memory. Thread safe.
+/// <code>request [108, subject, body]     response [body]     empty if that front end is off</code>
+/// </summary>
+internal sealed class GatewayQuestions(ClientServices services)
+{
+    public const int Kind = 108;
+
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly ConcurrentDictionary<string, Func<ReadOnlyMemory<byte>, byte[]>> _handlers = [];
+
+    /// <summary>The other brokers that can be asked now.</summary>
+    public IEnumerable<int> Brokers => services.Metadata.Snapshot.Brokers.Keys.Where(
+        broker => services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Failover
+            && broker != services.Options.BrokerId
+            && services.Peers.IsConnected(new(broker)));
+
+    public void Serve(string subject, Func<ReadOnlyMemory<byte>, byte[]> answer) => _handlers[subject] = answer;
+
+    /// <summary>Empty if the broker does not answer.</summary>
+    public async Task<ReadOnlyMemory<byte>> AskAsync(
+        int broker, string subject, byte[] body, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var request = PeerMessage.Encode(new GatewayQuestion(subject, body), Kind);
+            var response = await services.Peers.RequestAsync(new(broker), request, AnswerTimeout, cancellationToken);
+            return PeerMessage.Decode<GatewayAnswer>(response)?.Body ?? default;
+        }
+        catch (PeerUnavailableException)
+        {
+            return default;
+        }
+    }
+
+    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request)
+    {
+        var question = PeerMessage.Decode<GatewayQuestion>(request.ToArray(), Kind);
+
+        // A handler must not hold up the peer's Raft messages.
+        await Task.Yield();
+        var body = question is null ? null : _handlers.GetValueOrDefault(question.Subject)?.Invoke(question.Body);
+        return PeerMessage.Encode(new GatewayAnswer(body));
+    }
+}
+
+[WireRecord]
+internal sealed partial record GatewayQuestion(string Subject, ReadOnlyMemory<byte> Body)
+    : IPeerMessage<GatewayQuestion>;
+
+[WireRecord]
+internal sealed partial record GatewayAnswer(ReadOnlyMemory<byte> Body) : IPeerMessage<GatewayAnswer>;

@@ -1,0 +1,31 @@
+using ClusterLog.Protocol.Naming;
+using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Security;
+
+namespace ClusterLog.Protocol.Catalog;
+
+/// <summary>Says which front end has created a topic or a subscription. No other front end deletes it.</summary>
+internal static class ResourceOwner
+{
+    /// <summary>Whether a front end other than Kafka's has created the topic, or the queue of its name.</summary>
+    public static bool IsGateways(CatalogSnapshot catalog, string topic) =>
+        IsAmqp(catalog, topic) || IsRedis(catalog, topic) || IsKinesis(catalog, topic)
+        || catalog.Find(new(QueueNameEntry.SqsKind, AclResourceType.Subscription, topic)) is not null
+        || catalog.Find(new(PubSubDefinition.TopicKind, AclResourceType.Topic, topic)) is not null
+        || catalog.Find(DeadLetterRoute.KeyOf(topic)) is not null
+        || RouteTopics.SourceOf(topic) is not null;
+
+    public static bool IsAmqp(CatalogSnapshot catalog, string queue) =>
+        catalog.Find(AmqpValues.QueueKeyOf(queue)) is not null;
+
+    public static bool IsRedis(CatalogSnapshot catalog, string topic) =>
+        catalog.Find(QueueNameEntry.StreamKeyOf(topic)) is not null;
+
+    public static bool IsKinesis(CatalogSnapshot catalog, string topic) =>
+        catalog.Find(new(KinesisDefinition.StreamKind, AclResourceType.Topic, topic)) is not null;
+
+    /// <param name="kind">As the CLI calls it: topic, queue or subscription.</param>
+    public static string DescribeForeign(string kind, string name) =>
+        $"The {kind} '{name}' was created through another protocol. Delete it there, or with "
+        + $"'clusterlog {kind} delete'.";
+}
