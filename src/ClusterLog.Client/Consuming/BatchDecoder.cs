@@ -25,11 +25,18 @@ internal sealed class BatchDecoder(string? group = null, bool countsRecords = tr
     /// <summary>Whether it may stop inside a batch, and leave the <see cref="Rest"/>.</summary>
     public bool DecodesInParts { get; init; }
 
+    /// <summary>Selects the offsets to decode; null for all.</summary>
+    public Predicate<long>? Wants { get; set; }
+
     /// <summary>What is still to be decoded of the last batch, which is not used up then.</summary>
     public FetchedBatch? Rest { get; private set; }
 
     /// <summary>The records of the last batch; the first as many as <see cref="Decode"/> returned.</summary>
     public ConsumedRecord[] Records => _records;
+
+    /// <summary>A value for <see cref="Wants"/>.</summary>
+    public static Predicate<long> AnyOf(IEnumerable<(long Offset, int Count)> ranges) =>
+        ranges.SelectMany(range => Enumerable.Range(0, range.Count).Select(i => range.Offset + i)).ToHashSet().Contains;
 
     /// <summary>Takes a batch apart, which is then used up. Returns how many of its records are wanted.</summary>
     public int Decode(in FetchedBatch batch)
@@ -91,7 +98,8 @@ internal sealed class BatchDecoder(string? group = null, bool countsRecords = tr
         var headers = 0;
         while (reader.TryRead(out var record))
         {
-            if (record.Offset < batch.From || record.Offset >= batch.Cursor.EndOffset)
+            var isOutside = record.Offset < batch.From || record.Offset >= batch.Cursor.EndOffset;
+            if (isOutside || Wants?.Invoke(record.Offset) == false)
             {
                 continue;
             }

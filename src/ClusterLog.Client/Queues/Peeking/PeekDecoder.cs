@@ -10,7 +10,8 @@ internal static class PeekDecoder
     /// <summary>The records in the order in which workers get them, as far as they had room. Fails where a batch is damaged.</summary>
     public static IEnumerable<PeekedRecord> Decode(TopicPartition partition, WorkState state, PeekResponse answer)
     {
-        var decoder = new BatchDecoder();
+        var ranges = answer.Records.Select(static range => (range.Offset, range.Count));
+        var decoder = new BatchDecoder { Wants = BatchDecoder.AnyOf(ranges) };
         var cursor = new PartitionCursor(partition, StartPosition.Earliest);
         var records = new Dictionary<long, ConsumedRecord>();
         foreach (var batch in answer.Batches)

@@ -134,7 +134,7 @@ internal sealed class PendingCalls
         TopicPartition partition, long[] offsets, CancellationToken cancellationToken)
     {
         var (wanted, contents) = (offsets.ToHashSet(), new Dictionary<long, ConsumedRecord>());
-        var decoder = new BatchDecoder(countsRecords: false);
+        var decoder = new BatchDecoder(countsRecords: false) { Wants = wanted.Contains };
         while (offsets.Length > 0)
         {
             var request = new ReadPendingRequest(TargetOf(partition), offsets, ReadBytesMax);
@@ -145,7 +145,7 @@ internal sealed class PendingCalls
             foreach (var batch in response.Batches)
             {
                 var count = decoder.Decode(new FetchedBatch(cursor, batch.First, offsets[0], Next: long.MaxValue));
-                foreach (var record in decoder.Records.Take(count).Where(one => wanted.Contains(one.Offset.Value)))
+                foreach (var record in decoder.Records.Take(count))
                 {
                     contents[record.Offset.Value] = record;
                 }

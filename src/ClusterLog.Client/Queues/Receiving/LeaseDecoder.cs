@@ -10,6 +10,9 @@ namespace ClusterLog.Client.Queues;
 /// <param name="loan">Takes the frames that the records refer to; null to copy the records.</param>
 internal sealed class LeaseDecoder(FrameLoan? loan = null)
 {
+    /// <summary>Up to this many offsets, the records between the leases are decoded too, which is cheaper.</summary>
+    private const int UnselectedMax = 1 << 16;
+
     private readonly BatchDecoder _decoder = new(countsRecords: false) { Borrows = loan is not null };
 
     /// <summary>The records by offset, but the most urgent first; the answer's batches are used up. Omits what cannot be decoded.</summary>
@@ -21,6 +24,9 @@ internal sealed class LeaseDecoder(FrameLoan? loan = null)
         var cursor = new PartitionCursor(id, StartPosition.AtOffset(from), end) { TopicId = answer.TopicId };
         var records = new List<StrongBox<LeasedRecord>>(answer.Leases.Count);
         var lease = 0;
+        _decoder.Wants = end - from <= UnselectedMax
+            ? null
+            : BatchDecoder.AnyOf(answer.Leases.Select(static one => (one.Offset, one.Count)));
         foreach (var batch in answer.Batches)
         {
             // The frame is one array, and so is each part of it.
