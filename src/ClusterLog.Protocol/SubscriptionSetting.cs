@@ -138,6 +138,12 @@ public static class SubscriptionSetting
     /// </summary>
     public const string DeadLetterMissing = "dead.letter.missing";
 
+    /// <summary>
+    /// Only for a Kafka share group: <c>read_committed</c>, or <c>read_uncommitted</c> to deliver the records of open
+    /// and aborted transactions too. Listed only when it is <c>read_uncommitted</c>.
+    /// </summary>
+    public const string ShareIsolationLevel = "share.isolation.level";
+
     // The CLI cannot ask a broker for its help, so each name is listed here with a hint at its values.
     internal static IReadOnlyList<(string Name, string Hint)> Hints { get; } =
     [
@@ -169,6 +175,7 @@ public static class SubscriptionSetting
         (SnapshotExpiry, "Unix milliseconds"),
         (LeaseBackoff, "true or false"),
         (DeadLetterMissing, "wait or retry"),
+        (ShareIsolationLevel, "read_committed or read_uncommitted"),
     ];
 
     /// <summary>All setting names, in the order in which brokers list them.</summary>

@@ -19,7 +19,7 @@ internal sealed class LetterParts : IAsyncDisposable
             Metadata = () => services.Metadata.Snapshot,
             SyncMetadata = services.MetadataBarrier.TryPassAsync,
             NewForwarding = () => new(courier.AppendAsync, box.BytesMax, services.Clock),
-            TryOpen = new RouteTopicService(services).TryOpenAsync,
+            TryOpen = new RouteTopicCreator(services).TryOpenAsync,
             Letters = services.WaitingLetters,
             Reader = services.ColdFetches.Leases,
             Authorization = services.Options.Authorization,

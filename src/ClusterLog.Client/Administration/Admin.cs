@@ -85,13 +85,22 @@ public sealed partial class Admin
         {
             Config = Ordered(options.Config),
         };
+        var created = new CreateTopicResponse(options.Partitions, options.Replicas);
         await ChangeAsync(
-            token => _access.CallAnyOnceAsync<CreateTopicRequest, CreateTopicResponse>(request, token, changedTopic: name),
+            async token => created = await _access
+                .CallAnyOnceAsync<CreateTopicRequest, CreateTopicResponse>(request, token, changedTopic: name)
+                .ConfigureAwait(false),
             ErrorCode.TopicAlreadyExists,
             cancellationToken).ConfigureAwait(false);
         try
         {
             return await RetryWhileUnknownAsync(name, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.AccessDenied)
+        {
+            var partitions = Enumerable.Range(0, created.Partitions)
+                .Select(static number => new PartitionDescription(number, null, 0, [], null, null));
+            return new(name, created.Replicas, [.. partitions]);
         }
         catch (ClusterLogException error)
         {

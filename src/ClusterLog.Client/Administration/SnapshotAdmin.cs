@@ -96,6 +96,9 @@ public sealed class SnapshotAdmin
         settings[SubscriptionSetting.Paused] = "true";
         (settings[SubscriptionSetting.FailuresMax], settings[SubscriptionSetting.DeadLetterTopic]) = ("0", "none");
 
+        // This fails without Read on the subscription, before anything is created.
+        await _admin.PeekAsync(subscription, new() { RecordsMax = 1 }, cancellationToken).ConfigureAwait(false);
+
         // It starts at the earliest record, so nothing is deleted before the copy.
         var stored = SnapshotNames.SubscriptionOf(name);
         var options = new SubscriptionOptions { Settings = settings, Changes = changes };

@@ -6,12 +6,12 @@ using ClusterLog.Protocol.Links;
 
 namespace ClusterLog.Links.Queues;
 
-/// <summary>Removes the parts of a source's definitions that need feature level 31 and are dispensable. Pure.</summary>
+/// <summary>Removes the parts of a source's definitions that need a higher level and are dispensable. Pure.</summary>
 internal static class DefinitionDowngrade
 {
     public static QueueDefinitions ToLevel(QueueDefinitions source, int level)
     {
-        if (level >= FeatureLevel.StreamLifecycle)
+        if (level >= FeatureLevel.Failover)
         {
             return source;
         }
@@ -19,13 +19,12 @@ internal static class DefinitionDowngrade
         var findings =
             from one in source.Subscriptions
             from setting in NewerSettingsOf(one.Settings)
-            let message = $"Its {setting} needs feature level 31 here."
+            where setting.Level > level
+            let message = $"Its {setting.Name} needs feature level {setting.Level} here."
             select new LinkFinding(FindingSeverity.Warning, "queue", one.Name, message);
-        var subscriptions = source.Subscriptions.Select(static one => one with
-        {
-            Settings = one.Settings with { BacksOffAfterExpiry = false, RetriesWithoutLetterTopic = false },
-        });
-        var entries = source.Entries.Select(static one => ExpiryEntry.Is(one) ? one with { CheckedTargets = 0 } : one);
+        var subscriptions = source.Subscriptions.Select(one => one with { Settings = Downgrade(one.Settings, level) });
+        var entries = source.Entries.Select(
+            one => level < FeatureLevel.StreamLifecycle && ExpiryEntry.Is(one) ? one with { CheckedTargets = 0 } : one);
         return source with
         {
             Subscriptions = [.. subscriptions],
@@ -34,16 +33,29 @@ internal static class DefinitionDowngrade
         };
     }
 
-    private static IEnumerable<string> NewerSettingsOf(SubscriptionSettings settings)
+    private static SubscriptionSettings Downgrade(SubscriptionSettings settings, int level)
     {
+        settings = settings with { ReadsUncommitted = false };
+        return level < FeatureLevel.StreamLifecycle
+            ? settings with { BacksOffAfterExpiry = false, RetriesWithoutLetterTopic = false }
+            : settings;
+    }
+
+    private static IEnumerable<(string Name, int Level)> NewerSettingsOf(SubscriptionSettings settings)
+    {
+        if (settings.ReadsUncommitted)
+        {
+            yield return (SubscriptionSetting.ShareIsolationLevel, FeatureLevel.Failover);
+        }
+
         if (settings.BacksOffAfterExpiry)
         {
-            yield return SubscriptionSetting.LeaseBackoff;
+            yield return (SubscriptionSetting.LeaseBackoff, FeatureLevel.StreamLifecycle);
         }
 
         if (settings.RetriesWithoutLetterTopic)
         {
-            yield return SubscriptionSetting.DeadLetterMissing;
+            yield return (SubscriptionSetting.DeadLetterMissing, FeatureLevel.StreamLifecycle);
         }
     }
 }

@@ -16,7 +16,7 @@ namespace ClusterLog.Server.Hosting;
 internal sealed class LocalRoutes(ILocalBroker broker, ClientServices services) : ILocalRoutes
 {
     private readonly DroppedCopies _dropped = new(services);
-    private readonly RouteTopicService _topics = new(services);
+    private readonly RouteTopicCreator _topics = new(services);
 
     private MetadataSnapshot Snapshot => services.Metadata.Snapshot;
 

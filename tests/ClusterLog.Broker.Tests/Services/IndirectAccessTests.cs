@@ -32,13 +32,13 @@ public sealed class IndirectAccessTests(GuardedBroker broker) : IClassFixture<Gu
     }
 
     [Fact]
-    public async Task CreateTopic_WithoutDescribe_SaysThatItWasCreated()
+    public async Task CreateTopic_WithoutDescribe_ReturnsOnlyItsCounts()
     {
         await broker.GrantAsync("Create Topic blind");
         await using var client = broker.Client("u");
-        var error = await Assert.ThrowsAsync<ClusterLogException>(() => client.Admin.CreateTopicAsync("blind", 1, cancellationToken: Token));
-        Assert.Equal((ErrorCode.AccessDenied, true), (error.Code, error.IsOutcomeUnknown));
-        Assert.Contains("was created", error.Message, StringComparison.Ordinal);
+        var topic = await client.Admin.CreateTopicAsync("blind", 2, cancellationToken: Token);
+        Assert.Equal((2, 1), (topic.Partitions.Count, topic.ReplicaCount));
+        Assert.All(topic.Partitions, static partition => Assert.Null(partition.Leader));
     }
 
     [Fact]

@@ -89,6 +89,8 @@ public sealed class LimitsPageTests
         ["Name of a subject or reference"] = SchemaStoreLimits.NameBytesMax,
         ["Text of a schema"] = SchemaLimits.SchemaBytesMax,
         ["Text of a schema with all that it references"] = SchemaLimits.ResolvedBytesMax,
+        ["Tokens of a schema in a request, with its references"] = SchemaLimits.TokensMax,
+        ["The same for Avro"] = SchemaLimits.AvroTokensMax,
         ["Metadata of a schema"] = SchemaStoreLimits.MetadataBytesMax,
         ["Schemas that one references, directly or not"] = SchemaLimits.ReferencesMax,
         ["Chain of references"] = SchemaLimits.ReferenceDepthMax,

@@ -33,6 +33,12 @@ internal sealed class AccessTable(string[] refusals, Operation[] rows)
             Assert.Equal(before, await cluster.Scene.DescribeAsync());
         }
 
+        if (row.AdoptAsync is not null)
+        {
+            await CheckOwnershipAsync(cluster, row, rights);
+            await row.AdoptAsync(cluster.Scene.Admin);
+        }
+
         foreach (var missing in rights.Length > 1 ? rights : [])
         {
             await cluster.GrantAsync(rights.Except([missing]));
@@ -45,14 +51,31 @@ internal sealed class AccessTable(string[] refusals, Operation[] rows)
 
         await cluster.Scene.RestoreMetadataAsync();
         await cluster.GrantAsync(rights);
+        await (row.AdoptAsync?.Invoke(cluster.Scene.Admin) ?? Task.CompletedTask);
         var allowed = await CallAsync(row, new(cluster, AccessCluster.User, Own));
         Assert.True(allowed.Code == row.Expected && !IsRefusal(row, allowed), $"With the rights: {allowed}");
+        if (row.AdoptAsync is not null && cluster.Host.Metadata.Snapshot.Topics.ContainsKey(Own))
+        {
+            await cluster.Scene.Admin.DeleteTopicAsync(Own, AccessCluster.Token);
+        }
 
         // Every right on a neighbour of the canaries still reveals none of them, in a result or in an error.
         await cluster.Scene.RestoreMetadataAsync();
         await cluster.GrantAsync(NeighbourRights);
         await CallAsync(row, new(cluster, AccessCluster.User, Linked));
         await CallAsync(row, new(cluster, AccessCluster.User, Own));
+    }
+
+    private static async Task CheckOwnershipAsync(AccessCluster cluster, Operation row, string[] rights)
+    {
+        // An earlier row may have defined the queue in this protocol too.
+        await cluster.Scene.Admin.DeleteTopicAsync(Own, AccessCluster.Token);
+        await cluster.Scene.RestoreMetadataAsync();
+        await cluster.GrantAsync(rights);
+        var call = new Call(cluster, AccessCluster.User, Own);
+        call.NoteMetadata();
+        Assert.Contains("another protocol", (await CallAsync(row, call)).Text, StringComparison.Ordinal);
+        call.AssertMetadataUnchanged("For another protocol's queue");
     }
 
     private static async Task<Answer> CallAsync(Operation row, Call call)

@@ -60,7 +60,7 @@ public sealed class AmqpAccessTests(AccessCluster cluster) : IClassFixture<Acces
         Of(QueuePurge, "Alter Subscription b-shop, Read Topic b-shop",
             static (w, n) => On(w, QueuePurge, n).Bit(false).End()),
         Of(QueueDelete, "Delete Subscription b-shop, Delete Topic b-shop",
-            static (w, n) => On(w, QueueDelete, n).Bit(false).End()),
+            static (w, n) => On(w, QueueDelete, n).Bit(false).End()).OnlyOfAmqp(),
         Of(BasicPublish, "Write Topic b-shop-x", static (w, n) => Publish(w, $"{n}-x", "")),
         Of(BasicPublish, "Write Topic b-shop", static (w, n) => Publish(w, "", n), "default exchange"),
         Of(TxCommit, "Write Topic b-shop",

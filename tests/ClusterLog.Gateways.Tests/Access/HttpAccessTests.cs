@@ -32,7 +32,7 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
     private static readonly AccessTable Table = new(["403"],
     [
         List("listTopics", "topics", "Describe Topic b-shop"),
-        Of("createTopic", "POST topics {'name':'$-new'}", "Create Topic b-shop-new, Describe Topic b-shop-new"),
+        Of("createTopic", "POST topics {'name':'$-new'}", "Create Topic b-shop-new"),
         Of("describeTopic", "GET topics/$", "Describe Topic b-shop"),
         Of("deleteTopic", "DELETE topics/$", "Delete Topic b-shop"),
         Of("configureTopic", "PATCH topics/$/config {'retention.time':'7d'}", "AlterConfigs Topic b-shop"),

@@ -48,7 +48,10 @@ public sealed class KafkaAccessTests(AccessCluster cluster) : IClassFixture<Acce
         Of(n => new OffsetForLeaderEpochRequest(-1, [new(n, [new(0, -1, 1)])]), "Describe Topic b-shop"),
         Of(n => new DeleteRecordsRequest([new(n, [new(0, 0)])], 60_000), "Delete Topic b-shop"),
         Of(n => new CreateTopicsRequest([new($"{n}-new", 1, 1, [], [])], 60_000, false), "Create Topic b-shop-new"),
-        Of(n => new DeleteTopicsRequest([new(n, Guid.Empty)], [], 60_000), "Delete Topic b-shop"),
+        Of(n => new DeleteTopicsRequest([new(n, Guid.Empty)], [], 60_000), "Delete Topic b-shop") with
+        {
+            AdoptAsync = static admin => admin.DeleteSubscriptionAsync(AccessScene.Own),
+        },
         Of(n => new CreatePartitionsRequest([new(n, 2, null)], 60_000, false), "Alter Topic b-shop"),
         Of(n => new DescribeConfigsRequest([new(Topic, n, null)], false), "DescribeConfigs Topic b-shop"),
         Of(_ => new DescribeConfigsRequest([new(ConfigResourceType.Broker, "1", null)], false),

@@ -32,7 +32,15 @@ public sealed class KinesisAccessTests(AccessCluster cluster) : IClassFixture<Ac
             Expected = "DryRunOperationException",
         },
         Of("CreateStream", "'StreamName':'$-new','ShardCount':1", "Create Topic b-shop-new, Describe Topic b-shop-new"),
-        Of("DeleteStream", Stream + ",'EnforceConsumerDeletion':true", "Delete Topic b-shop"),
+        Of("DeleteStream", Stream + ",'EnforceConsumerDeletion':true", "Delete Topic b-shop") with
+        {
+            AdoptAsync = static async admin =>
+            {
+                var stream = KinesisResource.New(KinesisResource.KeyOf(AccessScene.Own), DateTimeOffset.UnixEpoch);
+                await admin.DeleteSubscriptionAsync(AccessScene.Own);
+                await admin.Catalog.ChangeAsync([stream.Replace(stream.Definition)]);
+            },
+        },
         Of("DescribeStream", Stream, Find),
         Of("DescribeStreamSummary", Stream, Find),
         Of("ListStreams", "", Find) with { Lists = "b-shop" },

@@ -42,7 +42,7 @@ public sealed class ManagementAccessTests(AccessCluster cluster) : IClassFixture
         Of("GET queues/{vhost}/{queue}/bindings", Queue),
         Of("PUT queues/{vhost}/{queue}", "Describe Subscription b-shop-new, Create Subscription b-shop-new, "
             + "Read Topic b-shop-new, Create Topic b-shop-new", suffix: "-new"),
-        Of("DELETE queues/{vhost}/{queue}", "Delete Subscription b-shop, Delete Topic b-shop"),
+        Of("DELETE queues/{vhost}/{queue}", "Delete Subscription b-shop, Delete Topic b-shop").OnlyOfAmqp(),
         Of("DELETE queues/{vhost}/{queue}/contents", "Alter Subscription b-shop, Read Topic b-shop"),
         Of("POST queues/{vhost}/{queue}/get", "Read Subscription b-shop, Read Topic b-shop",
             """{"count":1,"ackmode":"ack_requeue_true","encoding":"auto"}"""),

@@ -1,5 +1,8 @@
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Push;
+using ClusterLog.Protocol.Redrives;
 
 namespace ClusterLog.Gateways.Tests.Access;
 
@@ -12,7 +15,7 @@ internal static class MetadataLines
         [
             .. snapshot.Topics.Values.Select(static one => (one.Name, one.Id, one.Config, one.Partitions.Length)),
             .. snapshot.Subscriptions.Values.Select(static one => (one.Name, one.Id, one.Settings)),
-            .. snapshot.Catalog.Entries.Where(static one => one.Key.Kind is not (Attachment.Kind or LiveSessions.Kind))
+            .. snapshot.Catalog.Entries.Where(static one => !IsStatus(one))
                 .Select(static one => (one.Key, one.Version)),
             .. snapshot.Brokers.Values.Select(static one => one.State),
             .. snapshot.Security.Users.Values.Select(static one => (one.Name, one.CredentialVersion, one.Roles.Length)),
@@ -23,4 +26,10 @@ internal static class MetadataLines
         ];
         return Array.ConvertAll(parts, static part => $"{part}");
     }
+
+    /// <summary>What brokers report by themselves. A job that was accepted and then lacked a right says so.</summary>
+    private static bool IsStatus(CatalogEntry entry) =>
+        entry.Key.Kind is Attachment.Kind or LiveSessions.Kind or PushFailure.Kind
+        || (entry.Key.Kind == StoredRedrive.Kind && entry.Writer.EndsWith(AccessCluster.User, StringComparison.Ordinal)
+            && StoredRedrive.Of(entry)?.State == RedriveState.Failed);
 }

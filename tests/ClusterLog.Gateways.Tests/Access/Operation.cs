@@ -1,3 +1,8 @@
+using System.Text;
+using ClusterLog.Client;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+
 namespace ClusterLog.Gateways.Tests.Access;
 
 /// <summary>One row of an access table.</summary>
@@ -23,7 +28,23 @@ internal sealed record Operation(string Name, string Rights, Func<Call, Task<Ans
     /// <summary>The operation names no resource, so the administrator of any tenant may run it.</summary>
     public bool IsForAnyTenant { get; init; }
 
+    /// <summary>For a deletion, which must refuse the scene's SQS queue: makes that the front end's own.</summary>
+    public Func<Admin, Task>? AdoptAsync { get; init; }
+
     public string RegisteredName => Name.Split(": ")[0];
+
+    /// <summary>The operation deletes only what has this entry.</summary>
+    public Operation OnlyWith(string kind, AclResourceType type, string json = "{}")
+    {
+        var entry = new CatalogEntry(new(kind, type, AccessScene.Own), Encoding.UTF8.GetBytes(json));
+        entry = type == AclResourceType.Topic
+            ? entry with { OwnerTopic = AccessScene.Own }
+            : entry with { OwnerSubscription = AccessScene.Own };
+        return this with { AdoptAsync = admin => admin.Catalog.ChangeAsync([CatalogChange.Put(entry)]) };
+    }
+
+    public Operation OnlyOfAmqp() => OnlyWith(
+        "amqp.queue", AclResourceType.Subscription, """{"durable":true,"exclusive":false,"autoDelete":false}""");
 
     /// <summary>Without a dead letter, an operation on them has nothing to check a right for.</summary>
     public Operation WithDeadLetter() => this with

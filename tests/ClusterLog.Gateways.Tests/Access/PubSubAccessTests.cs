@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Security;
 using ClusterLog.PubSub;
 using ClusterLog.PubSub.Wire;
 using Google.Cloud.PubSub.V1;
@@ -30,7 +31,7 @@ public sealed class PubSubAccessTests(AccessCluster cluster) : IClassFixture<Acc
         Of("UpdateTopic", "'topic':{'name':'T/$'},'updateMask':'labels'", "Alter Topic b-shop"),
         Of("UpdateTopic: retention", "'topic':{'name':'T/$'},'updateMask':'messageRetentionDuration'",
             "Alter Topic b-shop, AlterConfigs Topic b-shop") with { Expected = nameof(StatusCode.FailedPrecondition) },
-        Of("DeleteTopic", "'topic':'T/$'", "Delete Topic b-shop"),
+        Of("DeleteTopic", "'topic':'T/$'", "Delete Topic b-shop").OnlyWith("pubsub.topic", AclResourceType.Topic),
         Of("ListTopicSubscriptions", "'topic':'T/$'", Find + ", Describe Subscription b-shop") with
         {
             Lists = "subscriptions/b-shop",
@@ -54,8 +55,10 @@ public sealed class PubSubAccessTests(AccessCluster cluster) : IClassFixture<Acc
         Of("UpdateSnapshot", "'snapshot':{'name':'N/$'},'updateMask':'labels'", $"Read Topic b-shop, Alter {Saved}"),
         Of("Seek: snapshot", Source + ",'snapshot':'N/$'", $"{Change}, Read {Saved}"),
         Of("DeleteSnapshot", "'snapshot':'N/$'", $"Delete {Saved}"),
-        Of("DeleteSubscription", Source, "Delete Subscription b-shop"),
-        Of("DetachSubscription", Source, "Alter Subscription b-shop, Delete Subscription b-shop"),
+        Of("DeleteSubscription", Source, "Delete Subscription b-shop")
+            .OnlyWith("pubsub.subscription", AclResourceType.Subscription),
+        Of("DetachSubscription", Source, "Alter Subscription b-shop, Delete Subscription b-shop")
+            .OnlyWith("pubsub.subscription", AclResourceType.Subscription),
         Of("ListSchemas", "", "") with { OpenBecause = "The list is always empty." },
     ]);
 

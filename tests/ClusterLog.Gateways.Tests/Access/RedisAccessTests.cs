@@ -1,4 +1,5 @@
 using ClusterLog.Gateways.Tests.Redis;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Redis;
 
 namespace ClusterLog.Gateways.Tests.Access;
@@ -55,7 +56,7 @@ public sealed class RedisAccessTests(AccessCluster cluster) : IClassFixture<Acce
         Of("xgroup setid $ $ 0", Alter),
         Of("xgroup createconsumer $ $ c", Work),
         Of("xgroup delconsumer $ $ c", Alter),
-        Of("xgroup destroy $ $", "Delete Subscription b-shop, Describe Topic b-shop"),
+        Of("xgroup destroy $ $", "Delete Subscription b-shop, Describe Topic b-shop") with { Expected = "ERR" },
         Of("xreadgroup group $ c count 1 streams $ >", Work),
         Of("xack $ $ 5-5", Work),
         Of("xclaim $ $ c 0 5-5", Work),
@@ -66,8 +67,10 @@ public sealed class RedisAccessTests(AccessCluster cluster) : IClassFixture<Acce
         Of("xinfo stream $-work full", "Read Topic b-shop-work"),
         .. Each(Describe, "exists $", "type $", "ttl $", "pttl $", "expiretime $", "pexpiretime $"),
         Of("memory usage $", Describe),
-        .. Each(Expire, "expire $ 10000", "pexpire $ 20000000", "expireat $ 4000000000", "pexpireat $ 5000000000000"),
-        .. Each(Delete, "persist $", "del $", "unlink $"),
+        .. Each(Expire, "expire $ 10000", "pexpire $ 20000000", "expireat $ 4000000000", "pexpireat $ 5000000000000")
+            .Select(OnlyOfRedis),
+        Of("persist $", Delete),
+        .. Each(Delete, "del $", "unlink $").Select(OnlyOfRedis),
     ]);
 
     public static TheoryData<string> Operations => Table.Names;
@@ -87,6 +90,9 @@ public sealed class RedisAccessTests(AccessCluster cluster) : IClassFixture<Acce
 
     private static IEnumerable<Operation> Each(string rights, params string[] commands) =>
         commands.Select(command => Of(command, rights));
+
+    private static Operation OnlyOfRedis(Operation row) =>
+        row.OnlyWith("redis.stream", AclResourceType.Topic, """{"Name":"b-shop"}""");
 
     private static Operation Of(string command, string rights, string? variant = null)
     {

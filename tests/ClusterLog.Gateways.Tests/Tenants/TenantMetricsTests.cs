@@ -8,7 +8,8 @@ using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Gateways.Tests.Tenants;
 
-public sealed class TenantMetricsTests(SecureCluster secure) : TenantTest(secure)
+/// <summary>Has a cluster of its own, because metrics name only the 100 largest topics.</summary>
+public sealed class TenantMetricsTests(SecureCluster secure) : TenantTest(secure), IClassFixture<SecureCluster>
 {
     private static readonly TenantTable Shop = new([new("shop", "shop.")]);
 

@@ -18,7 +18,8 @@ public sealed class WireBehaviourTests(SingleBroker cluster) : IDisposable
         await _client.WriteFrameAsync(RawClient.Encode(new ApiVersionsRequest("a", "1"), version: 99, id: 7));
 
         Assert.Equal("00000007" + "0023" + "00000001" + "001200000004", Convert.ToHexString(await _client.ReadFrameAsync()));
-        Assert.Contains(new ApiVersionsResponse.Entry(0, 0, 9), (await _client.AskAsync<ApiVersionsResponse>(new ApiVersionsRequest("a", "1"))).Apis);
+        var known = await _client.AskAsync<ApiVersionsResponse>(new ApiVersionsRequest("a", "1"));
+        Assert.Contains(new ApiVersionsResponse.Entry(0, 0, 12), known.Apis);
     }
 
     [Fact]

@@ -199,7 +199,7 @@ public sealed class ShareQueueTests(SingleBroker cluster)
         Dictionary<string, string> settings = new() { ["share.isolation.level"] = "read_uncommitted" };
         await cluster.Native.Admin.AlterSubscriptionAsync(group.Name, settings, Cancelled);
         using var member = new RawShareMember(cluster, group.Name, [topic]);
-        using var producer = cluster.Producer($"transactional.id={topic}");
+        using var producer = cluster.Producer($"transactional.id={topic}", "transaction.timeout.ms=300000");
         producer.InitTransactions(Patience);
 
         producer.BeginTransaction();

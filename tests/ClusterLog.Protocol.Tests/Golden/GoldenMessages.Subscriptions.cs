@@ -27,6 +27,10 @@ internal static partial class GoldenMessages
             ApiKey.AlterSubscription, 28, new AlterSubscriptionResponse([new("lease", "1m"), new("backoff", "1s")])),
         new GoldenRequest<DeleteSubscriptionRequest>("DeleteSubscriptionRequest", 29, new(Mails, 30000)),
         new GoldenRequest<DeleteSubscriptionRequest>("DeleteSubscriptionRequest.WithTopic", 29, new(Mails, 30000) { WithTopic = true }),
+        new GoldenRequest<DeleteSubscriptionRequest>(
+            "DeleteSubscriptionRequest.WithTopic.IfUnusedAndEmpty",
+            29,
+            new(Mails, 30000) { WithTopic = true, IfUnused = true, IfEmpty = true }),
         Response(ApiKey.DeleteSubscription, 29, new DeleteSubscriptionResponse()),
         new GoldenRequest<DescribeSubscriptionsRequest>("DescribeSubscriptionsRequest", 30, new([Mails, "gone"])),
         Response(ApiKey.DescribeSubscriptions, 30, new DescribeSubscriptionsResponse(
@@ -74,6 +78,10 @@ internal static partial class GoldenMessages
         new GoldenRequest<SeekRequest>("SeekRequest", 34, new(Mails, Topic, 3, 30000, 1L << 33, true)),
         Response(ApiKey.Seek, 34, new SeekResponse(1L << 33)),
         new GoldenRequest<TrimPartitionRequest>("TrimPartitionRequest", 37, new(Topic, 3, 30000, 1L << 33) { TopicId = TopicId }),
+        new GoldenRequest<TrimPartitionRequest>(
+            "TrimPartitionRequest.InTransaction",
+            37,
+            new(Topic, 3, 30000, 1L << 33) { TopicId = TopicId, Transaction = new(7, 2) }),
         Response(ApiKey.TrimPartition, 37, new TrimPartitionResponse(1L << 33)),
         new GoldenRequest<PreviewChangeRequest>(
             "PreviewChangeRequest", 38, new(PreviewKind.Topic, Topic, [new("cleanup", "none")], 6, 3, false)),

@@ -177,9 +177,9 @@ internal sealed class ShareLeaders(ClientServices services)
 
         ShareOffset Count(Partition partition)
         {
-            var end = partition.Replica.Log.NextOffset;
-            var beingWritten = end - partition.StableOffset;
-            return new(ErrorCode.None, end, partition.Queues.EstimateOf(subscription).Ready + beingWritten);
+            var next = partition.Replica.Log.NextOffset;
+            var beingWritten = next - partition.StableOffset;
+            return new(ErrorCode.None, next, partition.Queues.EstimateOf(subscription).Ready + beingWritten);
         }
     }
 

@@ -6,6 +6,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Services.Queues;
@@ -26,6 +27,12 @@ internal sealed class SubscriptionService(ClientServices services)
     public async Task CreateAsync(ServiceRequest request, NewSubscription body, int timeoutMs)
     {
         request.Access.Subscription(body.Name, AclOperation.Create);
+        if (SnapshotNames.Parse(body.Name) is not null)
+        {
+            // The client's next step needs it, and must not leave half a snapshot behind.
+            request.Access.Subscription(body.Name, AclOperation.Alter);
+        }
+
         request.Access.ReadTopics(body.Topic);
         request.AuditChange(
             $"subscription:{body.Name}",

@@ -5,7 +5,7 @@ namespace ClusterLog.Protocol.Messages;
 /// <summary>Opens a connection. It is the first request, and always has version 1.</summary>
 /// <param name="ClientName">
 /// For logs. With <c>clusterlog-http/IP</c> or <c>clusterlog-routes/IP</c>, ACLs must also allow that address. With the
-/// latter, <c>overflow=hold</c> refuses its batches.
+/// latter, <c>overflow=hold</c> refuses its batches. Brokers' redrive jobs use <c>clusterlog-redrive/IP</c>.
 /// </param>
 /// <param name="ClientVersion">For logs.</param>
 [WireRequest<HandshakeResponse>(0, Quota = ApiQuota.None)]

@@ -91,7 +91,8 @@ public sealed class ExchangeTypeTests(SharedCluster shared) : AmqpTest(shared)
         await PauseRoutingAsync("false");
 
         var got = await (await Two.ListenAsync("late")).NextAsync();
-        Assert.Equal(("m", "x-delay"), (got.Body, Assert.Single(got.Properties.Headers!).Key));
+        Assert.Equal("m", got.Body);
+        Assert.Equal(["x-delay", "x-dotnet-pub-seq-no"], got.Properties.Headers!.Keys.Order());
         Assert.Equal("", await Two.DrainAsync("unbound"));
 
         async Task PauseRoutingAsync(string value)

@@ -85,7 +85,7 @@ public sealed class StreamTests(AwsCluster cluster)
     }
 
     [Fact]
-    public async Task DeleteStream_OfAQueue_NeedsEnforceConsumerDeletion()
+    public async Task DeleteStream_OfAQueue_IsRefusedEvenIfEnforced()
     {
         var queue = (await cluster.Sqs[1].CreateQueueAsync("k-queue", Token)).QueueUrl;
         await cluster.Sqs[1].SendMessageAsync(queue, "kept", Token);
@@ -95,8 +95,8 @@ public sealed class StreamTests(AwsCluster cluster)
         Assert.Equal("kept", await stream.ReadAsync());
 
         delete.EnforceConsumerDeletion = true;
-        await Kinesis.DeleteStreamAsync(delete, Token);
-        await Assert.ThrowsAsync<ResourceNotFoundException>(stream.SummaryAsync);
+        await Assert.ThrowsAsync<ResourceInUseException>(() => Kinesis.DeleteStreamAsync(delete, Token));
+        Assert.Equal("kept", await stream.ReadAsync());
     }
 
     [Fact]

@@ -23,7 +23,7 @@ internal static class RestoredEntries
         StoredRedrive.Kind, MoveTaskKind,
 
         // Reports on the former cluster, and the throttles of its reassignments.
-        BackupHistory.Kind, PushFailure.Kind, BrokerThrottles.Kind,
+        BackupHistory.Kind, PushFailure.Kind, BrokerThrottles.Kind, QueueSeal.Kind,
     ];
 
     /// <summary>The definitions, in the order in which to write them.</summary>

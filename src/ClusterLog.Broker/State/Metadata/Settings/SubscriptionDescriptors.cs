@@ -239,7 +239,7 @@ internal static class SubscriptionDescriptors
     };
 
     public static readonly Setting<SubscriptionSettings, bool> Isolation = new(
-        "share.isolation.level",
+        SubscriptionSetting.ShareIsolationLevel,
         Either("read_committed", "read_uncommitted"),
         settings => settings.ReadsUncommitted,
         (settings, value) => settings with { ReadsUncommitted = value })

@@ -9,7 +9,7 @@ using ClusterLog.Protocol.Routing;
 namespace ClusterLog.Broker.Services.Routes;
 
 /// <summary>Creates <see cref="RouteTopics"/> on first use, as the broker itself. Thread safe.</summary>
-internal sealed class RouteTopicService(ClientServices services)
+internal sealed class RouteTopicCreator(ClientServices services)
 {
     /// <summary>Twice the deduplication window.</summary>
     private const long PublishedRetentionMs = 600_000;
