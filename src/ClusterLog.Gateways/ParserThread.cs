@@ -27,7 +27,9 @@ internal readonly struct ParserThread(long bodyBytes) : INotifyCompletion
 
     private static void Run(Action continuation)
     {
+#pragma warning disable RS0030 // This thread exists only for this request.
         Turns.Wait();
+#pragma warning restore RS0030
         try
         {
             continuation();

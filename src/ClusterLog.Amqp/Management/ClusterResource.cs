@@ -25,6 +25,7 @@ internal static class ClusterResource
     {
         var (queues, routes) = (await Inventory.QueuesAsync(call), await Inventory.RoutesAsync(call));
         var partitions = queues.SelectMany(static queue => queue.Partitions).ToList();
+        var (connections, channels) = await ConnectionResource.CountAsync(call);
         var builtIn = Inventory.VirtualHostsOf(call, queues, routes)
             .Sum(host => ExchangeResource.BuiltIn(call, host).Count());
         return ManagementReply.Json(new JsonObject
@@ -43,6 +44,8 @@ internal static class ClusterResource
             ["queue_totals"] = QueueStatistics.AddCounts([], QueueStatistics.DepthOf(partitions)),
             ["object_totals"] = new JsonObject
             {
+                ["connections"] = connections,
+                ["channels"] = channels,
                 ["queues"] = queues.Count,
                 ["exchanges"] = builtIn + routes.OfType<ExchangeDefinition>().Count(),
                 ["consumers"] = queues.Sum(static queue => queue.Depth.Consumers),

@@ -19,6 +19,9 @@ internal sealed class ConnectionPages(AmqpGateway gateway, string node)
         Connections,
         Channels,
         Consumers,
+
+        /// <summary>For each connection, only its number of channels.</summary>
+        Counts,
     }
 
     public Page Read(Query query)
@@ -42,6 +45,7 @@ internal sealed class ConnectionPages(AmqpGateway gateway, string node)
     private IEnumerable<JsonObject> Describe(OpenConnection connection, View view) => view switch
     {
         View.Connections => [Describe(connection)],
+        View.Counts => [new() { ["channels"] = connection.Handshake.Channels!.Describe().Count }],
         View.Channels => connection.Handshake.Channels!.Describe().Select(channel => Describe(connection, channel)),
         _ => from channel in connection.Handshake.Channels!.Describe()
              from consumer in channel.Consumers

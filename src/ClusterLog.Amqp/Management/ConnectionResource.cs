@@ -29,6 +29,12 @@ internal static class ConnectionResource
     public static async Task<ManagementReply> ListConsumersAsync(ManagementCall call) =>
         ManagementReply.List(await FindAsync(call, View.Consumers));
 
+    public static async Task<(int Connections, int Channels)> CountAsync(ManagementCall call)
+    {
+        var connections = await FindAsync(call, View.Counts);
+        return (connections.Count, connections.Sum(static one => (int)one["channels"]!));
+    }
+
     private static async Task<List<JsonObject>> FindAsync(ManagementCall call, View view)
     {
         var seesAll =

@@ -77,6 +77,7 @@ internal sealed record DataStream(LocalTopic Topic, KinesisResource Resource, Sh
 
     /// <summary>The streams that the caller may describe.</summary>
     public static IEnumerable<string> Names(AwsCall call) => call.Broker.TopicNames
+        .Where(static name => RouteTopics.SourceOf(name) is null)
         .Where(name => call.Broker.Allows(call.Lease.Caller, AclResourceType.Topic, name, AclOperation.Describe));
 
     /// <summary>Null if the request has neither StreamName nor StreamARN.</summary>

@@ -66,7 +66,7 @@ internal static class StreamActions
     public static async Task DeleteAsync(AwsCall call)
     {
         var stream = await DataStream.OfAsync(call, AclOperation.Delete);
-        if (!ResourceOwner.IsKinesis(call.Catalog, stream.Name))
+        if (!ResourceOwner.IsKinesis(call.Catalog, stream.Name) || ResourceOwner.IsReserved(call.Catalog, stream.Name))
         {
             throw KinesisErrors.InUse(ResourceOwner.DescribeForeign("topic", stream.Name));
         }

@@ -107,4 +107,7 @@ internal sealed record QueueMessage(ReadOnlyMemory<byte> Body, IReadOnlyList<Mes
 
     private static string? Text(ReadOnlyMemory<byte>? value) => value is not { IsEmpty: false } bytes ? null
         : MessageText.IsValid(bytes.Span) ? Encoding.UTF8.GetString(bytes.Span) : Convert.ToBase64String(bytes.Span);
+
+    /// <summary>The id of the first publish, if a FIFO topic has deduplicated the message. It is not stored.</summary>
+    public string? PublishId { get; init; }
 }

@@ -11,6 +11,12 @@ internal static class CopyDeduplication
 {
     public static string? IdOf(Topic topic, Queue queue, QueueMessage message, Subscription? failed)
     {
+        if (!queue.IsFifo && message.PublishId is { } publish)
+        {
+            // A standard queue must take whatever the topic counts as new, also after that was created again.
+            return MessageText.Sha256($"{failed?.Name}\n{publish}");
+        }
+
         var isPerQueue = queue["DeduplicationScope"] == "queue";
         var id = topic.Definition.Get("FifoThroughputScope") == "MessageGroup" && !isPerQueue
             ? message.DeduplicationIdInGroup

@@ -47,7 +47,7 @@ internal sealed class Notification
 
     public string Id { get; set; } = Guid.NewGuid().ToString();
 
-    public QueueMessage Message { get; }
+    public QueueMessage Message { get; set; }
 
     public string? SequenceNumber { get; set; }
 

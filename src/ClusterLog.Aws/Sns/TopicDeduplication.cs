@@ -45,10 +45,11 @@ internal sealed class TopicDeduplication(AwsCall call, Topic topic)
                 : notification.Message.DeduplicationId,
         };
         var report = await lease.Producer.ProduceAsync(record, call.Aborted);
-        if (report.IsDuplicate && await ReadAsync(lease.Client, report) is { } first)
+        if ((report.IsDuplicate ? await ReadAsync(lease.Client, report) : own) is { } first)
         {
             notification.Id = first.Id;
             notification.SequenceNumber = first.SequenceNumber;
+            notification.Message = notification.Message with { PublishId = first.Id };
             route.RemoveAll(one => !first.Subscriptions.Contains(IdOf(one)));
         }
     }

@@ -9,9 +9,13 @@ internal static class ResourceOwner
 {
     /// <summary>Whether a front end other than Kafka's has created the topic, or the queue of its name.</summary>
     public static bool IsGateways(CatalogSnapshot catalog, string topic) =>
-        IsAmqp(catalog, topic) || IsRedis(catalog, topic) || IsKinesis(catalog, topic)
+        IsAmqp(catalog, topic) || IsReserved(catalog, topic) || IsKinesis(catalog, topic)
         || catalog.Find(new(QueueNameEntry.SqsKind, AclResourceType.Subscription, topic)) is not null
-        || catalog.Find(new(PubSubDefinition.TopicKind, AclResourceType.Topic, topic)) is not null
+        || catalog.Find(new(PubSubDefinition.TopicKind, AclResourceType.Topic, topic)) is not null;
+
+    /// <summary>Whether it is a Redis stream or serves a route. Tags or labels do not give it another owner.</summary>
+    public static bool IsReserved(CatalogSnapshot catalog, string topic) =>
+        IsRedis(catalog, topic)
         || catalog.Find(DeadLetterRoute.KeyOf(topic)) is not null
         || RouteTopics.SourceOf(topic) is not null;
 

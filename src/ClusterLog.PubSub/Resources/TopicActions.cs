@@ -101,7 +101,7 @@ internal static class TopicActions
         // A topic without options has no stored definition, so only its settings identify it.
         var isOwn = Lookup.Topics.Find(call.Broker.Catalog, topic.Name) is not null
             || topic is { DeletesAcked: true, RetentionMs: >= RetentionMsMin };
-        if (!isOwn)
+        if (!isOwn || ResourceOwner.IsReserved(call.Broker.Catalog, topic.Name))
         {
             throw Statuses.Of(StatusCode.FailedPrecondition, ResourceOwner.DescribeForeign("topic", topic.Name));
         }

@@ -23,10 +23,11 @@ public sealed class HttpCallerTests : IDisposable
     {
         await using var cluster = await StartSecureAsync(proxies);
         var security = cluster.Client.Admin.Security;
-        await security.CreateUserAsync("ann", "password");
+        await security.CreateUserAsync("ann", "password", cancellationToken: Cancellation);
         var allowed = new AclEntry("User:ann", AclResourceType.Topic, "t", AclOperation.All);
-        await security.AddAclsAsync([allowed with { Host = Host }, allowed with { Host = "192.0.2.1" }]);
-        await cluster.Client.Admin.CreateTopicAsync("t");
+        await security.AddAclsAsync(
+            [allowed with { Host = Host }, allowed with { Host = "192.0.2.1" }], Cancellation);
+        await cluster.Client.Admin.CreateTopicAsync("t", cancellationToken: Cancellation);
         var api = $"http://{cluster.Brokers[0].HttpEndPoint}/api/v1/topics/t";
         var registry = $"http://{cluster.Brokers[0].Options.SchemaRegistry.Listen}/subjects";
 

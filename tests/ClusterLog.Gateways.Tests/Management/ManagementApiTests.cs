@@ -129,6 +129,9 @@ public sealed class ManagementApiTests(SecureCluster secure) : IAsyncLifetime
         await stranger.InitializeAsync();
         AssertJson("[]", await stranger.CallAsync(200, "GET", "channels", broker: 1));
         AssertJson("[]", await stranger.CallAsync(200, "GET", "channels", broker: 2));
+        AssertJson(
+            """{"object_totals":{"connections":1}}""",
+            await CallAsync(200, "GET", "overview?columns=object_totals.connections", broker: 2));
     }
 
     [Fact]

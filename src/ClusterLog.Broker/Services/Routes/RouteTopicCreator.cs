@@ -14,6 +14,9 @@ internal sealed class RouteTopicCreator(ClientServices services)
     /// <summary>Twice the deduplication window.</summary>
     private const long PublishedRetentionMs = 600_000;
 
+    /// <summary>How late a message is that a broker was routing when it died.</summary>
+    private const int DelayedLeaseMs = 10_000;
+
     private readonly LogThrottle<string> _warnings = new(services.Time);
 
     /// <summary>False below its feature level, at a limit on topics, and while the topic takes no writes.</summary>
@@ -46,7 +49,11 @@ internal sealed class RouteTopicCreator(ClientServices services)
         try
         {
             // The preview keeps a lasting refusal out of the metadata log.
-            var command = CreationOf(name);
+            var id = services.MetadataService.NextChangeId() & long.MaxValue;
+            var topic = new CreateTopicCommand(name, PartitionCount: 1, ReplicaCount: 0, id, []);
+            MetadataCommand command = RouteTopics.IsDelayed(name)
+                ? QueueOf(topic, name, id)
+                : topic with { Config = new() { RetentionMs = PublishedRetentionMs } };
             services.MetadataService.Preview(command);
             await services.MetadataService.CommitAsync(command, services.AdminTimeout(0), cancellationToken);
         }
@@ -69,17 +76,11 @@ internal sealed class RouteTopicCreator(ClientServices services)
         await services.CatalogPeers.ElectAsync(name, cancellationToken);
     }
 
-    private MetadataCommand CreationOf(string name)
+    private CreateQueueCommand QueueOf(CreateTopicCommand topic, string name, long id)
     {
-        var id = services.MetadataService.NextChangeId() & long.MaxValue;
-        var topic = new CreateTopicCommand(name, PartitionCount: 1, ReplicaCount: 0, id, []);
-        if (!RouteTopics.IsDelayed(name))
-        {
-            return topic with { Config = new() { RetentionMs = PublishedRetentionMs } };
-        }
-
         var config = new TopicSettingsInput(services).ForNewTopic([new(TopicSetting.Cleanup, "acked")], 0);
         topic = topic with { Config = config with { MaxRecordBytes = ProtocolLimits.LargeRecordBytesMax } };
-        return new CreateQueueCommand(topic, new(name, name, id, [], new() { FailuresMax = 0 }), []);
+        var settings = new SubscriptionSettings { FailuresMax = 0, LeaseMs = DelayedLeaseMs };
+        return new CreateQueueCommand(topic, new(name, name, id, [], settings), []);
     }
 }

@@ -99,14 +99,11 @@ internal sealed class SchemaCandidate
             HasContent(version.Schema, SchemaMetadata.ForVersion(inherited, version.Number), cache);
     }
 
-    /// <summary>For a new version: takes the metadata of the latest one, if the request had none.</summary>
+    /// <summary>For a new version: takes the latest one's metadata if the request had none, and numbers it.</summary>
     public void InheritMetadata(StoredSubject subject, int number)
     {
-        var inherited = FindInheritedMetadata(subject);
-        if (inherited.Length > 0)
-        {
-            _definition = _definition with { Metadata = SchemaMetadata.ForVersion(inherited, number) };
-        }
+        var metadata = _inheritsMetadata ? FindInheritedMetadata(subject) : _definition.Metadata;
+        _definition = _definition with { Metadata = SchemaMetadata.ForVersion(metadata, number) };
     }
 
     public PackedSchema Pack(int id)

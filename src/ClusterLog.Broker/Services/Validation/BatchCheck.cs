@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;

@@ -47,11 +47,11 @@ public sealed class SchemaRegistryTests(SchemaRegistryTests.Broker broker) : ICl
     }
 
     [Fact]
-    public async Task Register_MetadataWithoutItsVersionNumber_FindsTheVersion()
+    public async Task Register_MetadataWithAWrongNumber_IsCorrected_AndFoundWithoutOne()
     {
         SchemaDefinition schema = new(SchemaFormat.Avro, "\"int\"") { Metadata = """{"properties":{"a":"b"}}""" };
         var first = await Registry.RegisterAsync(
-            "with-number", schema with { Metadata = """{"properties":{"a":"b","confluent:version":"1"}}""" });
+            "with-number", schema with { Metadata = """{"properties":{"a":"b","confluent:version":"9"}}""" });
 
         Assert.Equal(first.Id, (await Registry.RegisterAsync("with-number", schema)).Id);
     }

@@ -100,6 +100,20 @@ public sealed class StreamTests(AwsCluster cluster)
     }
 
     [Fact]
+    public async Task DeleteStream_OfATaggedRouteTopic_IsRefused()
+    {
+        const string Name = "sns.k.fifo._published";
+        var sns = cluster.Sns[1];
+        var topic = await sns.CreateTopicAsync(
+            request: new() { Name = "k.fifo", Attributes = new() { ["FifoTopic"] = "true" } }, Token);
+        await sns.PublishAsync(new(topic.TopicArn, "x") { MessageGroupId = "g", MessageDeduplicationId = "d" }, Token);
+        await Kinesis.AddTagsToStreamAsync(new() { StreamName = Name, Tags = new() { ["a"] = "b" } }, Token);
+
+        await Assert.ThrowsAsync<ResourceInUseException>(
+            () => Kinesis.DeleteStreamAsync(new() { StreamName = Name }, Token));
+    }
+
+    [Fact]
     public async Task GetRecords_KeyOfAnotherProtocolIsTooLong_HasItsHash()
     {
         var stream = await TestStream.CreateAsync(Kinesis, "k-long-keys");

@@ -9,7 +9,6 @@ using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
-using ClusterLog.Schemas.Formats.Protobuf;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using static ClusterLog.Gateways.Tests.Aws.Clusters.AwsCluster;
@@ -250,10 +249,14 @@ public sealed class TopicTests(AwsCluster aws)
 
         Assert.Equal((first.MessageId, first.SequenceNumber), (repeat.MessageId, repeat.SequenceNumber));
         Assert.Equal((0, 0, 0), await aws.CountAsync(queue));
-        await aws.Sns[0].DeleteTopicAsync(topic, Token);
-        await SubscribeAsync(await CreateAsync("repeats.fifo", ("FifoTopic", "true")), ArnOf(queue));
-        await aws.Sns[1].PublishAsync(request, Token);
-        Assert.Equal((1, 0, 0), await aws.CountAsync(queue));
+        for (var round = 1; round <= 2; round++)
+        {
+            await aws.Sns[0].DeleteTopicAsync(topic, Token);
+            await SubscribeAsync(await CreateAsync("repeats.fifo", ("FifoTopic", "true")), ArnOf(queue));
+            await aws.Sns[1].PublishAsync(request, Token);
+            await aws.Sns[0].PublishAsync(request, Token);
+            Assert.Equal((round, 0, 0), await aws.CountAsync(queue));
+        }
     }
 
     private static (string Name, string Value) Redrive(string url) => ("RedrivePolicy", $$"""{"deadLetterTargetArn":"{{ArnOf(url)}}"}""");
