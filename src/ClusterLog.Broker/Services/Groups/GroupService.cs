@@ -3,7 +3,6 @@ using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.Services.Producing;
-using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Links;

@@ -4,7 +4,7 @@ using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 
-namespace ClusterLog.Broker.Services.Queues;
+namespace ClusterLog.Broker.Services;
 
 /// <summary>Hides in a subscription's description the topics that the caller may not describe.</summary>
 internal static class SubscriptionFilter
