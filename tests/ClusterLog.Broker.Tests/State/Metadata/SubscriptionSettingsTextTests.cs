@@ -27,6 +27,7 @@ public sealed class SubscriptionSettingsTextTests
                 SnapshotExpiresAt = 1,
                 BacksOffAfterExpiry = true,
                 RetriesWithoutLetterTopic = true,
+                ReadsUncommitted = true,
             })
             .Select(static setting => setting.Key));
 
