@@ -8,8 +8,9 @@ internal static class RouteTopics
     /// <summary>The header of a delayed message for each of its routing keys after the first.</summary>
     public const string KeyHeader = "amqp.delayed-key";
 
-    private const string DelayedSuffix = "._delayed";
-    private const string PublishedSuffix = "._published";
+    // Brokers drain and delete these topics, so an arbitrary tag keeps their names apart from those of users.
+    private const string DelayedSuffix = "._delayed-c1a7f04e";
+    private const string PublishedSuffix = "._published-c1a7f04e";
 
     /// <summary>The queue in which the messages of a delayed-message exchange wait until they are due.</summary>
     public static string DelayedOf(string exchange) => exchange + DelayedSuffix;

@@ -38,8 +38,22 @@ public sealed class RouteTopicAccessTests(SecureCluster secure)
         await channel.BasicPublishAsync(publisher.Name, "", true, delay, "{}"u8.ToArray(), token);
 
         Assert.Equal("{}", Assert.Single(await native.ReceiveAsync(queue, 2)).Body);
-        var direct = await Assert.ThrowsAnyAsync<Exception>(() => native.SendAsync($"{later}._delayed", "{}"));
+        var direct = await Assert.ThrowsAnyAsync<Exception>(() => native.SendAsync($"{later}._delayed-c1a7f04e", "{}"));
         Assert.True(native.IsAccessDenied(direct), $"{direct}");
+    }
+
+    [Theory]
+    [InlineData("._delayed")]
+    [InlineData("._published")]
+    public async Task UsersQueue_WithASimilarName_IsAnOrdinaryQueue(string suffix)
+    {
+        await using var user = await ContractUser.CreateAsync(secure);
+        var (native, queue) = (user.Open("native"), user.Name + suffix);
+        await native.CreateAsync(queue);
+
+        await native.SendAsync(queue, "kept");
+
+        Assert.Equal("kept", Assert.Single(await native.ReceiveAsync(queue, 1)).Body);
     }
 
     [Fact]

@@ -48,12 +48,13 @@ internal sealed class RouteTopicCreator(ClientServices services)
     {
         try
         {
-            // The preview keeps a lasting refusal out of the metadata log.
             var id = services.MetadataService.NextChangeId() & long.MaxValue;
             var topic = new CreateTopicCommand(name, PartitionCount: 1, ReplicaCount: 0, id, []);
             MetadataCommand command = RouteTopics.IsDelayed(name)
                 ? QueueOf(topic, name, id)
                 : topic with { Config = new() { RetentionMs = PublishedRetentionMs } };
+
+            // The preview keeps a lasting refusal out of the metadata log.
             services.MetadataService.Preview(command);
             await services.MetadataService.CommitAsync(command, services.AdminTimeout(0), cancellationToken);
         }

@@ -98,7 +98,7 @@ public sealed class ExchangeTypeTests(SharedCluster shared) : AmqpTest(shared)
         async Task PauseRoutingAsync(string value)
         {
             Dictionary<string, string> settings = new() { ["paused"] = value };
-            await Cluster.Client.Admin.AlterSubscriptionAsync($"{Host}._.later._delayed", settings);
+            await Cluster.Client.Admin.AlterSubscriptionAsync($"{Host}._.later._delayed-c1a7f04e", settings);
             await Cluster.SyncAsync();
         }
     }
@@ -117,8 +117,9 @@ public sealed class ExchangeTypeTests(SharedCluster shared) : AmqpTest(shared)
         Assert.Equal(("a", "b"), ((await inbox.NextAsync()).Body, (await inbox.NextAsync()).Body));
 
         await One.ExchangeDeleteAsync("later");
+        var topic = $"{Host}._.later._delayed-c1a7f04e";
         await GatewayCluster.UntilAsync(() =>
-            Task.FromResult(!Cluster.Brokers[0].Metadata.Snapshot.Topics.ContainsKey($"{Host}._.later._delayed")));
+            Task.FromResult(!Cluster.Brokers[0].Metadata.Snapshot.Topics.ContainsKey(topic)));
     }
 
     [Theory]

@@ -102,7 +102,7 @@ public sealed class StreamTests(AwsCluster cluster)
     [Fact]
     public async Task DeleteStream_OfATaggedRouteTopic_IsRefused()
     {
-        const string Name = "sns.k.fifo._published";
+        const string Name = "sns.k.fifo._published-c1a7f04e";
         var sns = cluster.Sns[1];
         var topic = await sns.CreateTopicAsync(
             request: new() { Name = "k.fifo", Attributes = new() { ["FifoTopic"] = "true" } }, Token);
