@@ -128,7 +128,7 @@ internal sealed class OldCopies(ControlledLink link)
     /// <summary>The old copies by their former name, newest first.</summary>
     private static ILookup<string, TopicInfo> Find(MetadataSnapshot snapshot, LinkFilter filter) =>
         snapshot.Topics.Values
-            .Where(topic => RetirementRules.IsOldCopy(topic) && filter.Matches(topic.Config.RetiredFrom))
+            .Where(topic => RetirementRules.IsOldCopy(topic) && filter.Accepts(topic.Config.RetiredFrom))
             .OrderByDescending(static topic => topic.CreatedAt.Value)
             .ToLookup(static topic => topic.Config.RetiredFrom);
 

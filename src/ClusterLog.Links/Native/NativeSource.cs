@@ -66,7 +66,10 @@ internal sealed class NativeSource : ILinkSource
         var (filter, mirrors) = (LinkFilter.TopicsOf(Link), Mirrors());
         List<SourceTopic> topics = [];
         List<LinkFinding> findings = [];
-        foreach (var topic in source.Topics.Where(topic => filter.Matches(topic.Name)))
+
+        // With too many patterns, the source has listed all topics, and not only the delayed messages of ours.
+        Func<string, bool> isWanted = Link.Topics.Count <= LinkLimits.PatternsMax ? filter.Accepts : filter.Matches;
+        foreach (var topic in source.Topics.Where(topic => isWanted(topic.Name)))
         {
             if (!topic.IsReadable)
             {

@@ -57,7 +57,6 @@ internal static class DefinitionCheck
         return source.Findings.Take(FindingsMax)
             .Concat(letters)
             .Concat(wide)
-            .Concat(FindUncopiedDelays(source, filter))
             .Concat(authors.Distinct())
             .Concat(source.IsPartial ? [partial] : []);
     }
@@ -107,15 +106,6 @@ internal static class DefinitionCheck
         var name = entry.Key.Name.Length > 0 ? $" '{entry.Key.Name}'" : "";
         return $"The {entry.Key.Kind.Replace('.', ' ')} definition{name}";
     }
-
-    private static IEnumerable<LinkFinding> FindUncopiedDelays(QueueDefinitions source, LinkFilter filter) =>
-        from entry in source.Entries
-        where RouteDefinition.Of(entry) is ExchangeDefinition { Type: ExchangeTypes.Delayed }
-        where !filter.Matches(RouteTopics.DelayedOf(entry.Key.Resource))
-        select Warn(
-            "route",
-            entry.Key.Resource,
-            "Its delayed messages are not copied before they are due. Add the exchange's name to the link's topics.");
 
     private static LinkFinding Warn(string kind, string name, string message) =>
         new(FindingSeverity.Warning, kind, name, message);

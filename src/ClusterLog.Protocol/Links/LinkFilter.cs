@@ -19,6 +19,9 @@ internal sealed class LinkFilter(IEnumerable<string> included, IEnumerable<strin
 
     public bool Matches(string name) => _included.Has(name) && !_excluded.Has(name);
 
+    /// <summary>Also true for the delayed messages that a source may have selected with their queues.</summary>
+    public bool Accepts(string name) => (RouteTopics.IsDelayed(name) || _included.Has(name)) && !_excluded.Has(name);
+
     // A link may list thousands of plain names, so those are not compared one by one.
     private sealed class Selection(ILookup<bool, string> byIsPattern)
     {

@@ -64,4 +64,18 @@ public sealed class OlderStandbyTests
         Assert.Equal(isCurrent, source.Findings.Count == 0);
         Assert.Equal(level == FeatureLevel.Links, plan.Findings.Exists(static one => one.Name == "snapshot"));
     }
+
+    [Theory]
+    [InlineData(FeatureLevel.StreamLifecycle, false)]
+    [InlineData(FeatureLevel.Failover, true)]
+    public void ToLevel_ReadUncommitted_IsKeptOrReported(int level, bool isKept)
+    {
+        var settings = new SubscriptionSettings { ShareGroup = "g", ReadsUncommitted = true };
+        var source = Source with { Subscriptions = [new("g", "a", 1, SubscriptionInfo.NoStarts, settings)] };
+
+        var copy = DefinitionDowngrade.ToLevel(source, level);
+
+        Assert.Equal(isKept, copy.Subscriptions[0].Settings.ReadsUncommitted);
+        Assert.Equal(isKept, copy.Findings.Count == 0);
+    }
 }

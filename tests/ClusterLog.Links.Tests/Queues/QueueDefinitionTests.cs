@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client;
@@ -134,6 +135,40 @@ public sealed class QueueDefinitionTests(TwoSites sites)
         var filter = new LinkFilter(["orders", "a*"], ["ab"]);
         string[] names = ["orders._dlx-0a1b2c3d", "ab._dlx-0a1b2c3d", "other._dlx-0a1b2c3d"];
         Assert.Equal([true, false, false], names.Select(filter.Matches));
+    }
+
+    [Fact]
+    public async Task DelayedMessages_AreCopiedWithTheirQueues_UnlessTheExchangeAlsoFeedsOthers()
+    {
+        var (own, inner, shared, other) = ($"own-{Name}", $"inner-{Name}", $"shared-{Name}", $"other-{Name}");
+        await Task.WhenAll(_scene.CreateQueueAsync(""), Source.Queues.CreateAsync(other, null, Token));
+        var arguments = new Dictionary<string, JsonNode?> { ["x-delayed-type"] = "fanout" };
+        RouteDefinition[] routes =
+        [
+            new ExchangeDefinition(own, ExchangeTypes.Delayed) { Arguments = arguments },
+            new ExchangeDefinition(shared, ExchangeTypes.Delayed) { Arguments = arguments },
+            new ExchangeDefinition(inner, "fanout"),
+            new BindingDefinition(own, inner) { ToExchange = true },
+            new BindingDefinition(inner, Name),
+            new BindingDefinition(shared, Name),
+            new BindingDefinition(shared, other),
+        ];
+        foreach (var route in routes)
+        {
+            await Source.Routes.CreateAsync(route, Token);
+        }
+
+        var waiting = RouteTopics.DelayedOf(own);
+        await Source.Queues.CreateAsync(waiting, null, Token);
+        await Source.Queues.CreateAsync(RouteTopics.DelayedOf(shared), null, Token);
+        await _scene.ProduceAsync(new ProducerRecord(waiting, "a"u8.ToArray()) { DeliverAfter = TimeSpan.FromDays(1) });
+
+        await _scene.LinkAsync();
+        await _scene.UntilFindingAsync(shared, "delayed messages are not copied");
+        await _scene.PromoteAsync();
+
+        await UntilAsync(async () => (await Target.Queues.CountAsync(waiting, Token)).Delayed == 1);
+        Assert.False(_scene.Copy.Topics.ContainsKey(RouteTopics.DelayedOf(shared)));
     }
 
     private bool Has(RouteDefinition route) => _scene.Copy.Catalog.Find(route.Key) is not null;

@@ -31,7 +31,7 @@ internal sealed class DefinitionExport(ServiceRequest request, MetadataSnapshot 
             [.. topics.Select(static topic => topic.Id)],
             [.. subscriptions.Select(one => CopiedSubscription.Of(one, topicsOf[one.Name]))],
             entries,
-            [.. FindOmitted(selection, subscriptions, entries)],
+            [.. FindUncopiedDelays(topics, entries), .. FindOmitted(selection, subscriptions, entries)],
             subscriptions.Count < selection.Subscriptions.Count || entries.Count < selection.Entries.Count);
     }
 
@@ -68,6 +68,16 @@ internal sealed class DefinitionExport(ServiceRequest request, MetadataSnapshot 
         };
         return ExpiryEntry.IsAuthorized(entry) ? ExpiryEntry.MarkAuthorized(shown) : shown;
     }
+
+    private IEnumerable<LinkFinding> FindUncopiedDelays(List<TopicInfo> topics, List<CatalogEntry> entries) =>
+        from entry in entries
+        where entry.Key.Kind == ExchangeDefinition.Kind
+        let delayed = RouteTopics.DelayedOf(entry.Key.Resource)
+        where snapshot.Topics.ContainsKey(delayed) && !topics.Exists(topic => topic.Name == delayed)
+        select Warn(
+            "route",
+            entry.Key.Resource,
+            "Its delayed messages are not copied before they are due. Add the exchange's name to the link's topics.");
 
     private IEnumerable<LinkFinding> FindOmitted(
         QueueSelection selection, List<SubscriptionInfo> subscriptions, List<CatalogEntry> entries)

@@ -39,7 +39,8 @@ internal sealed class SourceService(ClientServices services)
             .Select(Denied);
         var topics = snapshot.Topics.Values
             .Where(topic => request.Access.CanSee(AclResourceType.Topic, topic.Name)
-                && (named.Contains(topic.Name) || filter.Matches(topic.Name))
+                && (named.Contains(topic.Name) || filter.Matches(topic.Name)
+                    || DelayedTopics.FeedsOnly(snapshot, topic.Name, filter.Matches))
                 && IsCopyable(snapshot, topic))
             .Select(topic => Describe(request, topic, withSettings));
         var brokers = snapshot.Brokers.Values.Select(request.Caller.Advertise)
