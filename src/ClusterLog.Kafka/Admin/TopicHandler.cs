@@ -141,8 +141,7 @@ internal sealed class TopicHandler(ClientServices services)
         var name = topic.Name ?? ClusterLookup.TopicNameOf(services, topic.Id)
             ?? throw new KafkaErrorException(KafkaError.UnknownTopicId, "The topic id is unknown.");
         var id = services.Metadata.Snapshot.Topics.GetValueOrDefault(name)?.Id ?? topic.Id;
-        if (services.Metadata.Snapshot.Topics.ContainsKey(name)
-            && ResourceOwner.IsGateways(services.Metadata.Snapshot.Catalog, name))
+        if (IsForeign(services.Metadata.Snapshot, name))
         {
             call.Access.Topic(name, AclOperation.Delete);
             throw new KafkaErrorException(KafkaError.PolicyViolation, ResourceOwner.DescribeForeign("topic", name));
@@ -150,6 +149,19 @@ internal sealed class TopicHandler(ClientServices services)
 
         await _topics.DeleteAsync(call, name, topic.Id, timeoutMs);
         return new(name, id, KafkaError.None, null);
+    }
+
+    private static bool IsForeign(MetadataSnapshot snapshot, string name)
+    {
+        if (!snapshot.Topics.TryGetValue(name, out var topic))
+        {
+            return false;
+        }
+
+        // A Pub/Sub topic without options has no definition. It keeps messages only for its subscriptions.
+        var isPubSub = topic.Config.DeletesAcked
+            && topic.Subscriptions.Any(one => ResourceOwner.IsPubSub(snapshot.Catalog, one.Name));
+        return isPubSub || ResourceOwner.IsGateways(snapshot.Catalog, name);
     }
 
     private async Task GrowAsync(KafkaCall call, CreatePartitionsRequest.Topic topic, CreatePartitionsRequest body)

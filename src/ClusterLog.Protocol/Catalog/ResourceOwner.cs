@@ -7,15 +7,19 @@ namespace ClusterLog.Protocol.Catalog;
 /// <summary>Says which front end has created a topic or a subscription. No other front end deletes it.</summary>
 internal static class ResourceOwner
 {
+    /// <summary>The kind of catalog entry that marks a queue as its topic's owner. Only brokers write it.</summary>
+    public const string QueueKind = "clusterlog.topic-owner";
+
     /// <summary>Whether a front end other than Kafka's has created the topic, or the queue of its name.</summary>
     public static bool IsGateways(CatalogSnapshot catalog, string topic) =>
         IsAmqp(catalog, topic) || IsReserved(catalog, topic) || IsKinesis(catalog, topic)
         || catalog.Find(new(QueueNameEntry.SqsKind, AclResourceType.Subscription, topic)) is not null
         || catalog.Find(new(PubSubDefinition.TopicKind, AclResourceType.Topic, topic)) is not null;
 
-    /// <summary>Whether it is a Redis stream or serves a route. Tags or labels do not give it another owner.</summary>
+    /// <summary>Whether it is a Redis stream, a queue or a route's. Tags or labels give it no other owner.</summary>
     public static bool IsReserved(CatalogSnapshot catalog, string topic) =>
         IsRedis(catalog, topic)
+        || catalog.Find(new(QueueKind, AclResourceType.Subscription, topic)) is not null
         || catalog.Find(DeadLetterRoute.KeyOf(topic)) is not null
         || RouteTopics.SourceOf(topic) is not null;
 
@@ -27,6 +31,9 @@ internal static class ResourceOwner
 
     public static bool IsKinesis(CatalogSnapshot catalog, string topic) =>
         catalog.Find(new(KinesisDefinition.StreamKind, AclResourceType.Topic, topic)) is not null;
+
+    public static bool IsPubSub(CatalogSnapshot catalog, string subscription) =>
+        catalog.Find(new(PubSubDefinition.SubscriptionKind, AclResourceType.Subscription, subscription)) is not null;
 
     /// <param name="kind">As the CLI calls it: topic, queue or subscription.</param>
     public static string DescribeForeign(string kind, string name) =>

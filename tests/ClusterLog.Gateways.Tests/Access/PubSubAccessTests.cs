@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
 using ClusterLog.PubSub;
 using ClusterLog.PubSub.Wire;
@@ -31,7 +32,17 @@ public sealed class PubSubAccessTests(AccessCluster cluster) : IClassFixture<Acc
         Of("UpdateTopic", "'topic':{'name':'T/$'},'updateMask':'labels'", "Alter Topic b-shop"),
         Of("UpdateTopic: retention", "'topic':{'name':'T/$'},'updateMask':'messageRetentionDuration'",
             "Alter Topic b-shop, AlterConfigs Topic b-shop") with { Expected = nameof(StatusCode.FailedPrecondition) },
-        Of("DeleteTopic", "'topic':'T/$'", "Delete Topic b-shop").OnlyWith("pubsub.topic", AclResourceType.Topic),
+        Of("DeleteTopic", "'topic':'T/$'", "Delete Topic b-shop") with
+        {
+            // A definition alone does not make a queue's topic Pub/Sub's.
+            AdoptAsync = static async admin =>
+            {
+                await admin.DeleteSubscriptionAsync(AccessScene.Own);
+                var key = new CatalogKey("pubsub.topic", AclResourceType.Topic, AccessScene.Own);
+                var entry = new CatalogEntry(key, "{}"u8.ToArray()) { OwnerTopic = AccessScene.Own };
+                await admin.Catalog.ChangeAsync([CatalogChange.Put(entry)]);
+            },
+        },
         Of("ListTopicSubscriptions", "'topic':'T/$'", Find + ", Describe Subscription b-shop") with
         {
             Lists = "subscriptions/b-shop",

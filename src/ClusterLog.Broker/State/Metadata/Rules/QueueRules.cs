@@ -10,8 +10,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// <summary>Applies the commands that create, attach to and delete queues. Pure. Invariant: an exclusive consumer is its queue's only one.</summary>
 internal static class QueueRules
 {
-    /// <summary>The kind of catalog entry that marks a queue as its topic's owner. Only brokers write it.</summary>
-    public const string OwnershipKind = "clusterlog.topic-owner";
+    public const string OwnershipKind = ResourceOwner.QueueKind;
 
     /// <summary>Whether the topic is deleted with the connection that owns its queue. Backups omit it.</summary>
     public static bool IsTemporary(MetadataSnapshot snapshot, TopicInfo topic) =>
