@@ -58,6 +58,7 @@ internal sealed class GroupConfigResource(ClientServices services) : IConfigReso
         var isPaused = ParsePaused(paused.Value ?? "false");
         if (edit.ValidateOnly)
         {
+            await _pauses.PreviewAsync(call, name);
             return;
         }
 

@@ -207,6 +207,15 @@ public sealed class RegistryApiTests(SecureCluster secure) : IAsyncLifetime
         await _api.FailsAsync(413, "POST /subjects/$/versions", new string(' ', (5 << 20) + 1));
     }
 
+    [Fact]
+    public async Task Compatibility_OfACostlyPattern_PredictsItsRefusal()
+    {
+        const string Costly = """{"schemaType":"JSON","schema":"{\"pattern\":\"(){2000000000}\"}"}""";
+
+        await _api.ExpectAsync("""{"is_compatible":false}""", "POST /compatibility/subjects/$/versions", Costly);
+        Assert.Contains("repeats groups", await _api.FailsAsync(42201, "POST /subjects/$/versions", Costly));
+    }
+
     private string Record(string field = "") =>
         $$"""{"type":"record","name":"{{_user}}","fields":[{{field}}]}""";
 }

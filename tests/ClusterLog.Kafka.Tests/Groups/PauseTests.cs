@@ -69,6 +69,8 @@ public sealed class PauseTests(KafkaCluster cluster, SingleBroker single)
 
         Assert.Equal(KafkaError.InvalidConfig, await SetAsync(1, name, "soon"));
         Assert.Equal(KafkaError.GroupIdNotFound, await SetAsync(1, NewName(), "true"));
+        Assert.Equal(KafkaError.GroupIdNotFound, await SetAsync(1, NewName(), "true", validateOnly: true));
+        Assert.Equal(KafkaError.None, await SetAsync(1, name, "false", validateOnly: true));
         Assert.Equal("true", (await admin.DescribeConfigsAsync([resource])).Single().Entries["paused"].Value);
         var deletion = new ConfigEntry { Name = "paused", IncrementalOperation = AlterConfigOpType.Delete };
         await admin.IncrementalAlterConfigsAsync(new() { [resource] = [deletion] });
@@ -152,11 +154,11 @@ public sealed class PauseTests(KafkaCluster cluster, SingleBroker single)
         }
     }
 
-    private async Task<KafkaError> SetAsync(int broker, string group, string value)
+    private async Task<KafkaError> SetAsync(int broker, string group, string value, bool validateOnly = false)
     {
         using var client = cluster.Connect(broker);
         var response = await client.AskAsync<AlterConfigsResponse>(
-            new AlterConfigsRequest([new(ConfigResourceType.Group, group, [new("paused", value)])], false));
+            new AlterConfigsRequest([new(ConfigResourceType.Group, group, [new("paused", value)])], validateOnly));
         return response.Resources[0].Error;
     }
 }

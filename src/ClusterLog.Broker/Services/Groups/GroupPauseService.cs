@@ -32,6 +32,17 @@ internal sealed class GroupPauseService(ClientServices services)
         }
     }
 
+    /// <summary>Throws what <see cref="SetAsync"/> would, and changes nothing.</summary>
+    public async Task PreviewAsync(ServiceRequest request, string group)
+    {
+        Admit(request, group, AclOperation.AlterConfigs);
+        FeatureGate.Require(FeatureLevel.Operations, "pausing a group", services.Metadata);
+        if (!ShareSubscriptions.OwnedBy(services.Metadata.Snapshot, group).Any())
+        {
+            await _coordinators.RequireGroupAsync(group, request.Caller.Closed);
+        }
+    }
+
     /// <summary>False for a group that does not exist.</summary>
     public async Task<bool> IsPausedAsync(ServiceRequest request, string group)
     {

@@ -31,7 +31,21 @@ internal sealed class PauseLink(ClientServices services)
     private readonly GroupRouter _router = new(services);
 
     /// <summary>Returns whether the group is paused afterwards. Retries while the coordinator fails over.</summary>
-    public async Task<bool> AskAsync(PauseQuestion question, CancellationToken cancellationToken)
+    public async Task<bool> AskAsync(PauseQuestion question, CancellationToken cancellationToken) =>
+        (await CallAsync(question, cancellationToken)).IsPaused;
+
+    /// <exception cref="BrokerException">The group does not exist.</exception>
+    public async Task RequireGroupAsync(string group, CancellationToken cancellationToken)
+    {
+        // A read succeeds for an unknown group too, but only then has a message.
+        var answer = await CallAsync(new(group, PauseAction.Read, TimeoutMs: 0), cancellationToken);
+        if (answer.Message.Length > 0)
+        {
+            throw new BrokerException(ErrorCode.UnknownGroup, answer.Message);
+        }
+    }
+
+    private async Task<PauseAnswer> CallAsync(PauseQuestion question, CancellationToken cancellationToken)
     {
         var coordinator = services.Metadata.Snapshot.Coordinators()?.CoordinatorOf(question.Group)
             ?? throw GroupTable.Unknown(question.Group).ToException();
@@ -42,7 +56,7 @@ internal sealed class PauseLink(ClientServices services)
             var answer = await SendAsync(leader, question, cancellationToken);
             if (answer.Error == ErrorCode.None)
             {
-                return answer.IsPaused;
+                return answer;
             }
 
             if (!ErrorCodes.IsTransient(answer.Error) || services.Time.GetMilliseconds() >= deadline)

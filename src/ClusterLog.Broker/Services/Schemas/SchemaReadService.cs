@@ -69,8 +69,15 @@ internal sealed class SchemaReadService(SchemaCalls calls)
 
         return await calls.RunAsync(request, () =>
         {
+            var candidate = new SchemaCandidate(access, store, schema, normalizes: false, allowsDeleted: false);
+            if (candidate.Parsed.RegistrationProblem is { } problem
+                && candidate.FindIn(store, subject.Name, calls.Services.ParsedSchemas) is not { IsDeleted: false })
+            {
+                return [problem];
+            }
+
             var check = new CompatibilityCheck(
-                new(access, store, schema, normalizes: false, allowsDeleted: false),
+                candidate,
                 level ?? store.EffectiveSettingsOf(subject.Name).Config.Compatibility!.Value,
                 calls.Services.ParsedSchemas,
                 request.Caller.Closed);
