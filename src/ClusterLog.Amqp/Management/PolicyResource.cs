@@ -32,14 +32,14 @@ internal sealed class PolicyResource(bool isOperator)
     public static FieldTable ReadDefinition(JsonBody body) =>
         body.Table("definition") is { Count: > 0 } table ? table : throw JsonBody.Missing("definition");
 
-    public static Policy Read(QueueName name, bool isOperator, JsonBody body, FieldTable definition) => new(
+    public static Policy Read(QueueName name, bool isOperator, JsonBody body, FieldTable definition) => new Policy(
         name.VirtualHost,
         name.Name,
         isOperator,
-        PolicyPattern.Admit(body.RequiredText("pattern")),
+        body.RequiredText("pattern"),
         body.Text("apply-to") ?? Policy.All,
         body.Integer("priority") ?? 0,
-        definition.EncodeCanonical());
+        definition.EncodeCanonical()).Admit();
 
     /// <summary>The policy as in lists and in <c>definitions.json</c>.</summary>
     public static JsonObject Definition(Policy policy) => new()

@@ -22,6 +22,7 @@ internal sealed class Policy
     public const string Exchanges = "exchanges";
 
     private const int DefinitionBytesMax = 4 << 10;
+    private const int QueueNameLengthMax = 255;
 
     private readonly BoundedRegex _pattern;
 
@@ -84,6 +85,14 @@ internal sealed class Policy
         Definitions.Decode<Policy>(entry) is { } policy && policy.Key == entry!.Key ? policy : null;
 
     public CatalogEntry ToEntry() => new(Key, Definitions.Encode(this));
+
+    /// <summary>
+    /// Returns this new policy, unless its pattern is too costly. A stored one is still listed and can be deleted, but
+    /// its matches fail like those that time out.
+    /// </summary>
+    public Policy Admit() => _pattern.CanMatch(QueueNameLengthMax)
+        ? this
+        : throw AmqpException.Precondition("'pattern' repeats groups too often, or in a way that cannot be bounded");
 
     /// <param name="name">The name that the user gave a queue or exchange.</param>
     /// <param name="kind">The narrowest value of <see cref="ApplyTo"/> that includes it.</param>

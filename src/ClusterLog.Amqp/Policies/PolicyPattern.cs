@@ -9,8 +9,6 @@ internal static partial class PolicyPattern
 {
     public const int LengthMax = 4_096;
 
-    private const int NameLengthMax = 255;
-
     private static readonly TimeSpan MatchTimeMax = TimeSpan.FromMilliseconds(100);
 
     /// <exception cref="AmqpException">It is invalid, or has another meaning in RabbitMQ.</exception>
@@ -38,14 +36,6 @@ internal static partial class PolicyPattern
                 $"'pattern' is not a supported regular expression: {error.Error} at offset {error.Offset}");
         }
     }
-
-    /// <summary>
-    /// Returns a new policy's pattern, unless it is too costly. A stored one is still listed and can be deleted, but
-    /// its matches fail like those that time out.
-    /// </summary>
-    public static string Admit(string pattern) => Parse(pattern).CanMatch(NameLengthMax)
-        ? pattern
-        : throw AmqpException.Precondition("'pattern' repeats groups too often, or in a way that cannot be bounded");
 
     [GeneratedRegex(@"\[:\^?[a-z]+:\]")]
     private static partial Regex PosixClass();

@@ -41,7 +41,7 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options, Action<
     public static long? ExpirationOf(Message message) => message[Property.Expiration] is not { Type: 'S' } field ? null
         : long.TryParse(field.Bytes.Span, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var ms)
             && ms is >= 0 and <= QueueDefinition.TtlMsMax
-            ? ms == 0 ? QueueDefinition.ZeroTtlMs : ms
+            ? ms == 0 ? AmqpValues.ZeroTtlMs : ms
             : throw AmqpException.Precondition($"invalid expiration '{field.Text}'");
 
     public void ReportDropped(string exchange, string topic, DropReason reason) =>

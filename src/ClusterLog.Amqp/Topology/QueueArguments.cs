@@ -1,4 +1,5 @@
 using ClusterLog.Amqp.Wire;
+using ClusterLog.Protocol.Routing;
 using static ClusterLog.Amqp.Topology.ArgumentRule;
 
 namespace ClusterLog.Amqp.Topology;
@@ -29,9 +30,9 @@ internal static class QueueArguments
         new("x-message-ttl", Integer(0, QueueDefinition.TtlMsMax))
         {
             Apply = static (queue, value) =>
-                queue with { MessageTtl = value.Integer == 0 ? QueueDefinition.ZeroTtlMs : value.Integer },
+                queue with { MessageTtl = value.Integer == 0 ? AmqpValues.ZeroTtlMs : value.Integer },
             Merge = Lower,
-            Normalize = static text => text == "0" ? $"{QueueDefinition.ZeroTtlMs}" : text,
+            Normalize = static text => text == "0" ? $"{AmqpValues.ZeroTtlMs}" : text,
         },
         new("x-expires", Integer(1, QueueDefinition.TtlMsMax))
         {

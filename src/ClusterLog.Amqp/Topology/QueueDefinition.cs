@@ -14,9 +14,6 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
     /// <summary>Ten years, as in RabbitMQ.</summary>
     public const long TtlMsMax = 315_360_000_000;
 
-    /// <summary>A TTL of 0 means "only for a waiting consumer". Reaching one takes a commit.</summary>
-    public const long ZeroTtlMs = 100;
-
     public const string Classic = "classic";
     public const string Quorum = "quorum";
     public const string Stream = "stream";

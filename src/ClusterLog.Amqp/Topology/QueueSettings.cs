@@ -1,4 +1,5 @@
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Amqp.Topology;
 
@@ -15,7 +16,7 @@ internal static class QueueSettings
         // Without room, a message lives only as long as it takes to reach a waiting consumer.
         var declared = queue.WithPolicy([]);
         var ttl = queue is { HasNoRoom: true, RejectsPublish: false, IsStream: false }
-            ? declared.TtlOf(QueueDefinition.ZeroTtlMs)
+            ? declared.TtlOf(AmqpValues.ZeroTtlMs)
             : declared.MessageTtl;
         return Present(
             (SubscriptionSetting.Requeue, "offset"),

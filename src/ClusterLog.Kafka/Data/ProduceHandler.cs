@@ -120,7 +120,6 @@ internal sealed class ProduceHandler(ClientServices services)
     private StartedBatch? DenyCompressed(KafkaRequest request, TopicPartition target, ReadOnlyMemory<byte> batch)
     {
         if (services.Options.Authorization.Mode != AuthorizationMode.Enforce
-            || batch.Length < KafkaBatchHeader.Size
             || !KafkaBatchHeader.IsCompressed(batch.Span))
         {
             return null;
@@ -132,10 +131,8 @@ internal sealed class ProduceHandler(ClientServices services)
             return null;
         }
 
-        // The header ends with the base sequence and the count.
-        var sequence = new KafkaReader(batch[(KafkaBatchHeader.Size - (2 * sizeof(int)))..]).ReadInt32();
         call.FailWith(denial);
-        return new(target, sequence, call, null);
+        return new(target, KafkaBatchHeader.SequenceOf(batch.Span), call, null);
     }
 
     private ImportedRecords Import(

@@ -46,6 +46,8 @@ internal readonly record struct KafkaBatchHeader(
         BinaryPrimitives.ReadInt64BigEndian(batch[ProducerAt..]),
         BinaryPrimitives.ReadInt16BigEndian(batch[ProducerEpochAt..]));
 
+    public static int SequenceOf(ReadOnlySpan<byte> batch) => BinaryPrimitives.ReadInt32BigEndian(batch[SequenceAt..]);
+
     /// <summary>Validates the one batch that a producer may send per partition.</summary>
     public static KafkaBatchHeader Read(ReadOnlyMemory<byte> batch)
     {

@@ -8,6 +8,9 @@ namespace ClusterLog.Protocol.Routing;
 /// <summary>The JSON and the names in the catalog entries of AMQP.</summary>
 internal static class AmqpValues
 {
+    /// <summary>A TTL of 0 means "only for a waiting consumer". Reaching one takes a commit.</summary>
+    public const long ZeroTtlMs = 100;
+
     /// <summary>Ends the virtual host's part of a resource name.</summary>
     private const string HostEnd = "._.";
 

@@ -47,4 +47,21 @@ public sealed class BatchDecoderTests
         var error = Assert.Throws<ClusterLogException>(() => decoder.Decode(new FetchedBatch(cursor, bytes, 0, 1)));
         Assert.Equal(ErrorCode.CorruptBatch, error.Code);
     }
+
+    [Fact]
+    public void Decode_WithWantedRanges_ReturnsOnlyTheirRecords()
+    {
+        using var builder = new RecordBatchBuilder();
+        for (byte i = 0; i < 10; i++)
+        {
+            builder.Append(0, null, new[] { i }, []);
+        }
+
+        var cursor = new PartitionCursor(new TopicPartition("t", 0), StartPosition.Earliest);
+        var decoder = new BatchDecoder { Wants = BatchDecoder.AnyOf([(9, 5), (0, 3), (5, 1)]) };
+
+        var count = decoder.Decode(new FetchedBatch(cursor, builder.Build(), 1, 10));
+
+        Assert.Equal([1, 2, 5, 9], decoder.Records[..count].Select(static one => (int)one.Value!.Value.Span[0]));
+    }
 }

@@ -9,9 +9,6 @@ namespace ClusterLog.Broker.Services.Routes;
 /// <summary>A delayed message that is due. It is a publisher's, or else a dead letter with its trail.</summary>
 internal sealed class DueMessage(BatchRecord record)
 {
-    /// <summary>How long a message with an expiration of 0 waits for a consumer, as in the gateway.</summary>
-    private const long ZeroTtlMs = 100;
-
     public long Offset => record.Offset;
 
     public int BodyBytes => record.Value?.Length ?? 0;
@@ -62,6 +59,6 @@ internal sealed class DueMessage(BatchRecord record)
             return target.MessageTtl;
         }
 
-        return Math.Min(ms == 0 ? ZeroTtlMs : ms, target.MessageTtl ?? long.MaxValue);
+        return Math.Min(ms == 0 ? AmqpValues.ZeroTtlMs : ms, target.MessageTtl ?? long.MaxValue);
     }
 }

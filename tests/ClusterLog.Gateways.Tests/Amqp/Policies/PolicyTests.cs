@@ -58,7 +58,7 @@ public sealed class PolicyTests
         const string Pattern = "(){2000000000}";
         var stored = Policy.Of(PolicyOf("expires=1", Pattern).ToEntry());
 
-        Assert.Contains("repeats groups", Assert.Throws<AmqpException>(() => PolicyPattern.Admit(Pattern)).Message);
+        Assert.Contains("repeats groups", Assert.Throws<AmqpException>(PolicyOf("expires=1", Pattern).Admit).Message);
         Assert.NotNull(stored);
         Assert.Throws<RegexMatchTimeoutException>(() => stored.Matches("jobs", Policy.ClassicQueues));
     }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using System.Xml;
 using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -56,7 +57,7 @@ internal sealed partial record GroupSetting(
     };
 
     public static GroupSetting Isolation { get; } = new(
-        "share.isolation.level",
+        SubscriptionSetting.ShareIsolationLevel,
         "read_committed",
         "read_committed or read_uncommitted",
         static text => text is "read_committed" or "read_uncommitted" ? text : null);
