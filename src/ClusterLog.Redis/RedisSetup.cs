@@ -37,6 +37,7 @@ internal static class RedisSetup
         .AddSingleton(new MemoryBudget(options.MemoryBytesMax))
         .AddSingleton(Commands)
         .AddSingleton<IdCache>()
+        .AddSingleton<EndLookups>()
         .AddSingleton<FailoverPoints>()
         .AddSingleton<ExpiryJob>()
         .AddSingleton<IBackgroundJob>(static provider => provider.GetRequiredService<ExpiryJob>())

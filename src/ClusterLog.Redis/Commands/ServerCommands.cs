@@ -76,7 +76,11 @@ internal static class ServerCommands
                 $"uptime_in_seconds:{(long)uptime.TotalSeconds}",
                 $"uptime_in_days:{uptime.Days}",
             ]),
-            ("Clients", [$"connected_clients:{gateway.Sessions.Count}"]),
+            ("Clients",
+            [
+                $"connected_clients:{gateway.Sessions.Count}",
+                $"blocked_clients:{gateway.Sessions.Count(static one => one.Value.IsBlocked)}",
+            ]),
             ("Memory", [$"used_memory:{gateway.Budget.Used}", "maxmemory:0", "maxmemory_policy:noeviction"]),
             ("Persistence", ["loading:0", "aof_enabled:1"]),
             ("Replication", ["role:master", "connected_slaves:0"]),

@@ -34,17 +34,24 @@ internal static class ClaimCommands
         };
         var consumer = group.Consumer(StreamNames.Read(arguments, 3));
         var (claimed, bytes) = (new List<PendingRecord>(), 0L);
+        List<RecordId> claimedIds = [];
         var parts = (await group.Stream.OffsetsOfAsync([.. ids]))
             .Chunk(options.OffsetsOnly ? IdsPerRequest : EntriesPerRequest)
             .DefaultIfEmpty([]);
         foreach (var offsets in parts.TakeWhile(_ => bytes < ClaimedBytesMax))
         {
             var records = await consumer.ClaimAsync(group.Partition, offsets, options, session.Closing);
-            claimed.AddRange(records);
-            bytes += EntryRange.SizeOf(records.Select(static one => one.Record).OfType<ConsumedRecord>());
+            claimedIds.AddRange(await group.IdsOfAsync(records));
+
+            // JUSTID can name a million ids, so it keeps nothing else.
+            if (!options.OffsetsOnly)
+            {
+                claimed.AddRange(records);
+                bytes += EntryRange.SizeOf(records.Select(static one => one.Record).OfType<ConsumedRecord>());
+            }
         }
 
-        await group.WriteAsync(claimed, await group.IdsOfAsync(claimed), options.OffsetsOnly);
+        await group.WriteAsync(claimed, claimedIds, options.OffsetsOnly);
     }
 
     public static async ValueTask ScanAsync(RedisSession session, Arguments arguments)

@@ -95,10 +95,11 @@ internal sealed record ConsumerGroup(RedisSession Session, RedisStream Stream, s
         Stream.IdsOfAsync(records.Select(static record => record.Offset));
 
     /// <summary>Writes an array of entries, or only of their ids.</summary>
-    public async ValueTask WriteAsync(IReadOnlyList<PendingRecord> records, RecordId[] ids, bool idsOnly = false)
+    public async ValueTask WriteAsync(
+        IReadOnlyList<PendingRecord> records, IReadOnlyList<RecordId> ids, bool idsOnly = false)
     {
-        Session.Reply.Array(records.Count);
-        for (var i = 0; i < records.Count; i++)
+        Session.Reply.Array(ids.Count);
+        for (var i = 0; i < ids.Count; i++)
         {
             if (idsOnly)
             {

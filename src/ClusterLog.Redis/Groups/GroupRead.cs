@@ -23,6 +23,8 @@ internal sealed class GroupRead(ConsumerGroup group, string consumer, RecordId? 
 
     private ConsumerGroup Group => group;
 
+    private bool ReadsPending => after is not null;
+
     public static async ValueTask RunAsync(RedisSession session, Arguments arguments)
     {
         var options = ReadOptions.Parse(session, arguments, isGroup: true);
@@ -34,24 +36,44 @@ internal sealed class GroupRead(ConsumerGroup group, string consumer, RecordId? 
             reads.Add(await CreateAsync(session, arguments, options, options.FirstKey + index));
         }
 
+        // Repeats of a stream must not multiply the memory. They get no new entries, and pending ones at their turn.
+        var distinct = reads.DistinctBy(static read => (read.Group.Partition, read.ReadsPending)).ToList();
+
         // Waiting on all streams at once would return only the first that answers, though others have entries.
-        if (reads.Count > 1 || options.Wait == TimeSpan.Zero)
+        if (distinct.Count > 1 || options.Wait == TimeSpan.Zero)
         {
-            await ReadAllAsync(reads, loan, TimeSpan.Zero, session.Closing);
+            await ReadAllAsync(distinct, loan, TimeSpan.Zero, session.Closing);
         }
 
-        for (var left = options.Wait; left > TimeSpan.Zero && !reads.Exists(static read => read._hasResult);)
+        try
         {
-            await ReadAllAsync(reads, loan, left < RoundMax ? left : RoundMax, session.Abandoned);
-            left = options.Wait - time.GetElapsedTime(startedAt);
+            for (var left = options.Wait; left > TimeSpan.Zero && !distinct.Exists(static read => read._hasResult);)
+            {
+                session.IsBlocked = true;
+                await ReadAllAsync(distinct, loan, left < RoundMax ? left : RoundMax, session.Abandoned);
+                left = options.Wait - time.GetElapsedTime(startedAt);
+            }
+        }
+        finally
+        {
+            session.IsBlocked = false;
         }
 
-        reads.RemoveAll(static read => !read._hasResult);
+        var postponed = reads.Except(distinct).Where(static read => read.ReadsPending).ToHashSet();
+        reads.RemoveAll(read => !read._hasResult && !postponed.Contains(read));
         ReadOptions.WriteHeader(session.Reply, reads.Count);
         foreach (var read in reads)
         {
+            if (postponed.Contains(read))
+            {
+                session.Abandoned.ThrowIfCancellationRequested();
+                await read.ReadAsync(loan, TimeSpan.Zero, session.Closing);
+            }
+
             ReadOptions.WriteKey(session.Reply, read.Group.Stream.Key);
             await read.Group.WriteAsync(read._records, read._ids);
+            read._records = [];
+            read._ids = [];
         }
     }
 
@@ -114,6 +136,6 @@ internal sealed class GroupRead(ConsumerGroup group, string consumer, RecordId? 
         }
 
         _ids = await group.IdsOfAsync(_records);
-        _hasResult = after is not null || _records.Count > 0;
+        _hasResult = ReadsPending || _records.Count > 0;
     }
 }

@@ -77,6 +77,9 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
     /// <summary>Whether EXEC runs the current command, which then must not block.</summary>
     public bool IsExecuting { get; set; }
 
+    /// <summary>Whether a blocking read has fixed its position, and has no result yet.</summary>
+    public bool IsBlocked { get; set; }
+
     /// <summary>For WAIT.</summary>
     public string? LastWrittenTopic { get; set; }
 

@@ -11,6 +11,9 @@ internal sealed class RedisStream(RedisSession session, StreamKey key, Guid topi
     /// <summary>The time in the id of a pending entry that was trimmed so long ago that its own is forgotten.</summary>
     private const long ForgottenTime = 1;
 
+    /// <summary>A lookup takes many times the memory of its ids, and a command can have a million.</summary>
+    private const int IdsPerLookup = 10_000;
+
     private readonly IdCache _cache = session.Gateway.Services.GetRequiredService<IdCache>();
 
     public StreamKey Key => key;
@@ -40,9 +43,15 @@ internal sealed class RedisStream(RedisSession session, StreamKey key, Guid topi
     /// </summary>
     public async ValueTask<Offset[]> OffsetsOfAsync(RecordId[] ids)
     {
-        var known = await LookUpAsync(Array.ConvertAll(ids, static id => id.Offset));
-        var valid = ids.Where((id, i) => id.Time > 0 && (known[i] ?? id) == id);
-        return [.. valid.Select(static id => new Offset(id.Offset))];
+        var offsets = new List<Offset>(ids.Length);
+        foreach (var part in ids.Chunk(IdsPerLookup))
+        {
+            var known = await LookUpAsync(Array.ConvertAll(part, static id => id.Offset));
+            var valid = part.Where((id, i) => id.Time > 0 && (known[i] ?? id) == id);
+            offsets.AddRange(valid.Select(static id => new Offset(id.Offset)));
+        }
+
+        return [.. offsets];
     }
 
     /// <summary>The first offset at or after a bound. It may be trimmed, because such entries stay pending.</summary>

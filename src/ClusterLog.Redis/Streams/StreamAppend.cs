@@ -5,6 +5,7 @@ using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.Redis.Sessions;
 using ClusterLog.Redis.Wire;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Redis.Streams;
 
@@ -19,6 +20,7 @@ internal sealed class StreamAppend(RedisSession session, StreamKey key) : IDefer
 
     private readonly RespWriter _buffer = new();
     private readonly List<EncodedEntry> _entries = [];
+    private TaskCompletionSource<RecordId?>? _firstId;
     private int _written;
 
     public StreamKey Key => key;
@@ -83,14 +85,18 @@ internal sealed class StreamAppend(RedisSession session, StreamKey key) : IDefer
     }
 
     /// <summary>Finds the stream, or creates it unless NOMKSTREAM is set.</summary>
-    public async ValueTask<RedisStream?> OpenAsync() =>
-        Rule.NeedsStream ? await session.FindAsync(key) : await session.FindOrCreateAsync(key);
+    public async ValueTask<RedisStream?> OpenAsync()
+    {
+        _firstId ??= session.Gateway.Services.GetRequiredService<EndLookups>().BeginWrite(key.Topic);
+        return Rule.NeedsStream ? await session.FindAsync(key) : await session.FindOrCreateAsync(key);
+    }
 
     public ProducerRecord[] ToRecords() => [.. _entries.Select(entry => entry.ToRecord(key.Topic, _buffer.Memory))];
 
     /// <summary>Follows the entries' commit.</summary>
     public async Task FinishAsync(RedisStream stream, DeliveryReport[] reports)
     {
+        _firstId?.TrySetResult(reports.Min(static report => report.Id));
         session.Uses?.Record(ResourceUse.Producer(key.Topic));
         session.LastWrittenTopic = key.Topic;
         stream.Remember(reports.Select(static report => report.Id));
@@ -102,11 +108,15 @@ internal sealed class StreamAppend(RedisSession session, StreamKey key) : IDefer
         }
     }
 
-    public void Dispose() => _buffer.Dispose();
+    public void Dispose()
+    {
+        _firstId?.TrySetResult(null);
+        _buffer.Dispose();
+    }
 
     private async Task<DeliveryReport[]?> StoreAsync()
     {
-        using var buffer = _buffer;
+        using var append = this;
         for (var attempt = 1; ; attempt++)
         {
             try

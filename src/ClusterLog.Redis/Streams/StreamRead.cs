@@ -4,6 +4,7 @@ using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.Redis.Sessions;
 using ClusterLog.Redis.Wire;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Redis.Streams;
 
@@ -14,6 +15,12 @@ internal sealed class StreamRead(RedisSession session, ReadOptions options, Stre
     private static readonly TimeSpan RoundMax = TimeSpan.FromSeconds(30);
 
     private readonly long _startedAt = session.Gateway.Time.GetTimestamp();
+    private readonly EndLookups _ends = session.Gateway.Services.GetRequiredService<EndLookups>();
+    private readonly Dictionary<string, EndLookups.Lookup> _lookups = [];
+
+    /// <summary>The indexes of each stream's keys. A command may name a stream more than once.</summary>
+    private readonly ILookup<string, int> _indexes = Enumerable.Range(0, keys.Length).ToLookup(at => keys[at].Topic);
+
     private readonly RedisStream?[] _streams = new RedisStream?[keys.Length];
 
     /// <summary>The id after which each stream is read; null until <c>$</c> is resolved.</summary>
@@ -50,14 +57,43 @@ internal sealed class StreamRead(RedisSession session, ReadOptions options, Stre
         if (blocks)
         {
             fromEnd.ForEach(index => _after[index] = timedOut.Find(keys[index].Topic));
+            foreach (var stream in _indexes.Where(stream => stream.Any(index => _after[index] is null)))
+            {
+                _lookups[stream.Key] = _ends.Open(stream.Key);
+            }
         }
 
-        List<(RedisStream Stream, RecordPage Page)>? found = null;
+        Dictionary<int, RecordPage> pages;
+        try
+        {
+            pages = await WaitForEntriesAsync();
+        }
+        finally
+        {
+            session.IsBlocked = false;
+            foreach (var lookup in _lookups.Values)
+            {
+                _ends.Close(lookup);
+            }
+        }
+
+        if (blocks && pages.Count == 0)
+        {
+            fromEnd.ForEach(index => timedOut.Remember(keys[index].Topic, _after[index]!.Value));
+        }
+
+        await WriteAsync(pages);
+    }
+
+    private async Task<Dictionary<int, RecordPage>> WaitForEntriesAsync()
+    {
+        Dictionary<int, RecordPage>? found = null;
         for (var attempt = 1; found is null || (found.Count == 0 && Left > TimeSpan.Zero); attempt++)
         {
             try
             {
-                await Task.WhenAll(keys.Select((_, index) => FindAsync(index)));
+                await Task.WhenAll(_indexes.Select(FindAsync));
+                session.IsBlocked = options.Wait > TimeSpan.Zero;
                 (found, attempt) = (await ReadAsync(), 0);
             }
             catch (ClusterLogException error) when (StreamLookup.IsGone(error) && attempt < StreamLookup.AttemptsMax)
@@ -66,40 +102,56 @@ internal sealed class StreamRead(RedisSession session, ReadOptions options, Stre
             }
         }
 
-        if (blocks && found.Count == 0)
-        {
-            fromEnd.ForEach(index => timedOut.Remember(keys[index].Topic, _after[index]!.Value));
-        }
-
-        ReadOptions.WriteHeader(session.Reply, found.Count);
-        foreach (var (stream, page) in found)
-        {
-            ReadOptions.WriteKey(session.Reply, stream.Key);
-            await EntryRange.WriteAsync(session, stream.Log, page);
-        }
+        return found;
     }
 
-    private async Task FindAsync(int index)
+    private async Task FindAsync(IEnumerable<int> indexes)
     {
-        var stream = _streams[index] = await session.FindAsync(keys[index]);
-        if (stream is not null && _after[index] is { } given)
+        var key = keys[indexes.First()];
+        var stream = await session.FindAsync(key);
+        RecordId? end = null;
+        foreach (var index in indexes)
         {
-            _after[index] = await stream.ResumeAfterAsync(given);
+            _streams[index] = stream;
+            if (_after[index] is not { } given)
+            {
+                end ??= await FindEndAsync(key, stream);
+                _after[index] = end;
+            }
+            else if (stream is not null)
+            {
+                _after[index] = await stream.ResumeAfterAsync(given);
+            }
         }
 
-        _after[index] ??= stream is null ? RecordId.Min : (await stream.Log.DescribeAsync(session.Closing)).LastId;
         if (stream is not null)
         {
-            session.Uses?.Record(ResourceUse.Consumer(stream.Key.Topic));
+            session.Uses?.Record(ResourceUse.Consumer(key.Topic));
         }
     }
 
-    /// <summary>Returns the streams that have entries, or none if the wait ends or a stream appears or goes.</summary>
-    private async Task<List<(RedisStream, RecordPage)>> ReadAsync()
+    private async Task<RecordId> FindEndAsync(StreamKey key, RedisStream? stream)
     {
-        var existing = Enumerable.Range(0, keys.Length).Where(index => _streams[index] is not null).ToList();
-        var range = new RecordRange { CountMax = options.CountMax, PageBytesMax = options.BytesPerStream };
-        var reads = existing.ConvertAll(at => (_streams[at]!.Log, range with { From = _after[at]!.Value.Next() }));
+        var end = stream is null ? RecordId.Min : (await stream.Log.DescribeAsync(session.Closing)).LastId;
+        if (!_lookups.TryGetValue(key.Topic, out var lookup))
+        {
+            return end;
+        }
+
+        _ends.Close(lookup);
+        return await lookup.ExcludeLaterWritesAsync(end, session.Gateway.Time, session.Abandoned);
+    }
+
+    /// <summary>
+    /// Reads each stream once, from its lowest id. Returns the pages that have entries by the index of their key, or
+    /// none if the wait ends or a stream appears or goes.
+    /// </summary>
+    private async Task<Dictionary<int, RecordPage>> ReadAsync()
+    {
+        var existing = _indexes.Select(stream => stream.MinBy(index => _after[index]))
+            .Where(index => _streams[index] is not null)
+            .ToList();
+        var reads = existing.ConvertAll(index => (_streams[index]!.Log, RangeOf(index)));
         var wait = TimeSpan.FromTicks(Math.Clamp(Left.Ticks, 0, RoundMax.Ticks));
         using var done = CancellationTokenSource.CreateLinkedTokenSource(
             options.Wait > TimeSpan.Zero ? session.Abandoned : session.Closing);
@@ -108,8 +160,7 @@ internal sealed class StreamRead(RedisSession session, ReadOptions options, Stre
         {
             await (reads.Count == 0 ? Task.Delay(wait, session.Gateway.Time, done.Token) : Task.CompletedTask);
             var pages = await session.Lease.Client.ReadLogsAsync(reads, wait, done.Token);
-            var all = existing.Select(at => _streams[at]!).Zip(pages);
-            return [.. all.Where(static one => one.Second.Records.Count > 0)];
+            return existing.Zip(pages).Where(static one => one.Second.Records.Count > 0).ToDictionary();
         }
         catch (OperationCanceledException) when (!session.Abandoned.IsCancellationRequested)
         {
@@ -134,4 +185,33 @@ internal sealed class StreamRead(RedisSession session, ReadOptions options, Stre
 
         bool HasChanged(StreamKey key, int index) => broker.FindTopic(key.Topic)?.Id != _streams[index]?.TopicId;
     }
+
+    /// <summary>A stream's repeats are read only at their turn, so that they do not multiply the memory.</summary>
+    private async Task WriteAsync(Dictionary<int, RecordPage> pages)
+    {
+        List<int> answered = [.. pages.Keys];
+        foreach (var read in pages.Keys.Where(index => _indexes[keys[index].Topic].Count() > 1))
+        {
+            var lastEntry = new RecordRange { CountMax = 1, IsReverse = true };
+            var tail = await _streams[read]!.Log.ReadPageAsync(lastEntry, session.Closing);
+            var lastId = tail.Records is [var last] ? last.Id : RecordId.Min;
+            answered.AddRange(_indexes[keys[read].Topic].Where(index => index != read && _after[index] < lastId));
+        }
+
+        ReadOptions.WriteHeader(session.Reply, answered.Count);
+        foreach (var index in answered.Order())
+        {
+            var log = _streams[index]!.Log;
+            var page = pages.GetValueOrDefault(index) ?? await log.ReadPageAsync(RangeOf(index), session.Abandoned);
+            ReadOptions.WriteKey(session.Reply, keys[index]);
+            await EntryRange.WriteAsync(session, log, page);
+        }
+    }
+
+    private RecordRange RangeOf(int index) => new()
+    {
+        From = _after[index]!.Value.Next(),
+        CountMax = options.CountMax,
+        PageBytesMax = options.BytesPerStream,
+    };
 }

@@ -4,6 +4,8 @@ using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Gateways.Tests.Contract;
+using ClusterLog.Redis.Sessions;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Gateways.Tests.Redis;
 
@@ -85,6 +87,27 @@ public sealed class RedisOpenTransactionTests(SecureCluster secure) : IAsyncLife
 
         Assert.Equal(":1", await _redis.ReadAsync());
         Assert.Equal(":0", await _redis.RunAsync($"XLEN {Key}"));
+    }
+
+    [Fact]
+    public async Task BlockingRead_OvertakenWhileItLooksForTheEnd_GetsOnlyTheLaterEntry()
+    {
+        using var reader = await RespClient.ConnectAsync(_user);
+        var sessions = secure.Cluster.Services[0].GetRequiredService<RedisGateway>().Sessions;
+        var session = sessions[long.Parse((await reader.RunAsync("CLIENT ID"))[1..], provider: null)];
+        await using var open = await _producer.BeginTransactionAsync(_user.Token);
+        await open.ProduceAsync(new(Key, "open"u8.ToArray()), _user.Token);
+        await _redis.RunAsync($"XADD {Key} * earlier 1");
+        var untilMs = TimeProvider.System.GetMilliseconds() + (long)ContractUser.Patience.TotalMilliseconds;
+        await UntilLeaderAsync(led => (led.Transactions!.Oldest!.AwaitedUntilMs = untilMs) is not null);
+        var reading = reader.RunAsync($"XREAD BLOCK 10000 STREAMS {Key} $");
+        await UntilLeaderAsync(static led => led.Waits.Count > 0);
+
+        var id = await _redis.RunAsync($"XADD {Key} * later 1");
+        Assert.False(session.IsBlocked);
+        await open.AbortAsync(_user.Token);
+
+        Assert.Equal($"[[{Key} [[{id} [later 1]]]]]", await reading);
     }
 
     /// <summary>Waits until a call has set the transaction's deadline. Then clears that, and ends the wait.</summary>
