@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.PubSub.Delivery;
 using ClusterLog.PubSub.Wire;
 using Grpc.AspNetCore.Server;
@@ -19,12 +20,13 @@ internal sealed class GrpcServer : IEndpointRouteBuilder, IDisposable
 {
     private readonly ServiceProvider _services;
 
-    public GrpcServer(TimeProvider time, ILogger<GrpcServer> logger)
+    public GrpcServer(ILocalBroker broker, TimeProvider time, ILogger<GrpcServer> logger)
     {
         var services = new ServiceCollection()
             .AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance)
             .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
             .AddSingleton(time)
+            .AddSingleton(broker.Peers)
             .AddSingleton(new CallInterceptor(time, logger))
             .AddSingleton<Publishing>()
             .AddSingleton<Receiving>()

@@ -1,14 +1,14 @@
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
 using ClusterLog.Gateways;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Aws.Kinesis;
 
 /// <summary>SubscribeToShard: pushes a shard's records as events, as fast as the client reads them.</summary>
-/// <param name="shorter">Replaces Kinesis's durations, if the host registers such a service.</param>
-internal sealed class Subscribing(TimeProvider time, SubscriptionTimes? shorter = null)
+internal sealed class Subscribing
 {
     public const int EventBytesMax = 1 << 20;
 
@@ -16,8 +16,19 @@ internal sealed class Subscribing(TimeProvider time, SubscriptionTimes? shorter 
 
     private static readonly TimeSpan ThrottledPauseMin = TimeSpan.FromMilliseconds(200);
 
-    private readonly SubscriptionTimes _times = shorter ?? new();
-    private readonly SubscriptionRegistry _registry = new(time);
+    private readonly TimeProvider _time;
+    private readonly SubscriptionTimes _times;
+    private readonly SubscriptionRegistry _registry;
+
+    /// <param name="shorter">Replaces Kinesis's durations, if the host registers such a service.</param>
+    public Subscribing(ILocalBroker broker, TimeProvider time, SubscriptionTimes? shorter = null)
+    {
+        _time = time;
+        _times = shorter ?? new();
+        _registry = new(time);
+        broker.Peers.Serve<Takeover, bool>(
+            TakeoverSubject, asked => _registry.TryYield(asked.Topic, asked.Consumer, asked.Shard, _times.Exclusive));
+    }
 
     public async Task SubscribeAsync(AwsCall call)
     {
@@ -47,10 +58,7 @@ internal sealed class Subscribing(TimeProvider time, SubscriptionTimes? shorter 
     // This broker has its claim first, so of two concurrent subscriptions at least one sees the other.
     private async Task TakeOverElsewhereAsync(AwsCall call, Takeover wanted)
     {
-        var peers = call.Broker.Peers;
-        peers.Serve<Takeover, bool>(
-            TakeoverSubject, asked => _registry.TryYield(asked.Topic, asked.Consumer, asked.Shard, _times.Exclusive));
-        var answers = await peers.AskAllAsync<bool?>(TakeoverSubject, wanted, call.Aborted);
+        var answers = await call.Broker.Peers.AskAllAsync<bool?>(TakeoverSubject, wanted, call.Aborted);
         if (Array.Exists(answers, static hasYielded => hasYielded == false))
         {
             throw SubscriptionRegistry.TooYoung(wanted.Consumer, wanted.Shard, _times.Exclusive);
@@ -70,7 +78,7 @@ internal sealed class Subscribing(TimeProvider time, SubscriptionTimes? shorter 
         long? sentAt = null;
         do
         {
-            if (records.Count > 0 || sentAt is null || time.GetElapsedTime(sentAt.Value) >= _times.Heartbeat)
+            if (records.Count > 0 || sentAt is null || _time.GetElapsedTime(sentAt.Value) >= _times.Heartbeat)
             {
                 await call.Kinesis.WriteEventAsync("SubscribeToShardEvent", new()
                 {
@@ -78,7 +86,7 @@ internal sealed class Subscribing(TimeProvider time, SubscriptionTimes? shorter 
                     ["ContinuationSequenceNumber"] = reader.Continuation.ToString(),
                     ["MillisBehindLatest"] = reader.MillisBehind,
                 });
-                sentAt = time.GetTimestamp();
+                sentAt = _time.GetTimestamp();
             }
 
             records.Clear();
@@ -86,7 +94,7 @@ internal sealed class Subscribing(TimeProvider time, SubscriptionTimes? shorter 
             records = await ReadAsync(call, reader, mayWait: true);
             CheckStillOpen(call, consumer, claim);
         }
-        while (call.Broker.IsServing && time.GetElapsedTime(claim.OpenedAt) < _times.Lifetime);
+        while (call.Broker.IsServing && _time.GetElapsedTime(claim.OpenedAt) < _times.Lifetime);
     }
 
     private static void CheckStillOpen(AwsCall call, KinesisResource consumer, SubscriptionRegistry.Claim claim)
@@ -114,7 +122,7 @@ internal sealed class Subscribing(TimeProvider time, SubscriptionTimes? shorter 
         catch (ClusterLogException error) when (mayWait && Backpressure.Is(error.Code))
         {
             var pause = error.RetryAfter > ThrottledPauseMin ? error.RetryAfter : ThrottledPauseMin;
-            await Task.Delay(pause, time, call.Aborted);
+            await Task.Delay(pause, _time, call.Aborted);
             return [];
         }
     }

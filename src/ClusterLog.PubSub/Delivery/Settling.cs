@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Queues;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
 using ClusterLog.PubSub.Calls;
@@ -11,14 +12,14 @@ using Google.Protobuf.WellKnownTypes;
 namespace ClusterLog.PubSub.Delivery;
 
 /// <summary>Acknowledges messages and changes their deadlines. It answers after the commit. Thread safe.</summary>
-internal sealed class Settling(OpenStreams streams)
+internal sealed class Settling(OpenStreams streams, IGatewayPeers peers)
 {
     /// <summary>Has the subscription's backoff decide when a failed record is redelivered.</summary>
     private const int ByRetryPolicy = -1;
 
     private const string AcksSubject = "pubsub.acks";
 
-    private readonly RecentAcks _recent = new();
+    private readonly RecentAcks _recent = ServeRecentAcks(peers);
 
     /// <summary>Acknowledge, or ModifyAckDeadline if there is a deadline.</summary>
     public async Task<Empty> SettleAsync(PubSubCall call, string subscription, IList<string> ackIds, int? seconds)
@@ -59,13 +60,18 @@ internal sealed class Settling(OpenStreams streams)
             return result;
         });
 
+    private static RecentAcks ServeRecentAcks(IGatewayPeers peers)
+    {
+        var recent = new RecentAcks();
+        peers.Serve<string[], string[]>(
+            AcksSubject, asked => Array.FindAll(asked, text => AckId.Parse(text) is { } id && recent.Contains(id)));
+        return recent;
+    }
+
     /// <summary>A client that lost the answer to an ack may repeat it at another broker.</summary>
     private async Task FindRepeatsElsewhereAsync(
         PubSubCall call, List<List<Item>> groups, List<SettleCall> settles, Settlement result)
     {
-        var peers = call.Broker.Peers;
-        peers.Serve<string[], string[]>(
-            AcksSubject, asked => Array.FindAll(asked, text => AckId.Parse(text) is { } id && _recent.Contains(id)));
         var acks = settles.FindIndex(static one => one.Verb == SettleVerb.Ack);
         if (acks < 0 || result.Invalid.Count == 0)
         {
