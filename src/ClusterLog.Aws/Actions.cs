@@ -9,7 +9,11 @@ namespace ClusterLog.Aws;
 
 /// <summary>The supported actions and their parameters. Everything else is rejected before it has an effect.</summary>
 internal sealed class Actions(
-    Receiving receiving, Publishing publishing, SubscriptionActions subscriptions, KinesisActions kinesis)
+    Sending sending,
+    Receiving receiving,
+    Publishing publishing,
+    SubscriptionActions subscriptions,
+    KinesisActions kinesis)
 {
     private readonly Dictionary<string, ActionRoute> _sqs = new()
     {
@@ -27,8 +31,8 @@ internal sealed class Actions(
         ["AddPermission"] = new(
             NoResult(QueueActions.ChangePermissionAsync), "QueueUrl Label AWSAccountIds Actions ActionNames"),
         ["RemovePermission"] = new(NoResult(QueueActions.ChangePermissionAsync), "QueueUrl Label"),
-        ["SendMessage"] = new(Sending.SendAsync, "QueueUrl " + Sending.Fields),
-        ["SendMessageBatch"] = new(Sending.SendBatchAsync, "QueueUrl Entries"),
+        ["SendMessage"] = new(sending.SendAsync, "QueueUrl " + Sending.Fields),
+        ["SendMessageBatch"] = new(sending.SendBatchAsync, "QueueUrl Entries"),
         ["ReceiveMessage"] = new(
             receiving.ReceiveAsync,
             "QueueUrl MaxNumberOfMessages VisibilityTimeout WaitTimeSeconds AttributeNames MessageSystemAttributeNames MessageAttributeNames ReceiveRequestAttemptId"),

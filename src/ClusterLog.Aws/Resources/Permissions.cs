@@ -13,6 +13,20 @@ internal static class Permissions
 {
     private const int LabelLengthMax = 80;
 
+    /// <summary>The SQS actions that an owner can share. A batch action is covered by its single form.</summary>
+    private static readonly string[] QueueActions =
+    [
+        "*", "ChangeMessageVisibility", "DeleteMessage", "GetQueueAttributes", "GetQueueUrl",
+        "ListDeadLetterSourceQueues", "PurgeQueue", "ReceiveMessage", "SendMessage",
+    ];
+
+    private static readonly string[] TopicActions =
+    [
+        "AddPermission", "DeleteTopic", "GetDataProtectionPolicy", "GetTopicAttributes", "ListSubscriptionsByTopic",
+        "ListTagsForResource", "Publish", "PutDataProtectionPolicy", "Receive", "RemovePermission",
+        "SetTopicAttributes", "Subscribe",
+    ];
+
     /// <summary>Returns the policy after the request's change; empty if no statement is left.</summary>
     /// <param name="call">An AddPermission or RemovePermission request.</param>
     /// <param name="json">The policy before it.</param>
@@ -86,6 +100,7 @@ internal static class Permissions
             throw AwsException.Invalid("PrincipalId", "[]", "Unable to verify.");
         }
 
+        actions.Texts().ForEach(name => CheckAction(name, isSns));
         return new()
         {
             ["Sid"] = label,
@@ -94,6 +109,20 @@ internal static class Permissions
             ["Action"] = OneOrMany(actions.Texts(), name => (isSns ? "SNS:" : "SQS:") + name),
             ["Resource"] = arn,
         };
+    }
+
+    private static void CheckAction(string name, bool isSns)
+    {
+        if (isSns && !TopicActions.Contains(name, StringComparer.OrdinalIgnoreCase))
+        {
+            throw AwsException.Invalid("Policy statement action out of service scope!");
+        }
+
+        if (!isSns && !QueueActions.Contains(name, StringComparer.OrdinalIgnoreCase))
+        {
+            throw AwsException.Invalid(
+                "ActionName", $"SQS:{name}", "Only the queue owner is allowed to invoke this action.");
+        }
     }
 
     private static JsonNode OneOrMany(List<string> values, Func<string, string> format) => values is [var one]

@@ -18,9 +18,7 @@ internal static class CopyDeduplication
         }
 
         var isPerQueue = queue["DeduplicationScope"] == "queue";
-        var id = topic.Definition.Get("FifoThroughputScope") == "MessageGroup" && !isPerQueue
-            ? message.DeduplicationIdInGroup
-            : message.DeduplicationId;
+        var id = isPerQueue ? message.DeduplicationId : topic.DeduplicationIdOf(message);
         return id is null || (isPerQueue && failed is null)
             ? id
             : MessageText.Sha256($"{failed?.Name ?? topic.Name}\n{id}");

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Resources;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Protocol.Catalog;
@@ -50,4 +51,9 @@ internal sealed record Topic(CatalogEntry Entry, Definition Definition)
     }
 
     public static IEnumerable<Topic> List(AwsCall call) => Cache.Get(call.Catalog.List(Kind).Where(call.MayDescribe));
+
+    /// <summary>The id by which the topic recognizes a repeat, in the whole topic or in the message's group.</summary>
+    public string? DeduplicationIdOf(QueueMessage message) => Definition.Get("FifoThroughputScope") == "MessageGroup"
+        ? message.DeduplicationIdInGroup
+        : message.DeduplicationId;
 }

@@ -13,8 +13,6 @@ namespace ClusterLog.Aws.Sns;
 /// </summary>
 internal sealed class TopicDeduplication(AwsCall call, Topic topic)
 {
-    private const int FetchBytes = 1 << 10;
-
     private readonly string _log = RouteTopics.PublishedOf(topic.Entry.Key.Resource);
 
     /// <summary>Narrows the route of each repeat, and gives it the first message's id and sequence number.</summary>
@@ -40,9 +38,7 @@ internal sealed class TopicDeduplication(AwsCall call, Topic topic)
         var record = new ProducerRecord(_log, JsonSerializer.SerializeToUtf8Bytes(own))
         {
             Partition = 0,
-            MessageId = topic.Definition.Get("FifoThroughputScope") == "MessageGroup"
-                ? notification.Message.DeduplicationIdInGroup
-                : notification.Message.DeduplicationId,
+            MessageId = topic.DeduplicationIdOf(notification.Message),
         };
         var report = await lease.Producer.ProduceAsync(record, call.Aborted);
         if ((report.IsDuplicate ? await ReadAsync(lease.Client, report) : own) is { } first)
@@ -57,16 +53,12 @@ internal sealed class TopicDeduplication(AwsCall call, Topic topic)
     private static string IdOf(Subscription subscription) => subscription.Entry.Key.Name;
 
     /// <summary>Null if the record is deleted. Each queue then deduplicates on its own.</summary>
-    private Task<Publish?> ReadAsync(ClusterLogClient client, DeliveryReport first) => client.RetryAsync(
-        async token =>
-        {
-            var id = call.Broker.FindTopic(_log)?.Id ?? Guid.Empty;
-            var page = new PartitionPage(client, first.Partition, id, first.Offset.Value) { Admit = static _ => true };
-            await page.FetchAsync(FetchBytes, TimeSpan.Zero, token);
-            var value = page.Records.Find(one => one.Offset == first.Offset.Value).Value;
-            return value is null ? null : JsonSerializer.Deserialize<Publish>(value.Value.Span);
-        },
-        call.Aborted);
+    private async Task<Publish?> ReadAsync(ClusterLogClient client, DeliveryReport first)
+    {
+        var id = call.Broker.FindTopic(_log)?.Id ?? Guid.Empty;
+        var record = await PartitionPage.ReadOneAsync(client, first.Partition, id, first.Offset, call.Aborted);
+        return record?.Value is { } value ? JsonSerializer.Deserialize<Publish>(value.Span) : null;
+    }
 
     /// <summary>Stored as JSON.</summary>
     private sealed record Publish(string Id, string? SequenceNumber, HashSet<string> Subscriptions);

@@ -5,22 +5,15 @@ using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Queues;
 using ClusterLog.Gateways;
 using ClusterLog.Gateways.Sessions;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
-using Microsoft.Extensions.Caching.Memory;
 
 namespace ClusterLog.Aws.Sqs;
 
-/// <summary>ReceiveMessage. Its only state is the recent results that a ReceiveRequestAttemptId can ask for again.</summary>
-internal sealed class Receiving : IDisposable
+/// <summary>ReceiveMessage.</summary>
+internal sealed class Receiving(ReceiveAttempts attempts)
 {
-    /// <summary>Beyond this, attempts are forgotten, and their messages return after the visibility timeout.</summary>
-    private const int AttemptBytesMax = 16 << 20;
-    private const int RecordOverheadBytes = 1024;
     private const int ResponseBytesMax = 2 << 20;
-
-    private readonly MemoryCache _attempts = new(new MemoryCacheOptions { SizeLimit = AttemptBytesMax });
 
     public async Task<Reply?> ReceiveAsync(AwsCall call)
     {
@@ -28,11 +21,12 @@ internal sealed class Receiving : IDisposable
         var limit = input["MaxNumberOfMessages"].Number(1, Batch.EntriesMax) ?? 1;
         var leaseMs = 1000 * (input["VisibilityTimeout"].Number(0, QueueAttributes.VisibilitySecondsMax) ?? queue.Number("VisibilityTimeout"));
         var wait = TimeSpan.FromSeconds(input["WaitTimeSeconds"].Number(0, QueueAttributes.WaitSecondsMax) ?? queue.Number("ReceiveMessageWaitTimeSeconds"));
-        var attempt = MessageText.Id(input["ReceiveRequestAttemptId"]) is { } id ? $"{queue.Topic} {queue.Entry.Version} {id} {call.Lease.User}" : null;
+        var attempt = MessageText.Id(input["ReceiveRequestAttemptId"]);
         var view = new MessageView(call, queue);
         call.Connection?.Record(ResourceUse.Receiver(queue.Topic, queue.Topic));
         await call.FollowAsync(queue.Topic);
-        if (attempt is null || await RepeatAsync(call, queue, attempt, leaseMs) is not { } records)
+        var records = attempt is null ? [] : await attempts.RepeatAsync(call, queue, attempt, leaseMs);
+        if (records.Count == 0)
         {
             var options = new ReceiverOptions
             {
@@ -49,9 +43,7 @@ internal sealed class Receiving : IDisposable
             await FillAsync(call, queue, options, records, limit);
             if (attempt is not null && records.Count > 0)
             {
-                // A record shares its buffer with up to as many bytes that were not leased.
-                var bytes = records.Sum(static one => (2 * one.Record.PayloadBytes) + RecordOverheadBytes);
-                _attempts.Set(attempt, records, new MemoryCacheEntryOptions { Size = bytes, AbsoluteExpirationRelativeToNow = TimeSpan.FromMinutes(5) });
+                await attempts.RememberAsync(call, queue, attempt, records);
             }
         }
 
@@ -63,8 +55,6 @@ internal sealed class Receiving : IDisposable
         var lineage = await call.Broker.GetLineageAsync(queue.Topic, call.Aborted);
         return new() { ["Messages"] = records.ConvertAll(one => view.Describe(one, lineage)) };
     }
-
-    public void Dispose() => _attempts.Dispose();
 
     /// <summary>
     /// A long poll asks for few bytes, because the broker reserves them while it waits. If that has cut the batch
@@ -100,17 +90,5 @@ internal sealed class Receiving : IDisposable
 
         static bool IsSame(in ConsumedRecord one, in ConsumedRecord other) =>
             one.Partition == other.Partition && one.Offset == other.Offset;
-    }
-
-    private async Task<List<LeasedRecord>?> RepeatAsync(AwsCall call, Queue queue, string attempt, int leaseMs)
-    {
-        if (_attempts.Get<List<LeasedRecord>>(attempt) is not { } records)
-        {
-            return null;
-        }
-
-        var extend = new SettleCall(records, SettleVerb.Extend, leaseMs);
-        await call.Lease.Client.SettleAsync(queue.Topic, [extend]);
-        return extend.Failure is { } failure ? throw failure : records.Except(extend.Lost).ToList() is [_, ..] held ? held : null;
     }
 }

@@ -9,12 +9,12 @@ using ClusterLog.Protocol.Tracking;
 namespace ClusterLog.Aws.Sqs;
 
 /// <summary>SendMessage and SendMessageBatch. They answer after the commit.</summary>
-internal static class Sending
+internal sealed class Sending(SentIds sentIds)
 {
     public const string Fields = "MessageBody DelaySeconds MessageAttributes MessageSystemAttributes MessageDeduplicationId MessageGroupId";
     private static readonly string[] EntryFields = ["Id", .. Fields.Split(' ')];
 
-    public static async Task<Reply?> SendAsync(AwsCall call)
+    public async Task<Reply?> SendAsync(AwsCall call)
     {
         var queue = Queue.Of(call, AclOperation.Write);
         CheckFifo(queue, call.Input);
@@ -22,7 +22,7 @@ internal static class Sending
         return await StoreAsync(call, queue, Read(queue, call.Input));
     }
 
-    public static Task<Reply?> SendBatchAsync(AwsCall call)
+    public Task<Reply?> SendBatchAsync(AwsCall call)
     {
         var (queue, batch) = (Queue.Of(call, AclOperation.Write), new Batch(call.Request));
         batch.Entries.ForEach(entry => CheckFifo(queue, entry));
@@ -74,21 +74,23 @@ internal static class Sending
         };
     }
 
-    private static async Task<Reply> StoreAsync(AwsCall call, Queue queue, QueueMessage message)
+    private async Task<Reply> StoreAsync(AwsCall call, Queue queue, QueueMessage message)
     {
         if (message.Bytes > queue.Number("MaximumMessageSize"))
         {
             throw AwsException.Invalid($"One or more parameters are invalid. Reason: Message must be shorter than {queue["MaximumMessageSize"]} bytes.");
         }
 
-        var id = Guid.NewGuid().ToString();
+        var id = Guid.NewGuid();
         var traced = message.Trace is null && call.Trace is not null ? message with { Trace = call.Trace } : message;
-        var stored = await call.Lease.Producer.ProduceAsync(queue.ToRecord(traced, id, call.Lease.User), call.Aborted);
+        var record = queue.ToRecord(traced, id.ToString(), call.Lease.User);
+        var stored = await call.Lease.Producer.ProduceAsync(record, call.Aborted);
+        var messageId = queue.IsFifo ? await sentIds.ResolveAsync(call, stored, id) : id.ToString();
         call.Connection?.Record(ResourceUse.Producer(queue.Topic));
         var lineage = queue.IsFifo ? await call.Broker.GetLineageAsync(queue.Topic, call.Aborted) : null;
         return new()
         {
-            ["MessageId"] = id,
+            ["MessageId"] = messageId,
             ["MD5OfMessageBody"] = MessageText.Md5(message.Body.Span),
             ["MD5OfMessageAttributes"] = MessageAttribute.Md5(message.Attributes),
             ["MD5OfMessageSystemAttributes"] = message.Trace is { } trace ? MessageAttribute.Md5([new("AWSTraceHeader", "String", MessageText.Encode(trace))]) : null,

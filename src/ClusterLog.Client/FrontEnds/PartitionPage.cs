@@ -37,6 +37,45 @@ internal sealed class PartitionPage(ClusterLogClient client, TopicPartition part
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task FetchAsync(int bytesMax, TimeSpan wait, CancellationToken cancellationToken)
     {
+        var fetched = await AskLeaderAsync(bytesMax, wait, cancellationToken).ConfigureAwait(false);
+        for (var i = 0; i < fetched.Batches.Count && RefusedTimestamp is null; i++)
+        {
+            Take(fetched.Batches[i].First);
+        }
+
+        IsAtEnd = NextOffset >= (fetched.OpenFrom ?? fetched.HighWatermark);
+    }
+
+    /// <summary>Reads one record with its headers, and retries transient errors. Null if it is deleted.</summary>
+    public static async Task<ConsumedRecord?> ReadOneAsync(
+        ClusterLogClient client,
+        TopicPartition partition,
+        Guid topicId,
+        Offset offset,
+        CancellationToken cancellationToken)
+    {
+        // A fetch returns its first batch whatever its size.
+        const int FetchBytes = 1 << 10;
+        var page = new PartitionPage(client, partition, topicId, offset.Value) { Admit = static _ => true };
+        var fetched = await client.Access
+            .RetryAsync(token => page.AskLeaderAsync(FetchBytes, TimeSpan.Zero, token), cancellationToken)
+            .ConfigureAwait(false);
+        var decoder = new BatchDecoder(countsRecords: false) { Wants = found => found == offset.Value };
+        var cursor = new PartitionCursor(partition, StartPosition.Earliest) { TopicId = topicId };
+        foreach (var batch in fetched.Batches)
+        {
+            if (decoder.Decode(new FetchedBatch(cursor, batch.First, offset.Value, Next: long.MaxValue)) > 0)
+            {
+                return decoder.Records[0];
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<FetchedPartition> AskLeaderAsync(
+        int bytesMax, TimeSpan wait, CancellationToken cancellationToken)
+    {
         var wanted = new FetchPartition(partition.Topic, partition.Partition, NextOffset, bytesMax)
         {
             TopicId = topicId,
@@ -55,12 +94,7 @@ internal sealed class PartitionPage(ClusterLogClient client, TopicPartition part
             throw await ExplainAsync(fetched, cancellationToken).ConfigureAwait(false);
         }
 
-        for (var i = 0; i < fetched.Batches.Count && RefusedTimestamp is null; i++)
-        {
-            Take(fetched.Batches[i].First);
-        }
-
-        IsAtEnd = NextOffset >= (fetched.OpenFrom ?? fetched.HighWatermark);
+        return fetched;
     }
 
     private async Task<ClusterLogException> ExplainAsync(FetchedPartition fetched, CancellationToken cancellationToken)

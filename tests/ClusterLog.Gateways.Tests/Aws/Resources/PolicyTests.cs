@@ -126,6 +126,20 @@ public sealed class PolicyTests(AwsCluster aws)
         Assert.DoesNotContain("Policy", (await sqs.GetQueueAttributesAsync(url, ["All"], Token)).Attributes.Keys);
     }
 
+    [Fact]
+    public async Task AddPermission_WithAnActionThatCannotBeShared_IsRefusedAndChangesNothing()
+    {
+        var (sqs, sns, url) = (aws.Sqs[0], aws.Sns[0], await aws.CreateAsync("unshared"));
+        var topic = (await sns.CreateTopicAsync("unshared", Token)).TopicArn;
+
+        var ofQueue = sqs.AddPermissionAsync(url, "partner", ["1"], ["SendMessage", "RemovePermission"], Token);
+        var ofTopic = sns.AddPermissionAsync(topic, "partner", ["1"], ["SendMessage"], Token);
+
+        Assert.Equal("InvalidParameterValue", await CodeAsync(ofQueue));
+        Assert.Equal("InvalidParameter", await CodeAsync(ofTopic));
+        Assert.DoesNotContain("Policy", (await sqs.GetQueueAttributesAsync(url, ["All"], Token)).Attributes.Keys);
+    }
+
     private static string Json(string text) => text.Replace('\'', '"');
 
     private static string PolicyOf(string statements) => Json("{'Statement':[{" + statements + "}]}");
