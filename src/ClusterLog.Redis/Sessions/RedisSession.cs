@@ -21,6 +21,7 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
     private readonly CancellationTokenSource _abandoned;
     private readonly ConcurrentDictionary<Type, IConnectionState> _states = new(concurrencyLevel: 1, capacity: 2);
     private Task _cancelled = Task.CompletedTask;
+    private long _commandsBeforeInput;
 
     /// <summary>Where the current command's part of <see cref="Reply"/> starts.</summary>
     private int _keptLength;
@@ -95,7 +96,18 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
     public long ConnectedAt { get; }
 
     /// <summary>The timestamp of the last input.</summary>
-    public long ActiveAt { get; set; }
+    public long ActiveAt
+    {
+        get;
+        set
+        {
+            field = value;
+            _commandsBeforeInput = CommandNumber;
+        }
+    }
+
+    /// <summary>Whether the current command has had to wait for others that arrived with it.</summary>
+    public bool IsPipelined => CommandNumber > _commandsBeforeInput + 1;
 
     public Command? LastCommand { get; set; }
 

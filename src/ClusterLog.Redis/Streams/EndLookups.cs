@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Redis.Streams;
@@ -10,16 +11,20 @@ namespace ClusterLog.Redis.Streams;
 internal sealed class EndLookups
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, HashSet<Lookup>> _open = [];
+    private readonly Dictionary<string, Activity> _topics = [];
 
-    /// <summary>Collects the writes to a topic from now on, until <see cref="Close"/>.</summary>
-    public Lookup Open(string topic)
+    /// <summary>Collects the writes that arrive after a timestamp, until <see cref="Close"/>.</summary>
+    public Lookup Open(string topic, long arrivedAt)
     {
         var lookup = new Lookup(topic);
         lock (_gate)
         {
-            _open.TryAdd(topic, []);
-            _open[topic].Add(lookup);
+            var activity = ActivityOf(topic);
+            activity.Lookups.Add(lookup);
+
+            // Connections run on different threads, so a write that arrived later may have started already.
+            var later = activity.Writes.Where(write => write.ArrivedAt > arrivedAt);
+            lookup.LaterWrites.AddRange(later.Select(static write => write.FirstId.Task));
         }
 
         return lookup;
@@ -30,31 +35,64 @@ internal sealed class EndLookups
     {
         lock (_gate)
         {
-            if (_open.TryGetValue(lookup.Topic, out var lookups) && lookups.Remove(lookup) && lookups.Count == 0)
-            {
-                _open.Remove(lookup.Topic);
-            }
+            _topics.GetValueOrDefault(lookup.Topic)?.Lookups.Remove(lookup);
+            RemoveIfIdle(lookup.Topic);
         }
     }
 
-    /// <summary>Returns where a write must report its first id or its failure; null if no reader needs that.</summary>
-    public TaskCompletionSource<RecordId?>? BeginWrite(string topic)
+    public Write BeginWrite(string topic, long arrivedAt)
     {
+        var write = new Write(topic, arrivedAt);
         lock (_gate)
         {
-            if (!_open.TryGetValue(topic, out var lookups))
+            var activity = ActivityOf(topic);
+            activity.Writes.Add(write);
+            foreach (var lookup in activity.Lookups)
             {
-                return null;
+                lookup.LaterWrites.Add(write.FirstId.Task);
             }
-
-            var firstId = new TaskCompletionSource<RecordId?>(TaskCreationOptions.RunContinuationsAsynchronously);
-            foreach (var lookup in lookups)
-            {
-                lookup.LaterWrites.Add(firstId.Task);
-            }
-
-            return firstId;
         }
+
+        return write;
+    }
+
+    /// <summary>The id is null if the write has failed. Only the first call counts.</summary>
+    public void EndWrite(Write? write, RecordId? firstId)
+    {
+        if (write is null || !write.FirstId.TrySetResult(firstId))
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            _topics[write.Topic].Writes.Remove(write);
+            RemoveIfIdle(write.Topic);
+        }
+    }
+
+    private Activity ActivityOf(string topic) =>
+        CollectionsMarshal.GetValueRefOrAddDefault(_topics, topic, out _) ??= new([], []);
+
+    private void RemoveIfIdle(string topic)
+    {
+        if (_topics.GetValueOrDefault(topic) is { Lookups.Count: 0, Writes.Count: 0 })
+        {
+            _topics.Remove(topic);
+        }
+    }
+
+    private sealed record Activity(HashSet<Lookup> Lookups, HashSet<Write> Writes);
+
+    /// <summary>A batch of XADDs to one stream that is being stored.</summary>
+    internal sealed class Write(string topic, long arrivedAt)
+    {
+        public string Topic => topic;
+
+        public long ArrivedAt => arrivedAt;
+
+        public TaskCompletionSource<RecordId?> FirstId { get; } =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
     /// <summary>One read's search for the end of one stream.</summary>

@@ -20,7 +20,8 @@ internal sealed class StreamAppend(RedisSession session, StreamKey key) : IDefer
 
     private readonly RespWriter _buffer = new();
     private readonly List<EncodedEntry> _entries = [];
-    private TaskCompletionSource<RecordId?>? _firstId;
+    private readonly EndLookups _ends = session.Gateway.Services.GetRequiredService<EndLookups>();
+    private EndLookups.Write? _write;
     private int _written;
 
     public StreamKey Key => key;
@@ -87,7 +88,7 @@ internal sealed class StreamAppend(RedisSession session, StreamKey key) : IDefer
     /// <summary>Finds the stream, or creates it unless NOMKSTREAM is set.</summary>
     public async ValueTask<RedisStream?> OpenAsync()
     {
-        _firstId ??= session.Gateway.Services.GetRequiredService<EndLookups>().BeginWrite(key.Topic);
+        _write ??= _ends.BeginWrite(key.Topic, session.ActiveAt);
         return Rule.NeedsStream ? await session.FindAsync(key) : await session.FindOrCreateAsync(key);
     }
 
@@ -96,7 +97,7 @@ internal sealed class StreamAppend(RedisSession session, StreamKey key) : IDefer
     /// <summary>Follows the entries' commit.</summary>
     public async Task FinishAsync(RedisStream stream, DeliveryReport[] reports)
     {
-        _firstId?.TrySetResult(reports.Min(static report => report.Id));
+        _ends.EndWrite(_write, reports.Min(static report => report.Id));
         session.Uses?.Record(ResourceUse.Producer(key.Topic));
         session.LastWrittenTopic = key.Topic;
         stream.Remember(reports.Select(static report => report.Id));
@@ -110,7 +111,7 @@ internal sealed class StreamAppend(RedisSession session, StreamKey key) : IDefer
 
     public void Dispose()
     {
-        _firstId?.TrySetResult(null);
+        _ends.EndWrite(_write, firstId: null);
         _buffer.Dispose();
     }
 

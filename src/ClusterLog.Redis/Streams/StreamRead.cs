@@ -59,7 +59,7 @@ internal sealed class StreamRead(RedisSession session, ReadOptions options, Stre
             fromEnd.ForEach(index => _after[index] = timedOut.Find(keys[index].Topic));
             foreach (var stream in _indexes.Where(stream => stream.Any(index => _after[index] is null)))
             {
-                _lookups[stream.Key] = _ends.Open(stream.Key);
+                _lookups[stream.Key] = _ends.Open(stream.Key, session.IsPipelined ? _startedAt : session.ActiveAt);
             }
         }
 
