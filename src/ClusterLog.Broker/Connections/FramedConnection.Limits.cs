@@ -52,7 +52,7 @@ internal abstract partial class FramedConnection
             return NotePartialFrame(DiscardKeepsBytesMax) && await DiscardAsync(input, length) && NotePartialFrame(0);
         }
 
-        using var frame = new LargeFrame(Services, length);
+        using var frame = new LargeFrame(Services, Caller.BudgetOwner, length);
         await frame.ReserveAsync(ReadCancellation);
         Interlocked.Exchange(ref _lastFrameAt, Services.Time.GetTimestamp());
         if (!NotePartialFrame(length) || !await frame.ReadAsync(input, ReadCancellation))

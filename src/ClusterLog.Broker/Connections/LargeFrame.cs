@@ -11,7 +11,7 @@ namespace ClusterLog.Broker.Connections;
 /// One large request on its way in. Until its turn comes, its bytes stay with the client: nothing reads the socket.
 /// Owned by its connection's reader.
 /// </summary>
-internal sealed class LargeFrame(ClientServices services, int length) : IDisposable
+internal sealed class LargeFrame(ClientServices services, string owner, int length) : IDisposable
 {
     /// <summary>Batches of a partition that has lost its majority must not hold up the others for longer.</summary>
     private static readonly TimeSpan CommitWaitMax = TimeSpan.FromSeconds(5);
@@ -29,7 +29,7 @@ internal sealed class LargeFrame(ClientServices services, int length) : IDisposa
     public async Task ReserveAsync(CancellationToken cancellationToken)
     {
         PoolHeadroom.Raise();
-        await services.Large.Requests.TakeAsync(length, Timeout.InfiniteTimeSpan, cancellationToken);
+        await services.Large.Requests.TakeAsync(length, owner, Timeout.InfiniteTimeSpan, cancellationToken);
         await SocketThread.Leave();
         _bytes = services.Payloads.Rent(length);
     }
@@ -78,7 +78,7 @@ internal sealed class LargeFrame(ClientServices services, int length) : IDisposa
         if (!_bytes.IsEmpty)
         {
             PayloadSlice.Discard(_bytes);
-            services.Large.Requests.Give(length);
+            services.Large.Requests.Give(length, owner);
         }
 
         (_bytes, _hasCommitTurn) = (default, false);

@@ -12,6 +12,7 @@ namespace ClusterLog.Broker.Services;
 /// <summary>Who calls the services, and the state that they keep for it. One per connection, of any protocol.</summary>
 internal sealed class Caller(EndPoint? address, ProduceWindow window, CancellationToken closed)
 {
+    private readonly IPAddress? _address = (address as IPEndPoint)?.Address;
     private MetadataWatch? _watch;
 
     /// <summary>Who has logged in. The name does not change after the first service call.</summary>
@@ -64,6 +65,9 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
 
     /// <summary>Who has the records that it is given, for those who trace them.</summary>
     public string Holder => field ??= ShortText.Cut($"{ClientName}@{Host}", LeaseNote.HolderBytesMax);
+
+    /// <summary>Whose share of the memory budgets it uses. Cached, so read it only after the login.</summary>
+    public string BudgetOwner => field ??= CallerShares.OwnerOf(Principal.Name, _address);
 
     public CallerQuota Quota { get; } = new();
 

@@ -22,6 +22,7 @@ using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Tracking;
 using ClusterLog.Raft;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Payloads;
@@ -74,6 +75,9 @@ internal sealed class ClientServices
 
     /// <summary>Bytes of frames half received and of fetched records not taken, of all connections.</summary>
     public required ByteBudget BytesBuffered { get; init; }
+
+    /// <summary>What each caller's responses hold of <see cref="BytesBuffered"/>.</summary>
+    public CallerShares ResponseShares { get; } = new();
 
     public LargeBudgets Large =>
         field ?? LazyInitializer.EnsureInitialized(ref field, () => new(Options.Limits, Time));

@@ -95,11 +95,20 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     /// <summary>Takes what a reply holds of the broker's memory until it is written; false where that is too much.</summary>
     public bool TryHold(long bytes)
     {
-        if (!services.BytesBuffered.TryTake(bytes))
+        if (bytes == 0)
+        {
+            return true;
+        }
+
+        // A caller that does not read must leave room for others. A response that has begun may grow.
+        var isOverShare = _heldBytes == 0
+            && services.ResponseShares.HeldBy(caller.BudgetOwner) > services.Options.Limits.BytesBufferedMax / 2;
+        if (isOverShare || !services.BytesBuffered.TryTake(bytes))
         {
             return false;
         }
 
+        services.ResponseShares.Add(caller.BudgetOwner, bytes);
         _heldBytes += bytes;
         return true;
     }
@@ -113,7 +122,7 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
             throw new BrokerException(
                 ErrorCode.TooManyRequests,
                 $"The broker buffers {services.BytesBuffered.Taken} bytes that clients have not read; "
-                + $"Limits.BytesBufferedMax is {services.Options.Limits.BytesBufferedMax}.",
+                + $"Limits.BytesBufferedMax is {services.Options.Limits.BytesBufferedMax}, and half that per caller.",
                 BusyRetryMs);
         }
 
@@ -133,7 +142,7 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
         }
 
         PoolHeadroom.Raise();
-        _largeBytes = services.Large.Responses.TryTake(bytes) ? bytes : 0;
+        _largeBytes = services.Large.Responses.TryTake(bytes, caller.BudgetOwner) ? bytes : 0;
         return HoldsLargeResponse;
     }
 
@@ -142,7 +151,8 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     public async Task ReserveLargeAsync(long bytes, TimeSpan? waitMax = null)
     {
         var gate = services.Large.Responses;
-        _largeBytes = await gate.TakeAsync(bytes, waitMax < LargeWaitMax ? waitMax.Value : LargeWaitMax, caller.Closed)
+        var wait = waitMax < LargeWaitMax ? waitMax.Value : LargeWaitMax;
+        _largeBytes = await gate.TakeAsync(bytes, caller.BudgetOwner, wait, caller.Closed)
             ? bytes
             : throw new BrokerException(
                 ErrorCode.TooManyRequests,
@@ -155,7 +165,7 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     {
         if (HoldsLargeResponse)
         {
-            services.Large.Responses.Give(_largeBytes);
+            services.Large.Responses.Give(_largeBytes, caller.BudgetOwner);
             _largeBytes = 0;
         }
     }
@@ -183,7 +193,12 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     /// <summary>The reply is written, or never will be: gives back what it held. Once.</summary>
     public virtual void Release()
     {
-        services.BytesBuffered.Give(_heldBytes);
+        if (_heldBytes > 0)
+        {
+            services.ResponseShares.Add(caller.BudgetOwner, -_heldBytes);
+            services.BytesBuffered.Give(_heldBytes);
+        }
+
         _held?.Dispose();
         ReleaseLarge();
         (_held, _heldBytes, Waited) = (null, 0, TimeSpan.Zero);

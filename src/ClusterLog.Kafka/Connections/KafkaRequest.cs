@@ -49,7 +49,7 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
     /// <summary>Time in long polls, which does not count as latency.</summary>
     public TimeSpan Waited { get; set; }
 
-    /// <summary>A message record, a bare SASL token, or null if nothing is sent.</summary>
+    /// <summary>A message record, its encoding as memory, a bare SASL token, or null if nothing is sent.</summary>
     public object? Response { get; set; }
 
     /// <summary>If set, the connection closes after the response.</summary>
@@ -111,6 +111,8 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
             return false;
         }
 
+        // The read that these bytes come from has passed the caller's limit already.
+        Services.ResponseShares.Add(connection.Caller.BudgetOwner, bytes);
         _heldBytes += bytes;
         _buffers.Add(buffer);
         return true;
@@ -161,7 +163,15 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
                 writer.WriteNoTags();
             }
 
-            MessageCodec.Of(Api.Response).Write(writer, Response);
+            if (Response is ReadOnlyMemory<byte> encoded)
+            {
+                writer.WriteBorrowed(encoded);
+            }
+            else
+            {
+                MessageCodec.Of(Api.Response).Write(writer, Response);
+            }
+
             new KafkaWriter(output).Write((int)scratch.Length);
             scratch.CopyTo(output);
             scratch.Reset();
@@ -172,7 +182,12 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
     {
         _buffers.ForEach(static buffer => buffer.Dispose());
         _borrowed?.Release();
-        Services.BytesBuffered.Give(_heldBytes);
+        if (_heldBytes > 0)
+        {
+            Services.ResponseShares.Add(connection.Caller.BudgetOwner, -_heldBytes);
+            Services.BytesBuffered.Give(_heldBytes);
+        }
+
         window.Leave(_windowBytes);
     }
 }

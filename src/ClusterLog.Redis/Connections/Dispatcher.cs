@@ -104,7 +104,7 @@ internal sealed class Dispatcher(RedisSession session)
             await FlushAsync();
         }
 
-        if (session.Gateway.Budget.IsFull && command.Has(CommandTraits.Reads | CommandTraits.Blocks))
+        if (command.Has(CommandTraits.Reads | CommandTraits.Blocks) && session.Memory.IsFull)
         {
             await WaitForMemoryAsync();
         }
@@ -117,7 +117,7 @@ internal sealed class Dispatcher(RedisSession session)
     {
         var gateway = session.Gateway;
         await FlushAsync();
-        for (var waited = TimeSpan.Zero; gateway.Budget.IsFull; waited += MemoryBudget.CheckInterval)
+        for (var waited = TimeSpan.Zero; session.Memory.IsFull; waited += MemoryBudget.CheckInterval)
         {
             await (waited < gateway.Options.MemoryTimeout
                 ? Task.Delay(MemoryBudget.CheckInterval, gateway.Time, session.Closing)

@@ -42,7 +42,7 @@ internal sealed class RedisConnection(IDuplexPipe transport, RedisSession sessio
         var writing = WriteAsync(giveUp.Token);
         try
         {
-            using var parser = new CommandParser(_gateway.Budget);
+            using var parser = new CommandParser(session.Memory);
             await ProcessAsync(parser);
 
             // Before the last reply, so that a client at its quota can reconnect at once.

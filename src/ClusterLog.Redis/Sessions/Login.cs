@@ -3,12 +3,13 @@ using ClusterLog.Client;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Tracking;
 using ClusterLog.Redis.Wire;
 
 namespace ClusterLog.Redis.Sessions;
 
 /// <summary>A connection's user. Owns the client lease and the place in the user's connection quota.</summary>
-internal sealed class Login(RedisGateway gateway, IPAddress address) : IDisposable
+internal sealed class Login(RedisGateway gateway, IPAddress address, ConnectionMemory memory) : IDisposable
 {
     /// <summary>The user that Redis clients mean when they have only a password.</summary>
     public const string DefaultUser = "default";
@@ -92,6 +93,7 @@ internal sealed class Login(RedisGateway gateway, IPAddress address) : IDisposab
 
         Lease?.Dispose();
         Lease = lease;
+        memory.SetOwner(CallerShares.OwnerOf(lease.User, address));
     }
 
     private void RequireServing()

@@ -36,7 +36,8 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
         CancellationToken disconnected)
     {
         (Gateway, Ends, Uses, Id) = (gateway, ends, uses, gateway.NextId());
-        (Login, Outbox, Deferred) = (new(gateway, ends.Peer.Address), new(gateway.Budget), new(this));
+        Memory = new(gateway.Budget, CallerShares.OwnerOf(user: null, ends.Peer.Address));
+        (Login, Outbox, Deferred) = (new(gateway, ends.Peer.Address, Memory), new(Memory), new(this));
         ConnectedAt = ActiveAt = gateway.Time.GetTimestamp();
         _abandoned = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token, disconnected);
         gateway.Sessions[Id] = this;
@@ -62,6 +63,8 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
 
     /// <summary>The current command's reply. It moves to the outbox when the handler returns.</summary>
     public RespWriter Reply { get; } = new();
+
+    public ConnectionMemory Memory { get; }
 
     public Outbox Outbox { get; }
 

@@ -31,7 +31,7 @@ internal sealed class Multi(RedisSession session) : IConnectionState
 
     public void Clear()
     {
-        session.Gateway.Budget.Add(-_bytes);
+        session.Memory.Add(-_bytes);
         _plan?.Dispose();
         (IsOpen, _plan, _bytes) = (false, null, 0);
     }
@@ -76,7 +76,7 @@ internal sealed class Multi(RedisSession session) : IConnectionState
 
     private void Reserve(long bytes)
     {
-        var (budget, bytesMax) = (session.Gateway.Budget, session.Gateway.Options.TransactionBytesMax);
+        var (budget, bytesMax) = (session.Memory, session.Gateway.Options.TransactionBytesMax);
         if (_bytes + bytes > bytesMax)
         {
             throw new RedisException($"ERR The transaction is larger than {bytesMax} bytes");

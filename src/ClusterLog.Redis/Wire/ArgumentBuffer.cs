@@ -3,7 +3,7 @@ using ClusterLog.Protocol;
 namespace ClusterLog.Redis.Wire;
 
 /// <summary>Collects the words of one command. What exceeds the allowance counts against the budget.</summary>
-internal sealed class ArgumentBuffer(MemoryBudget budget) : IDisposable
+internal sealed class ArgumentBuffer(ConnectionMemory budget) : IDisposable
 {
     private const int InitialBytes = 1024;
     private const int InitialWords = 32;

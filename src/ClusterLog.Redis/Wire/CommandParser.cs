@@ -9,7 +9,7 @@ namespace ClusterLog.Redis.Wire;
 /// XLEN orders\r\n
 /// </code>
 /// </summary>
-internal sealed class CommandParser(MemoryBudget budget) : IDisposable
+internal sealed class CommandParser(ConnectionMemory budget) : IDisposable
 {
     /// <summary>The longest inline command, as in Redis.</summary>
     public const int LineBytesMax = 64 << 10;

@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Tracking;
+
 namespace ClusterLog.Redis.Wire;
 
 /// <summary>Counts the bytes that all connections buffer beyond their own small allowance. Thread safe.</summary>
@@ -17,6 +19,10 @@ internal sealed class MemoryBudget(long bytesMax)
     public bool IsShort => Used > bytesMax / 2;
 
     public bool IsFull => Used >= bytesMax;
+
+    public CallerShares Shares { get; } = new();
+
+    public bool HasReserveFor(string owner) => Shares.HasReserveFor(owner, bytesMax);
 
     public void Add(long bytes) => Interlocked.Add(ref _used, bytes);
 

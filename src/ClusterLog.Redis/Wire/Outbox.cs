@@ -5,7 +5,7 @@ using ClusterLog.Client.Connections;
 namespace ClusterLog.Redis.Wire;
 
 /// <summary>A connection's unsent replies and pushes, in order. They count against the budget. Thread safe.</summary>
-internal sealed class Outbox(MemoryBudget budget) : IDisposable
+internal sealed class Outbox(ConnectionMemory budget) : IDisposable
 {
     private const int WriteBytesMax = 64 << 10;
 

@@ -39,6 +39,16 @@ internal sealed class RawClient : IAsyncDisposable
         return client;
     }
 
+    /// <summary>The same from another loopback address.</summary>
+    public static async Task<RawClient> OpenFromAsync(IPAddress source, IPEndPoint broker, CancellationToken cancelled)
+    {
+        var client = new RawClient(cancelled);
+        client._socket.Client.Bind(new IPEndPoint(source, 0));
+        await client._socket.ConnectAsync(broker, cancelled);
+        await client.AskAsync<HandshakeRequest, HandshakeResponse>(RawFrames.Handshake);
+        return client;
+    }
+
     public async Task SendAsync(ReadOnlyMemory<byte> bytes) =>
         await Stream.WriteAsync(bytes, _cancelled);
 

@@ -50,7 +50,7 @@ public sealed class CommandParserTests
     public void Read_WhileTheBudgetIsUsedUp_WaitsWithLargeCommandsOnly()
     {
         var budget = new MemoryBudget(10);
-        using var parser = new CommandParser(budget);
+        using var parser = new CommandParser(new(budget, "caller"));
         var input = new ReadOnlySequence<byte>(
             Encoding.Latin1.GetBytes(RespClient.Encode("PING") + RespClient.Encode("ECHO", new('a', 100_000))));
         budget.Add(10);
@@ -115,7 +115,7 @@ public sealed class CommandParserTests
     /// <summary>Feeds the input in random pieces. Returns the commands, and then the error if there is one.</summary>
     private static List<string> Parse(string text, Random random, MemoryBudget budget)
     {
-        using var parser = new CommandParser(budget);
+        using var parser = new CommandParser(new(budget, "caller"));
         var (bytes, results) = (Encoding.Latin1.GetBytes(text), new List<string>());
         for (var (start, end) = (0, 0); end < bytes.Length;)
         {

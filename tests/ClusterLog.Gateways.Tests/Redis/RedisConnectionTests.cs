@@ -142,7 +142,7 @@ public sealed class RedisConnectionTests(SecureCluster secure) : IAsyncLifetime
     public async Task Push_DuringAReplyInParts_FollowsIt()
     {
         var (budget, socket) = (new MemoryBudget(1), new System.IO.Pipelines.Pipe());
-        using var outbox = new Outbox(budget);
+        using var outbox = new Outbox(new(budget, "caller"));
         outbox.Add("a"u8, isPartial: true);
         outbox.Push("!"u8);
         outbox.Add("b"u8);
