@@ -185,10 +185,41 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
         }
 
         var startedAt = Services.Time.GetTimestamp();
-        var reader = new KafkaReader(body, request.Version, request.Version >= api.Versions.Flexible);
-        reader.SkipTags();
-        var response = await api.Handle(request, MessageCodec.Of(api.Request).Read(ref reader));
+        var message = Decode(request, body);
+        var response = await (message is null ? RefuseElementsAsync(request, body) : api.Handle(request, message));
         Services.Metrics.RequestEnded(api.Name, Services.Time.GetElapsedTime(startedAt) - request.Waited);
+        return response;
+    }
+
+    /// <summary>Null if the request has too many elements.</summary>
+    private static object? Decode(KafkaRequest request, ReadOnlyMemory<byte> body)
+    {
+        var reader = new KafkaReader(body, request.Version, request.Version >= request.Api.Versions.Flexible);
+        reader.SkipTags();
+        try
+        {
+            return MessageCodec.Of(request.Api.Request).Read(ref reader);
+        }
+        catch (InvalidDataException) when (reader.HasTooManyElements)
+        {
+            return null;
+        }
+    }
+
+    private static async Task<object?> RefuseElementsAsync(KafkaRequest request, ReadOnlyMemory<byte> body)
+    {
+        // Walking millions of elements would hold up the other connections of a socket thread.
+        await Task.Yield();
+        var response = new ElementRefusal(request.Api, request.Version).Answer(body);
+        var call = new KafkaCall(request);
+        request.ReleaseWhenSent(call);
+        if (!call.TryHold(response.Length))
+        {
+            throw new BrokerException(ErrorCode.TooManyRequests, ElementRefusal.Reason);
+        }
+
+        call.Weigh(response.Length);
+        call.Fail(ErrorCode.InvalidArgument, ElementRefusal.Reason);
         return response;
     }
 

@@ -7,15 +7,29 @@ namespace ClusterLog.Kafka.Wire;
 /// <summary>Reads Kafka's primitive types. Bad input throws <see cref="InvalidDataException"/>.</summary>
 internal ref struct KafkaReader(ReadOnlyMemory<byte> input, short version = 0, bool isFlexible = false)
 {
-    /// <summary>Maximum array elements in one message, which bounds what decoding allocates.</summary>
+    /// <summary>
+    /// Maximum array elements at each of a message's first two levels, such as topics and partitions. It bounds what
+    /// decoding allocates.
+    /// </summary>
     public const int ElementsMax = 100_000;
+
+    /// <summary>The same for all deeper levels together, such as the replicas of 50,000 partitions.</summary>
+    public const int DeepElementsMax = 350_000;
 
     private readonly ReadOnlySpan<byte> _span = input.Span;
     private int _position;
     private int _elements;
+    private int _nestedElements;
+    private int _deepElements;
 
-    /// <summary>Replaces <see cref="ElementsMax"/>, for responses that describe a whole cluster.</summary>
+    /// <summary>One limit for all levels together, for responses that describe a whole cluster.</summary>
     public int? ElementLimit { get; init; }
+
+    /// <summary>The number of arrays around the current position.</summary>
+    public int Depth { get; set; }
+
+    /// <summary>Whether reading has failed at a limit on elements.</summary>
+    public bool HasTooManyElements { get; private set; }
 
     public readonly short Version => version;
 
@@ -61,12 +75,29 @@ internal ref struct KafkaReader(ReadOnlyMemory<byte> input, short version = 0, b
     /// <summary>Reads an array's length; -1 means null.</summary>
     public int ReadCount()
     {
-        var (count, max) = (ReadLength(), ElementLimit ?? ElementsMax);
-        return count < -1 || count > Remaining ? throw new InvalidDataException($"an array claims {count} elements in {Remaining} bytes")
-            : (_elements += (int)Math.Max(count, 0)) > max
-                ? throw new InvalidDataException($"arrays exceed {max} elements")
-            : (int)count;
+        var count = ReadLength();
+        if (count < -1 || count > Remaining)
+        {
+            throw new InvalidDataException($"an array claims {count} elements in {Remaining} bytes");
+        }
+
+        if (Depth == 0 || ElementLimit is not null)
+        {
+            _elements = AddElements(_elements, count, ElementLimit ?? ElementsMax);
+        }
+        else if (Depth == 1)
+        {
+            _nestedElements = AddElements(_nestedElements, count, ElementsMax);
+        }
+        else
+        {
+            _deepElements = AddElements(_deepElements, count, DeepElementsMax);
+        }
+
+        return (int)count;
     }
+
+    public void SkipString() => TakeOrNull(isFlexible ? ReadLength() : ReadInt16());
 
     public void SkipTags()
     {
@@ -75,6 +106,18 @@ internal ref struct KafkaReader(ReadOnlyMemory<byte> input, short version = 0, b
             ReadUnsigned();
             Advance((long)ReadUnsigned());
         }
+    }
+
+    private int AddElements(int before, long count, int max)
+    {
+        var total = before + Math.Max(count, 0);
+        if (total > max)
+        {
+            HasTooManyElements = true;
+            throw new InvalidDataException($"arrays exceed {max} elements");
+        }
+
+        return (int)total;
     }
 
     private long ReadLength() => isFlexible ? (long)ReadUnsigned() - 1 : ReadInt32();

@@ -92,6 +92,16 @@ internal sealed class MessageCodec
         }
     }
 
+    /// <summary>The untagged fields of a version, in wire order.</summary>
+    public IEnumerable<WireLayout> LayoutOfFields(short version) => _fields
+        .Where(field => field.IsIn(version) && field.Tag is null)
+        .Select(field => new WireLayout(field.Property.PropertyType, version)
+        {
+            Name = field.Property.Name,
+            IsNullable = field.IsNullable,
+            WriteDefault = writer => field.Codec.Write(writer, field.Default),
+        });
+
     private void ReadTags(ref KafkaReader reader, object?[] values)
     {
         for (var left = reader.IsFlexible ? reader.ReadUnsigned() : 0; left > 0; left--)
@@ -151,11 +161,13 @@ internal sealed class MessageCodec
         (ref reader) =>
         {
             var array = reader.ReadCount() is >= 0 and var count ? Array.CreateInstanceFromArrayType(type, count) : null;
+            reader.Depth++;
             for (var i = 0; i < array?.Length; i++)
             {
                 array.SetValue(element.Read(ref reader) ?? throw new InvalidDataException("an array element is null"), i);
             }
 
+            reader.Depth--;
             return array;
         },
         (writer, value) =>

@@ -94,6 +94,36 @@ public sealed partial class ExpansionTests
     }
 
     [Fact]
+    public Task Kafka_ElementsAtAndBeyondTheLimits_AreAnswered()
+    {
+        const int Max = KafkaReader.ElementsMax;
+        var deep = Enumerable.Range(0, KafkaReader.DeepElementsMax).ToArray();
+        var partitions = Enumerable.Repeat(new ProduceRequest.Partition(0, default), 2 * MiB);
+        var topics = Enumerable.Range(0, Max).Select(static i => new ProduceRequest.Topic($"{i}", [new(0, default)]));
+        return server.SweepAsync(
+            ("too many array", () => AskKafkaAsync(new DescribeGroupsRequest(Names(17 * MiB), false), 6)),
+            ("too many array", () => AskKafkaAsync(new ProduceRequest(null, -1, 1, [new("t", [.. partitions])]), 8)),
+            ("Invalid batch", () => AskKafkaAsync(new ProduceRequest(null, -1, 60_000, [.. topics]), 8)),
+            ("neighbour", FetchOffsets),
+            ("absent", () => AskKafkaAsync(new AlterReplicaLogDirsRequest([new("/", [new("absent", deep)])]), 1)),
+            ("absent", () => AskKafkaAsync(
+                new Kafka.Transactions.WriteTxnMarkersRequest([new(1, 0, false, [new("absent", deep)], 0, 0)]), 1)));
+
+        // The group's coordinator has to start first.
+        async Task<string> FetchOffsets()
+        {
+            await AskKafkaAsync(new FindCoordinatorRequest("g", 0, []), 2);
+            await UntilAsync(async () => (await Offsets([0])).Contains("neighbour", StringComparison.Ordinal));
+            return await Offsets(deep);
+        }
+
+        Task<string> Offsets(int[] asked) =>
+            AskKafkaAsync(new OffsetFetchRequest("", null, [new("g", null, -1, [new("neighbour", asked)])], false), 8);
+
+        static string[] Names(int count) => [.. Enumerable.Repeat("", count)];
+    }
+
+    [Fact]
     public Task Redis_SmallestElements_AreAnswered()
     {
         return server.SweepAsync(
@@ -180,9 +210,11 @@ public sealed partial class ExpansionTests
     private async Task<string> AskKafkaAsync(object request, short version)
     {
         var body = new ArrayBufferWriter<byte>();
-        var key = request.GetType().GetCustomAttribute<ApiAttribute>()!.Key;
-        body.Write(new FrameWriter().Short(key).Short(version).Long(1).Short(0).Written.Span);
-        MessageCodec.Of(request.GetType()).Write(new(body, version), request);
+        var api = request.GetType().GetCustomAttribute<ApiAttribute>()!;
+        body.Write(new FrameWriter().Short(api.Key).Short(version).Long(1).Short(0).Written.Span);
+        var writer = new KafkaWriter(body, version, version >= api.Flexible);
+        writer.WriteNoTags();
+        MessageCodec.Of(request.GetType()).Write(writer, request);
         using var socket = new TcpClient();
         await socket.ConnectAsync(server["Kafka.Listen"], Cancellation);
         var stream = socket.GetStream();
