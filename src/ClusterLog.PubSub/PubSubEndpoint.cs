@@ -60,7 +60,11 @@ internal sealed class PubSubEndpoint(
         using var lease = await callers.RentAsync(caller, context.RequestAborted);
         using var aborted = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lease.Ended);
         context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = null;
-        if (method != "StreamingPull")
+        if (method == "StreamingPull")
+        {
+            _memory.CountStream(context);
+        }
+        else
         {
             await _memory.BufferAsync(context, isPublish: method == "Publish");
         }

@@ -21,7 +21,7 @@ internal static class PubSubLimits
     public const int AckDeadlineSecondsMax = 600;
 
     /// <summary>
-    /// Publish requests in progress on one broker. Other requests have a quarter of this for themselves.
+    /// Publish requests in progress on one broker. Other unary requests have a quarter of this, and so do streams.
     /// </summary>
     public const int RequestMemoryBytesMax = 128 << 20;
 

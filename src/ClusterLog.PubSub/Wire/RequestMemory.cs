@@ -1,10 +1,12 @@
 using ClusterLog.Gateways;
+using ClusterLog.Protocol.Tracking;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace ClusterLog.PubSub.Wire;
 
-/// <summary>Bounds the bytes of the unary requests in progress. Thread safe.</summary>
+/// <summary>Bounds the bytes of the requests in progress. Thread safe.</summary>
 internal sealed class RequestMemory
 {
     private const int PrefixBytes = 5;
@@ -13,6 +15,19 @@ internal sealed class RequestMemory
     // Apart, so that publishers cannot keep acknowledgements out.
     private readonly BodyBudget _publishes = new(PubSubLimits.RequestMemoryBytesMax);
     private readonly BodyBudget _others = new(PubSubLimits.RequestMemoryBytesMax / 4);
+    private readonly BodyBudget _streams = new(PubSubLimits.RequestMemoryBytesMax / 4);
+
+    public static RpcException Exhausted() =>
+        Statuses.Of(StatusCode.ResourceExhausted, "Too many requests are in progress on this broker.");
+
+    /// <summary>Makes the unfinished requests of a streaming call count, until the call ends.</summary>
+    public void CountStream(HttpContext context)
+    {
+        var address = CallerNetwork.Of(context.Connection.RemoteIpAddress);
+        var reader = new StreamRequestReader(context.Request.BodyReader, _streams, address);
+        context.Response.RegisterForDispose(reader);
+        context.Features.Set<IRequestBodyPipeFeature>(reader);
+    }
 
     /// <summary>
     /// Waits for the whole body, and leaves it in the pipe. Bytes count as they arrive, so a slow sender cannot reserve
@@ -46,7 +61,7 @@ internal sealed class RequestMemory
     {
         if (bytes > 0 && !budget.TryReserve(context, bytes))
         {
-            throw Statuses.Of(StatusCode.ResourceExhausted, "Too many requests are in progress on this broker.");
+            throw Exhausted();
         }
     }
 }
