@@ -29,7 +29,10 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
     private readonly CertificateLogins? _certificateLogins;
     private readonly Authenticator? _authenticator;
     private readonly Task _checking;
-    private readonly ConnectionSlots _slots;
+    private readonly ListenerSlots _slots;
+
+    /// <summary>Refused connections stay open until their first request, to receive the error.</summary>
+    private readonly ConnectionSlots _refused = new(static () => Math.Max(8, DescriptorBudget.Process.Limit / 64));
 
     public ClientConnectionHandler(ClientServices services, CertificateStore? certificates, IClientProtocol native)
     {
@@ -39,8 +42,8 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         _authenticator = services.Options.Authentication.Mode == AuthenticationMode.Off ? null : new(services);
         Pacer = new(() => _authenticator is null || services.Metadata.HasCaughtUp, services.Time);
         _native = native;
-        _slots = new(() => services.Options.Limits.ConnectionsMax);
         Refusals = new ConnectionRefusals(services.Metrics, services.Time, services.Logger);
+        _slots = new("client", "Limits.ConnectionsMax", () => services.Options.Limits.ConnectionsMax, Refusals);
         _checking = Task.Run(CheckDeadlinesAsync);
     }
 
@@ -67,6 +70,8 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         _services.Metrics.ConnectionOpened("client");
         FramedConnection? client = null;
         using var slot = TryAdmit(connection, () => client?.IsEstablished == true);
+        var address = (connection.RemoteEndPoint as IPEndPoint)?.Address;
+        using var refused = slot is null ? _refused.TryTake(address, static () => false, connection.Abort) : null;
         try
         {
             await using var transport = new KestrelTransport(connection);
@@ -112,27 +117,8 @@ internal sealed class ClientConnectionHandler : ConnectionHandler, IAsyncDisposa
         await (_authenticator?.DisposeAsync() ?? default);
     }
 
-    private IDisposable? TryAdmit(ConnectionContext connection, Func<bool> hasLogin)
-    {
-        if (GatedTransport.IsRejected(connection))
-        {
-            return null;
-        }
-
-        var slot = _slots.TryTake((connection.RemoteEndPoint as IPEndPoint)?.Address, hasLogin, () =>
-        {
-            Report();
-            connection.Abort(new ConnectionAbortedException("Limits.ConnectionsMax is reached."));
-        });
-        if (slot is null)
-        {
-            Report();
-        }
-
-        return slot;
-
-        void Report() => Refusals.OverLimit("client", "Limits.ConnectionsMax", _services.Options.Limits.ConnectionsMax);
-    }
+    private IDisposable? TryAdmit(ConnectionContext connection, Func<bool> hasLogin) =>
+        GatedTransport.IsRejected(connection) ? null : _slots.TryTake(connection, hasLogin);
 
     private async Task<bool> TryAddLayerAsync(ConnectionContext connection, KestrelTransport transport, StreamLayer layer)
     {

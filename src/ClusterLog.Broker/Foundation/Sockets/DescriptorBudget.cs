@@ -12,8 +12,12 @@ internal sealed class DescriptorBudget(int limit)
     /// <summary>For assemblies that are loaded later, log files and new threads.</summary>
     public const int RuntimeReserve = 64;
 
+    /// <summary>About what the runtime has open after its start.</summary>
+    private const int RuntimeFiles = 200;
+
     private readonly Lock _gate = new();
     private int _reserved;
+    private int _connections;
 
     // Never lowered: connections must not take the descriptors of a broker that is restarting.
     private volatile int _peak;
@@ -24,6 +28,11 @@ internal sealed class DescriptorBudget(int limit)
 
     /// <summary>The first descriptor number that is reserved.</summary>
     public int FirstReserved => Math.Max(0, limit - RuntimeReserve - _peak);
+
+    /// <summary>An estimate of the further connections that fit below the reserve. It can be negative.</summary>
+    public int ConnectionsLeft => FirstReserved - RuntimeFiles - Volatile.Read(ref _connections);
+
+    public void CountConnections(int change) => Interlocked.Add(ref _connections, change);
 
     /// <summary>Sets descriptors aside for brokers that have yet to start.</summary>
     public void Expect(int descriptors)

@@ -1,4 +1,3 @@
-using System.Net;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Protocol.Tracking;
@@ -28,27 +27,20 @@ internal static class HttpListenerSetup
     /// </summary>
     public static Func<ConnectionDelegate, ConnectionDelegate> Limit(string listener, string setting, Func<int> limit, ConnectionRefusals? refusals)
     {
-        var slots = new ConnectionSlots(limit);
+        var slots = new ListenerSlots(listener, setting, limit, refusals);
         return next => async connection =>
         {
             var tracked = new TrackedConnection();
-            var address = (connection.RemoteEndPoint as IPEndPoint)?.Address;
-            using var slot = slots.TryTake(address, () => tracked.HasLogin, () => Close(connection));
+            using var slot = slots.TryTake(connection, () => tracked.HasLogin);
             if (slot is null)
             {
-                Close(connection);
+                connection.Abort(new ConnectionAbortedException($"The {listener} listener is full."));
                 return;
             }
 
             connection.Features.Set(tracked);
             await next(connection);
         };
-
-        void Close(ConnectionContext connection)
-        {
-            refusals?.OverLimit(listener, setting, limit());
-            connection.Abort(new ConnectionAbortedException($"{setting}, which is {limit()}, is reached."));
-        }
     }
 
     /// <summary>Sets the server's limits that hold for HTTP alone. A route that takes a body raises its own limit.</summary>

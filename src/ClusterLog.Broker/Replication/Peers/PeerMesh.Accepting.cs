@@ -1,4 +1,6 @@
+using System.Net;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Protocol.Tracking;
 using Microsoft.AspNetCore.Connections;
 
 namespace ClusterLog.Broker.Replication.Peers;
@@ -12,7 +14,7 @@ internal sealed partial class PeerMesh
     private readonly Lock _acceptedLock = new();
     private readonly HashSet<Task> _accepted = [];
     private readonly HashSet<string> _refusalReasons = [];
-    private int _handshakes;
+    private readonly ConnectionSlots _handshakes;
 
     /// <summary>Takes a connection that a peer has opened; completes when it has ended.</summary>
     public async Task AcceptAsync(ConnectionContext connection)
@@ -70,61 +72,59 @@ internal sealed partial class PeerMesh
 
     private async Task<(PeerLink Link, PeerConnection Peer)?> ReceiveAsync(ConnectionContext connection)
     {
-        if (Interlocked.Increment(ref _handshakes) > _options.HandshakesMax)
+        // Silent connections replace one another, so that they cannot keep a broker out.
+        var hasGreeted = false;
+        var source = (connection.RemoteEndPoint as IPEndPoint)?.Address;
+        using var slot = _handshakes.TryTake(source, () => hasGreeted, connection.Abort)
+            ?? throw new PeerHandshakeException(
+                $"too many handshakes are in progress (limit {_options.HandshakesMax})");
+        using var timeout = new CancellationTokenSource(_options.HandshakeTimeout, _context.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
+        if (_options.Tls?.Layer is { } layer)
         {
-            Interlocked.Decrement(ref _handshakes);
-            throw new PeerHandshakeException($"too many handshakes are in progress (limit {_options.HandshakesMax})");
+            await ((PeerSocket)connection).AddLayerAsync(layer, either.Token);
         }
 
-        try
+        var first = await PeerHandshake.ReceiveAsync(connection, either.Token);
+        hasGreeted = true;
+        var links = _links;
+        var claimedHost = first switch
         {
-            using var timeout = new CancellationTokenSource(_options.HandshakeTimeout, _context.Time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
-            if (_options.Tls?.Layer is { } layer)
-            {
-                await ((PeerSocket)connection).AddLayerAsync(layer, either.Token);
-            }
-
-            var first = await PeerHandshake.ReceiveAsync(connection, either.Token);
-            var links = _links;
-            var claimedHost = first switch
-            {
-                PeerJoin joining => ListenAddress.TryParse(joining.Broker.PeerAddress, out var address) ? address.Host : string.Empty,
-                PeerHello greeting when links.ById.TryGetValue(greeting.BrokerId, out var claimed) => claimed.Address.Host,
-                _ => null,
-            };
-            if (_options.Tls?.Refuse(((PeerSocket)connection).Tls, claimedHost, first is PeerJoin) is { } untrusted)
-            {
-                throw await RefuseAsync(connection, untrusted, either.Token);
-            }
-
-            if (first is PeerJoin or PeerFenceQuery)
-            {
-                await (first is PeerJoin join ? AnswerAsync(connection, join) : AnswerAsync(connection, (PeerFenceQuery)first, either.Token));
-                return null;
-            }
-
-            var hello = first as PeerHello
-                ?? throw new PeerHandshakeException(PeerHandshake.NoHandshake);
-            var reason = Judge(hello, dialedId: null);
-            if (reason is null && links.ById.TryGetValue(hello.BrokerId, out var link))
-            {
-                var peer = new PeerConnection(connection, _context, hello, link.Counters);
-                reason = await TryAttachAsync(connection, link, peer, either.Token);
-                if (reason is null)
-                {
-                    return (link, peer);
-                }
-
-                peer.Dispose();
-            }
-
-            throw await RefuseAsync(connection, reason ?? $"broker {hello.BrokerId} has just been added or removed", either.Token);
-        }
-        finally
+            PeerJoin joining =>
+                ListenAddress.TryParse(joining.Broker.PeerAddress, out var address) ? address.Host : string.Empty,
+            PeerHello greeting when links.ById.TryGetValue(greeting.BrokerId, out var claimed) => claimed.Address.Host,
+            _ => null,
+        };
+        if (_options.Tls?.Refuse(((PeerSocket)connection).Tls, claimedHost, first is PeerJoin) is { } untrusted)
         {
-            Interlocked.Decrement(ref _handshakes);
+            throw await RefuseAsync(connection, untrusted, either.Token);
         }
+
+        if (first is PeerJoin or PeerFenceQuery)
+        {
+            await (first is PeerJoin join
+                ? AnswerAsync(connection, join)
+                : AnswerAsync(connection, (PeerFenceQuery)first, either.Token));
+            return null;
+        }
+
+        var hello = first as PeerHello
+            ?? throw new PeerHandshakeException(PeerHandshake.NoHandshake);
+        var reason = Judge(hello, dialedId: null);
+        if (reason is null && links.ById.TryGetValue(hello.BrokerId, out var link))
+        {
+            var peer = new PeerConnection(connection, _context, hello, link.Counters);
+            reason = await TryAttachAsync(connection, link, peer, either.Token);
+            if (reason is null)
+            {
+                return (link, peer);
+            }
+
+            peer.Dispose();
+        }
+
+        throw await RefuseAsync(
+            connection, reason ?? $"broker {hello.BrokerId} has just been added or removed", either.Token);
     }
 
     private static async Task<PeerHandshakeException> RefuseAsync(ConnectionContext connection, string reason, CancellationToken cancellationToken)

@@ -43,6 +43,7 @@ internal sealed partial class PeerMesh : IReplicaTransport, IPeerRequests, IPeer
         ReadThrottle? throttle = null)
     {
         _options = options;
+        _handshakes = new(() => options.HandshakesMax);
         _logger = loggers.CreateLogger(LogCategories.PeerMesh);
         _context = new PeerMeshContext(options, events, time, _logger, payloads, throttle);
         _random = random;

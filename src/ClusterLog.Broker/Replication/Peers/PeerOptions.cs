@@ -86,7 +86,7 @@ internal sealed record PeerOptions
     /// <summary>Frames end with their checksums, to peers that can do it too. Only versions before that do not. True.</summary>
     public bool HasChecksums { get; init; } = true;
 
-    /// <summary>The most accepted connections whose handshake is under way. 64. Further ones are closed at once.</summary>
+    /// <summary>The most accepted connections in their handshake. 64. Further ones replace silent ones.</summary>
     public int HandshakesMax { get; init; } = 64;
 
     /// <summary>Checks the join token of peers; null if the broker has no token.</summary>
