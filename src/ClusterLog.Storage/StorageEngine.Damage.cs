@@ -101,7 +101,7 @@ internal sealed partial class StorageEngine
             Math.Max(incarnation, Math.Max(progress.Incarnation, IncarnationOf(group))),
             LostIdentity.Unrepaired,
             why,
-            GroupSalvage.Nothing));
+            Lost.Find(group)?.LostFrom == GroupSalvage.AllAside ? GroupSalvage.AllAside : GroupSalvage.Nothing));
         SegmentWriter.Enqueue(new SegmentWrite(progress, Step: Lost.Save));
     }
 

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Schemas;
@@ -49,6 +50,10 @@ internal sealed class BrokerGaugeReader(BrokerParts parts, MetricsSurvey survey,
             DamageFound = parts.Storage.Sum(static figures => figures.DamageFound),
             Compaction = parts.Compactor.Counters,
             FeatureLevel = metadata.FeatureLevel,
+            IsUpgradeHeld = FeatureGate.AwaitsFinalize(metadata),
+            BrokenPaths = parts.Checks.Paths.Broken.Count(path => path.From == parts.Options.BrokerId),
+            GroupsDiverged = parts.Checks.Replicas.Diverged,
+            DivergenceFound = parts.Checks.Replicas.Found,
             Registry = GaugeSchemas(metadata.Schemas),
             Moves = metadata.ByGroup.Values.Count(static partition => partition.IsMoving),
             CatchUpBytes = catchUp.Used,
@@ -59,15 +64,17 @@ internal sealed class BrokerGaugeReader(BrokerParts parts, MetricsSurvey survey,
             Survey = survey.Read(),
             Tenants = GaugeTenants(metadata),
             Directories = DirectoryGauges.Of(parts.Storage),
-            Peers = [.. parts.Mesh.Status.Select(peer => new PeerGauges(
-                peer.Peer.Value,
-                peer.IsConnected,
-                peer.Counters.BytesSent,
-                peer.Counters.BytesReceived,
-                peer.OutboundBytes,
-                peer.Counters.DroppedNotConnected + peer.Counters.DroppedOutboundFull))],
+            Peers = [.. parts.Mesh.Status.Select(GaugePeer)],
         };
     }
+
+    private static PeerGauges GaugePeer(PeerStatus peer) => new(
+        peer.Peer.Value,
+        peer.IsConnected,
+        peer.Counters.BytesSent,
+        peer.Counters.BytesReceived,
+        peer.OutboundBytes,
+        peer.Counters.DroppedNotConnected + peer.Counters.DroppedOutboundFull);
 
     private static (int, int, long, long) GaugeSchemas(SchemaStore store) =>
         (store.ById.Count, store.Subjects.Count, store.SizeBytes, SchemaStoreLimits.BytesMax);

@@ -2,8 +2,11 @@ using System.Net;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Foundation.Tls;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Transports;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
@@ -79,11 +82,17 @@ internal static class BrokerOptionsMapping
 
     /// <summary>How this broker makes itself known; ports that were left to the system are by now those really bound.</summary>
     public static BrokerInfo ToBrokerInfo(
-        this BrokerOptions options, IPEndPoint client, IPEndPoint peer, IPEndPoint http, long directoryId)
+        this BrokerOptions options,
+        IPEndPoint client,
+        IPEndPoint peer,
+        IPEndPoint http,
+        long directoryId,
+        CertificateStore? certificates)
     {
         var advertised = options.ClientAdvertised ?? options.ClientListen with { Port = client.Port };
         var founder = options.Cluster.FirstOrDefault(member => member.BrokerId == options.BrokerId);
-        var peerAddress = founder?.ToListenAddress()
+        var peerAddress = FindNewPeerAddress(options, certificates)
+            ?? founder?.ToListenAddress()
             ?? options.PeerAdvertised
             ?? options.PeerListen with { Port = peer.Port };
         var levels = FeatureLevel.Spoken with
@@ -96,10 +105,26 @@ internal static class BrokerOptionsMapping
             advertised.Port,
             peerAddress.ToString(),
             (options.HttpListen with { Port = http.Port }).ToString(),
-            levels.Announce(BrokerVersion.Text),
+            levels.Announce(options.HoldsUpgrade ? BrokerVersion.Text + UpgradeHold.VersionMark : BrokerVersion.Text),
             directoryId)
         {
             Rack = options.Rack,
         };
+    }
+
+    /// <summary>
+    /// PeerAdvertised, if it can be where this broker has moved to. Founders of earlier releases ignored the setting,
+    /// so it may be a leftover from an example or from another broker's file.
+    /// </summary>
+    private static ListenAddress? FindNewPeerAddress(BrokerOptions options, CertificateStore? certificates)
+    {
+        if (options.PeerAdvertised is not { IsAnyAddress: false } address
+            || options.Cluster.Any(founder => founder.ToListenAddress() == address))
+        {
+            return null;
+        }
+
+        var own = options.Tls.PeerMode == TlsMode.Off ? null : certificates!.Trust.Own.Identity!.TargetCertificate;
+        return own is null || CertificateChecks.CheckHost(own, address.Host) is null ? address : null;
     }
 }

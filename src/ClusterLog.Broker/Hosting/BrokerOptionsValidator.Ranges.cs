@@ -158,6 +158,13 @@ internal static partial class BrokerOptionsValidator
             o => o.Replication.CatchUpBytesPerSecondMax is 0 or >= MiB and <= 16 * GiB),
         OptionRule.Number("Replication.MovesMax", o => o.Replication.MovesMax, 1, 1_000),
         OptionRule.Time("Replication.ReplaceAfter", o => o.Replication.ReplaceAfter, TimeSpan.Zero, TimeSpan.FromDays(30)),
+        OptionRule.Time(
+            "Replication.BalanceAfter", o => o.Replication.BalanceAfter, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)),
+        OptionRule.Number("Replication.DiskPercentMax", o => o.Replication.DiskPercentMax, 20, 100),
+        OptionRule.Time(
+            "Replication.CompareInterval", o => o.Replication.CompareInterval, TimeSpan.Zero, TimeSpan.FromDays(1)),
+        OptionRule.Time(
+            "Replication.ProbeInterval", o => o.Replication.ProbeInterval, TimeSpan.Zero, TimeSpan.FromHours(1)),
     ];
 
     private static IEnumerable<OptionRule> GroupRules() =>

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Controllers.Accounts;
 using ClusterLog.Broker.Controllers.Auditing;
+using ClusterLog.Broker.Controllers.Balancing;
 using ClusterLog.Broker.Controllers.Clocks;
 using ClusterLog.Broker.Controllers.Compaction;
 using ClusterLog.Broker.Controllers.Compaction.Horizons;
@@ -10,6 +11,7 @@ using ClusterLog.Broker.Controllers.Recovery;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Foundation.Tls;
@@ -45,6 +47,8 @@ internal sealed partial class BrokerParts
     public DurabilityReports Durability { get; private set; } = null!;
 
     public MoveScheduler Moves { get; private set; } = null!;
+
+    public ClusterChecks Checks { get; private set; } = null!;
 
     public Compactor Compactor { get; private set; } = null!;
 
@@ -98,6 +102,8 @@ internal sealed partial class BrokerParts
         Repairer = new ReplicaRepairer(MetadataService, Storage.DirectoryId, Time, logger) { NameOf = _names.Of };
         Reports = new AssignmentReports(Metadata, MetadataService, Time, logger);
         Durability = new DurabilityReports(Metadata, MetadataService, Time, logger);
+        Checks = new(Options.BrokerId, Metadata, Shards, Mesh, Time, logger);
+        Health.CheckProblems = Checks.DescribeProblems;
         Moves = new MoveScheduler(
             Options.Replication,
             Metadata,
@@ -107,9 +113,17 @@ internal sealed partial class BrokerParts
             logger)
         {
             ReplicasDefault = Options.Topics.ReplicasDefault,
+            Balancer = Options.Replication.AutoBalance ? new(Options.Replication, Checks.MeasureAsync, Time) : null,
         };
         Health.Repairing = () => Repairer.Waiting;
     }
+
+    private LeaderBalancer NewBalancer(ILogger logger) => new(Options.BrokerId, Metadata, Shards, Mesh, Time, logger)
+    {
+        Paths = Checks.Paths,
+        DiskReportReceivers = () => Mesh.Status.Select(static status => status.Peer)
+            .Where(peer => Mesh.LevelsOf(peer)?.Highest >= FeatureLevel.Resilience),
+    };
 
     private PeerOptions NewPeerOptions() =>
         Options.ToPeerOptions((ulong)Time.GetUtcNow().Ticks, Storage.DirectoryId) with
@@ -178,6 +192,7 @@ internal sealed partial class BrokerParts
                 Shares = new(Clients),
                 Gateways = Clients.GatewayQuestions,
                 Links = Clients.Links,
+                Checks = Checks,
             },
             Balancer,
             new JoinDoor(peers, Options.JoinToken, Metadata, MetadataService, logger));
@@ -263,6 +278,7 @@ internal sealed partial class BrokerParts
         NameOf = _names.Of,
         Logger = logger,
         OnStorageFailed = Fail,
+        OnMetadataFailed = reason => Replicas.OnMetadataFailed(reason),
         OnDamaged = (replica, damage) => Replicas.OnDamaged(replica, damage),
         OnDirectoryFailed = (replica, reason) => Replicas.OnDirectoryFailed(replica, reason),
     };

@@ -110,6 +110,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             parts.Horizons.Start();
             parts.Balancer.Start();
             parts.Moves.Start();
+            parts.Checks.Start(options.Replication);
             parts.Keeper.Start();
             parts.Finder.Start();
             parts.AuditWriter.Start();
@@ -120,7 +121,11 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             parts.Forwarding.Start();
             parts._trimming = Beat.Of(time).CreateTimer(_ => parts.Maintain(), null, TrimInterval, TrimInterval);
             var self = options.ToBrokerInfo(
-                parts.Listeners.ClientEndPoint, parts.Listeners.PeerEndPoint, parts.Listeners.HttpEndPoint, parts.Storage.DirectoryId);
+                parts.Listeners.ClientEndPoint,
+                parts.Listeners.PeerEndPoint,
+                parts.Listeners.HttpEndPoint,
+                parts.Storage.DirectoryId,
+                parts.Certificates);
             parts._registering = Task.Run(() => parts.Registration.JoinAsync(self, parts.Listeners.KafkaAddress, parts._stopping.Token), CancellationToken.None);
             return parts;
         }
@@ -143,6 +148,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
     {
         await _stopping.CancelAsync();
         await DisposeAsync(_trimming);
+        await DisposeAsync(Checks);
         await DisposeAsync(Balancer);
         await DisposeAsync(ClientConnections);
         await DisposeAsync(Clients?.Links);
@@ -232,7 +238,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Clients.Links = new(Clients, loggers, Fail);
         CreateQueues(loggers);
         CreateSurvey(logger);
-        Balancer = new(Options.BrokerId, Metadata, Shards, Mesh, Time, loggers.CreateLogger(LogCategories.LeaderBalancer));
+        Balancer = NewBalancer(loggers.CreateLogger(LogCategories.LeaderBalancer));
         Attach(events, peers, logger);
         Metrics.Observe(new BrokerGaugeReader(this, Survey, CatchUp).ReadGauges, Time);
     }

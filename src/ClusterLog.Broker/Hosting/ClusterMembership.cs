@@ -56,6 +56,11 @@ internal sealed class ClusterMembership(
     /// <exception cref="JoinRefusedException">A member does not let it join.</exception>
     public async Task EnterAsync(BrokerInfo self, ILogger logger, CancellationToken cancellationToken)
     {
+        if (options.PeerAdvertised is { } advertised && advertised.ToString() != self.PeerAddress)
+        {
+            logger.PeerAdvertisedIgnored(advertised, self.PeerAddress);
+        }
+
         if (options.Cluster.Count > 0 || options.Join.Count == 0)
         {
             return;

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Foundation;
 using ClusterLog.Raft;
 using Microsoft.Extensions.Logging;
 
@@ -42,4 +43,12 @@ internal static partial class HostingLog
         "Not starting the replica of {Partition}: the data on disk belongs to a newer replica")]
     public static partial void ReplicaSucceeded(
         this ILogger logger, ReplicaId Replica, GroupId Group, string partition);
+
+    [LoggerMessage(5191, LogLevel.Error, "A check of paths or replicas failed and has stopped. Restart this broker.")]
+    public static partial void CheckEnded(this ILogger logger, Exception exception);
+
+    [LoggerMessage(5192, LogLevel.Warning,
+        "Ignoring PeerAdvertised ({Advertised}), because it is a wildcard, another founder's address, or not in this "
+        + "broker's certificate. Advertising {Address} instead.")]
+    public static partial void PeerAdvertisedIgnored(this ILogger logger, ListenAddress advertised, string address);
 }

@@ -4,6 +4,8 @@ using ClusterLog.Broker.Controllers.Clocks;
 using ClusterLog.Broker.Controllers.Compaction.Horizons;
 using ClusterLog.Broker.Controllers.Growth;
 using ClusterLog.Broker.Controllers.Joining;
+using ClusterLog.Broker.Controllers.Moves;
+using ClusterLog.Broker.Controllers.Paths;
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Sessions;
@@ -63,6 +65,8 @@ internal sealed class PeerQuestions(
 
     public LinkHost? Links { get; init; }
 
+    public ClusterChecks? Checks { get; init; }
+
     /// <summary>The answer; what cannot be read is answered in words by the metadata service.</summary>
     public ValueTask<ReadOnlyMemory<byte>> OnRequestAsync(
         ReplicaId peer, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
@@ -101,6 +105,8 @@ internal sealed class PeerQuestions(
                 Links.Engine.AnswerAsync(request, cancellationToken),
             GatewayQuestions.Kind when reader.Ok && Gateways is not null => Gateways.AnswerAsync(request),
             QuorumQuestion.Kind when reader.Ok && shards is not null => QuorumQuestion.AnswerAsync(shards),
+            PathReport.Kind or ChecksumQuestion.Kind or DiskUsage.Kind when reader.Ok && Checks is not null =>
+                Checks.AnswerAsync(kind, peer, request),
             _ => metadata.OnRequestAsync(peer, request, cancellationToken),
         };
     }

@@ -82,8 +82,21 @@ internal sealed class ReplicaSupervisor(
     }
 
     /// <summary>
+    /// Without its metadata, a broker would serve by outdated topics and ACLs. A restart reopens the replica, in
+    /// another directory if need be. If no directory is left, the storage failure ends the broker instead.
+    /// </summary>
+    public void OnMetadataFailed(Exception reason)
+    {
+        if (storage.Failure is null)
+        {
+            fail(new RestartNeededException(
+                $"Restart the broker to repair its replica of the metadata log: {reason.Message}"));
+        }
+    }
+
+    /// <summary>
     /// A directory has failed, and others go on: what it held comes back there. Only the metadata says as whom, so where
-    /// its replica has stopped too, that has to wait for the next start; what is in other directories is served till then.
+    /// its replica has stopped too, that has to wait for the restart.
     /// </summary>
     public void OnDirectoryFailed(Replica replica, string reason)
     {

@@ -81,6 +81,7 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(BackupsPrunedJson))]
 [JsonSerializable(typeof(BackupStatusJson))]
 [JsonSerializable(typeof(EncryptionStatusJson))]
+[JsonSerializable(typeof(UpgradeStatusJson))]
 [JsonSerializable(typeof(QuotaListJson))]
 [JsonSerializable(typeof(TenantListJson))]
 [JsonSerializable(typeof(TopicsDemotedJson))]

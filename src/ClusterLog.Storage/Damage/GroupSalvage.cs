@@ -22,6 +22,9 @@ internal sealed partial class GroupSalvage
     /// <summary>Where all that is there is lost: nothing is kept, and what is undamaged is deleted.</summary>
     public static readonly LogIndex Nothing = new(1);
 
+    /// <summary>No record is kept, and the files go to the damaged folder. A log's first entry holds none.</summary>
+    public static readonly LogIndex AllAside = new(2);
+
     private readonly IStorageDisk _disk;
     private readonly SegmentInspector _inspector;
     private readonly DamagedFolder _damaged;

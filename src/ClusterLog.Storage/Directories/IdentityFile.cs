@@ -40,7 +40,8 @@ internal static class IdentityFile
         {
             throw new DataDirectoryException(
                 $"The data directory {directory} belongs to {Describe(found)}, but this is {Describe(configured)}. "
-                + "Use the id, cluster name and addresses that it was created with, or another data directory.");
+                + "Use the id, cluster name and addresses that it was created with, or another data directory. "
+                + "To move a broker, keep Cluster as it is and set PeerAdvertised.");
         }
 
         return found;

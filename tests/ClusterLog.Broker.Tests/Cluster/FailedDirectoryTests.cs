@@ -69,7 +69,7 @@ public sealed class FailedDirectoryTests
     }
 
     [Fact]
-    public async Task Directory_WithTheMetadataFails_OthersAreServedAndTheNextStartBringsItBack()
+    public async Task Directory_WithTheMetadataFails_TheBrokerAsksForTheRestartThatBringsItBack()
     {
         await using var cluster = await StartAsync();
         await using var client = cluster.CreateClient();
@@ -84,10 +84,9 @@ public sealed class FailedDirectoryTests
             await ProduceAsync(producer, "while it fails");
             return cluster[broker].Health.Warnings.Count > 0 && await IsStoppedAsync(cluster, broker, GroupId.Metadata);
         });
-        Assert.Contains("restart the broker", Assert.Single(cluster[broker].Health.Warnings), StringComparison.Ordinal);
+        Assert.IsType<RestartNeededException>(await cluster[broker].Failure.WaitAsync(Cancelled));
         Assert.True(cluster[broker].Health.IsLive);
         await WaitUntilAsync(() => Task.FromResult(!cluster[broker].Health.IsReady));
-        Assert.False(cluster[broker].Failure.IsCompleted);
         Assert.False(await IsStoppedAsync(cluster, broker, group));
         await ProduceAsync(producer, "without its metadata");
 

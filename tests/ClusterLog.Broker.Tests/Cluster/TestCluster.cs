@@ -107,6 +107,15 @@ internal sealed class TestCluster : IAsyncDisposable
         return options;
     }
 
+    /// <summary>Gives a stopped founder other ports, which only its own settings name.</summary>
+    public void Move(int id)
+    {
+        var (options, ports) = (_options[id], ReservePorts(2));
+        options.ClientListen = options.ClientListen with { Port = ports[0] };
+        options.PeerListen = options.PeerListen with { Port = ports[1] };
+        options.PeerAdvertised = options.PeerListen;
+    }
+
     public Task StartBrokerAsync(int id, CancellationToken cancellationToken) =>
         StartBrokerAsync(id, TimeProvider.System, cancellationToken);
 

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
@@ -13,6 +14,13 @@ internal sealed partial class BrokerLife
 
     public SimulatedServices Services { get; }
 
+    /// <summary>Every broker answers these checks, but only the world of incidents runs them.</summary>
+    public ClusterChecks Checks => field ??= new(
+        _broker.Id, Metadata, this, Mesh, Time, new SimulatedLoggers(this, _broker))
+    {
+        CanConnect = (peer, _) => Task.FromResult(_world.Broker(peer.BrokerId).IsReachableAt(peer.ClientHost)),
+    };
+
     ShardServices IShardSet.Services => Shard.Services;
 
     /// <summary>The leader that this broker would name to a client; 0 for none.</summary>
@@ -24,6 +32,8 @@ internal sealed partial class BrokerLife
     /// <exception cref="BrokerException">The cluster has not reached it yet.</exception>
     public void RequireLevel(int level) => FeatureGate.Require(level, "the workload", Metadata);
 
+    void IShardSet.PostToAll(IShardWork work) => Post(GroupId.Metadata, work);
+
     async Task<IReadOnlyList<T>> IShardSet.AskAllAsync<T>(Func<Shard, T> question) =>
         [await this.AskAsync(GroupId.Metadata, question)];
 
@@ -31,7 +41,7 @@ internal sealed partial class BrokerLife
     {
         var id = _broker.Id;
         var version = _broker.Levels.Announce("simulated");
-        return new(id, "simulated", id, $"simulated:{id}", "", version, Directories.DirectoryId)
+        return new(id, _broker.ClientHost, id, $"simulated:{id}", "", version, Directories.DirectoryId)
         {
             Rack = _broker.Rack,
         };

@@ -107,6 +107,7 @@ internal sealed partial class BrokerLife : IShardSet, IColdReads
             MetadataService, Admission, keeper, letters: letters, shards: this, transactions: Transactions.Link)
         {
             Clocks = _clocks,
+            Checks = Checks,
             Links = Services.Shared.Links,
             Shares = new(Services.Shared),
             OffsetCopies = new(Services.Shared),

@@ -38,6 +38,11 @@ internal sealed partial class SimulatedBroker
     /// <summary>Every broker has a rack of its own, so that a consumer's rack names one replica.</summary>
     public string Rack => $"rack{Id}";
 
+    /// <summary>Where clients connect. A start registers it.</summary>
+    public string ClientHost { get; set; } = "simulated";
+
+    public bool IsClientPortBlocked { get; set; }
+
     /// <summary>Processes started so far.</summary>
     public int Starts { get; private set; }
 
@@ -74,6 +79,8 @@ internal sealed partial class SimulatedBroker
 
     private SimulatedDisk NewDisk() =>
         new(RandomFor(BrokerStream.Disk, (int)Incarnation), World.Settings.WritesAreDirect);
+
+    public bool IsReachableAt(string host) => IsRunning && !IsClientPortBlocked && host == ClientHost;
 
     public override string ToString() => $"broker {Id}";
 }

@@ -1,4 +1,5 @@
 using ClusterLog.Simulation.Clocks;
+using ClusterLog.Simulation.Incidents;
 using ClusterLog.Simulation.Migration;
 using ClusterLog.Simulation.Mirrors;
 using ClusterLog.Simulation.Plans;
@@ -37,6 +38,7 @@ internal static class WorldTable
         new(SchemaWorkload.Name, 7, 1, SchemaWorkload.Run),
         new(SessionWorkload.Name, 7, 2, SessionWorkload.Run),
         new(SitesWorld.Name, 7, 3, SitesWorld.Run),
+        new(IncidentWorkload.Name, 7, 4, IncidentWorkload.Run),
         new(TieredWorld.Name, 11, 0, static (seed, text) => Cluster.RunTiered(seed, text).Result),
         new("accounts", 11, 2, Long(static world => new AccountsWorkload(world))),
         new("classic-groups", 11, 4, Long(static world => new ClassicGroupWorkload(world))),

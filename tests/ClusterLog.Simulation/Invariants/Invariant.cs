@@ -238,6 +238,15 @@ internal enum Invariant
     /// <summary>Once every broker has a demotion, its topic acknowledges no write, even after a restart.</summary>
     DemotedTopicsRefuseWrites,
 
+    /// <summary>A broker at the end of a broken path, or one that clients cannot reach, soon leads nothing.</summary>
+    UnreachableBrokersLeadNothing,
+
+    /// <summary>A replica that differs from an agreeing majority is reported, and rebuilt from that majority.</summary>
+    DivergenceIsRepaired,
+
+    /// <summary>No other replica is set aside.</summary>
+    OnlyOutvotedReplicasAreRebuilt,
+
     /// <summary>Once faults have stopped, the logs of a group become equal.</summary>
     Convergence,
 

@@ -86,6 +86,7 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
         if (IsConnected(to))
         {
             var carried = _world.Network.Wire?.Carry(group, message) ?? WithOwnPayloads(message);
+            carried = _world.Network.Tamper(to.Value, carried);
             _world.Network.Send(new RaftFrame(_world, _broker.Id, to.Value, group, carried));
         }
 

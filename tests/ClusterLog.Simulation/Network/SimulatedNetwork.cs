@@ -1,3 +1,4 @@
+using ClusterLog.Raft;
 using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Network;
@@ -26,6 +27,9 @@ internal sealed class SimulatedNetwork
     public WireFormat? Wire { get; }
 
     public NetworkConditions Conditions { get; set; }
+
+    /// <summary>Replaces a Raft message on its way to a broker, as a fault that no checksum notices would.</summary>
+    public Func<int, RaftMessage, RaftMessage> Tamper { get; set; } = static (_, message) => message;
 
     public bool IsCut(int from, int to) => _cuts[from, to];
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Balancing;
 
-/// <summary>Log messages about who is to lead what: ids 5900 to 5949.</summary>
+/// <summary>Log messages about who is to lead what: ids 5900 to 5939.</summary>
 internal static partial class BalancingLog
 {
     [LoggerMessage(5900, LogLevel.Information, "Partitions that each broker should lead: {Shares}")]

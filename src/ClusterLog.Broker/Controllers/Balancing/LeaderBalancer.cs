@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using ClusterLog.Broker.Controllers.Paths;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Replication.Peers;
@@ -12,7 +13,7 @@ namespace ClusterLog.Broker.Controllers.Balancing;
 
 /// <summary>
 /// Tells this broker's replicas who is to lead their groups, by a <see cref="LeaderPlan"/>: the brokers that are
-/// connected and not full, draining or stopping share the leaders. It moves nothing itself: a leader hands over by
+/// connected and not full, draining, stopping or behind a broken path share the leaders. A leader hands over by
 /// Raft's own preferences, once the one that is to lead has caught up, and so many groups in a tick. A change is looked at
 /// once nothing has changed for a while; that a broker stops, at once. Safe for use by many threads.
 /// </summary>
@@ -35,8 +36,8 @@ internal sealed class LeaderBalancer : IAsyncDisposable
     private readonly Rounds _diskRounds;
     private readonly int _broker;
     private readonly IMetadataGroup _metadata;
-    private readonly ShardSet _shards;
-    private readonly PeerMesh _peers;
+    private readonly IShardSet _shards;
+    private readonly IPeerRequests _peers;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private View? _seen;
@@ -49,16 +50,22 @@ internal sealed class LeaderBalancer : IAsyncDisposable
     private volatile bool _isOvertaken;
 
     public LeaderBalancer(
-        int broker, IMetadataGroup metadata, ShardSet shards, PeerMesh peers, TimeProvider time, ILogger logger)
+        int broker, IMetadataGroup metadata, IShardSet shards, IPeerRequests peers, TimeProvider time, ILogger logger)
     {
         (_broker, _metadata, _shards, _peers, _time, _logger) = (broker, metadata, shards, peers, time, logger);
         _appliedAt = time.GetTimestamp();
         _rounds = new Rounds(Interval, time, _ => LookAsync(), logger.BalancingEnded);
-        Disks = new DiskReporter(shards.Services, shards, peers, ReportReceivers, () => metadata.Snapshot.ByGroup.Keys);
+        Disks = new DiskReporter(
+            shards.Services, shards, peers, () => DiskReportReceivers(), () => metadata.Snapshot.ByGroup.Keys);
         _diskRounds = new Rounds(DiskReporter.Interval, time, Disks.RunOnceAsync, logger.BalancingEnded);
     }
 
     public DiskReporter Disks { get; }
+
+    /// <summary>The connected peers that understand a <see cref="DiskReport"/>.</summary>
+    public Func<IEnumerable<ReplicaId>> DiskReportReceivers { get; init; } = static () => [];
+
+    public required PathMonitor Paths { get; init; }
 
     /// <summary>Begins to look. Once.</summary>
     public void Start()
@@ -95,13 +102,10 @@ internal sealed class LeaderBalancer : IAsyncDisposable
         await _diskRounds.DisposeAsync();
     }
 
-    private IEnumerable<ReplicaId> ReportReceivers() => _peers.Status
-        .Select(static status => status.Peer)
-        .Where(peer => _peers.LevelsOf(peer)?.Highest >= FeatureLevel.Resilience);
-
-    private async Task LookAsync()
+    /// <summary>One round. From the rounds alone, or from whoever has not started them.</summary>
+    public async Task LookAsync()
     {
-        var view = View.Of(_metadata.Snapshot, IsAble);
+        var view = ViewNow();
         if (!view.IsSameAs(_seen))
         {
             (_seen, _seenAt) = (view, _time.GetTimestamp());
@@ -119,11 +123,18 @@ internal sealed class LeaderBalancer : IAsyncDisposable
     {
         // In this order: who leaves from now on is in the view, or what is applied is overtaken.
         _isOvertaken = false;
-        var view = View.Of(_metadata.Snapshot, IsAble);
+        var view = ViewNow();
         var plan = LeaderPlan.Of(view.Snapshot, view.Able);
+        var wasDiverted = _applied?.IsDiverted == true;
         (_applied, _appliedAt) = (view, _time.GetTimestamp());
         var putOff = await _shards.AskAllAsync(shard => PreferWork.Prefer(shard, plan));
-        _hasPutOff = putOff.Any(static any => any);
+        if (view.IsDiverted || wasDiverted)
+        {
+            await _shards.AskAsync(GroupId.Metadata, shard => PreferController(shard, view));
+        }
+
+        // A change of the metadata's voters resets its preferred leader, so a diversion is repeated.
+        _hasPutOff = view.IsDiverted || putOff.Any(static any => any);
         if (isNew)
         {
             var ordered = plan.Counts.OrderBy(static pair => pair.Key).ToList();
@@ -133,9 +144,38 @@ internal sealed class LeaderBalancer : IAsyncDisposable
         }
     }
 
+    /// <summary>The first voter is the controller, unless a broken path would keep a broker from hearing it.</summary>
+    private static ReplicaId PreferController(Shard shard, View view)
+    {
+        if (shard.Find(GroupId.Metadata) is not { IsStopped: false } replica)
+        {
+            return ReplicaId.None;
+        }
+
+        var voters = replica.Configuration.Voters.ToArray();
+        var first = Array.Find(voters, voter => !view.IsDiverted || view.Able.Contains(voter.Value));
+        if (!first.IsNone)
+        {
+            Shard.Guard(replica, first, static (told, preferred) => told.PreferLeader(preferred));
+        }
+
+        return first;
+    }
+
+    private View ViewNow()
+    {
+        var snapshot = _metadata.Snapshot;
+        var able = snapshot.Brokers.Values.Where(IsAble).Select(static one => one.BrokerId).ToImmutableSortedSet();
+        var broken = Paths.Broken;
+        var reachable = broken.Count == 0 ? [] : able.Except(BrokenPath.FindUnfit(broken));
+
+        // Leaders that only some can reach are better than none.
+        return reachable.IsEmpty ? new(snapshot, able, IsDiverted: false) : new(snapshot, reachable, IsDiverted: true);
+    }
+
     private LeaderPlan PlanNow()
     {
-        var view = View.Of(_metadata.Snapshot, IsAble);
+        var view = ViewNow();
         return LeaderPlan.Of(view.Snapshot, view.Able);
     }
 
@@ -160,13 +200,12 @@ internal sealed class LeaderBalancer : IAsyncDisposable
     }
 
     /// <summary>What a plan follows from. Producers' ids and the like do not matter to it.</summary>
-    private sealed record View(MetadataSnapshot Snapshot, ImmutableSortedSet<int> Able)
+    private sealed record View(MetadataSnapshot Snapshot, ImmutableSortedSet<int> Able, bool IsDiverted)
     {
-        public static View Of(MetadataSnapshot snapshot, Func<BrokerInfo, bool> isAble) =>
-            new(snapshot, [.. snapshot.Brokers.Values.Where(isAble).Select(static broker => broker.BrokerId)]);
-
         public bool IsSameAs(View? other) =>
-            other is not null && ReferenceEquals(Snapshot.ByGroup, other.Snapshot.ByGroup) && Able.SetEquals(other.Able);
+            other?.IsDiverted == IsDiverted
+            && ReferenceEquals(Snapshot.ByGroup, other.Snapshot.ByGroup)
+            && Able.SetEquals(other.Able);
     }
 
     /// <summary>Tells a shard's replicas what is planned.</summary>

@@ -45,7 +45,7 @@ internal sealed class LevelRaiser(
         }
     }
 
-    /// <summary>The highest level that all speak; null where there is none, or not all are known.</summary>
+    /// <summary>The highest level that all speak; null if there is none, it is held, or not all are known.</summary>
     private int? Highest(MetadataSnapshot snapshot)
     {
         var areFoundersThere = snapshot.ClusterId != 0
@@ -65,7 +65,7 @@ internal sealed class LevelRaiser(
             }
         }
 
-        return lowest <= highest ? highest : null;
+        return lowest <= highest && !FeatureGate.IsHeld(highest, snapshot) ? highest : null;
 
         void Narrow(FeatureLevels levels) =>
             (lowest, highest) = (Math.Max(lowest, levels.Lowest), Math.Min(highest, levels.Highest));

@@ -45,6 +45,9 @@ internal sealed class MoveScheduler : IAsyncDisposable
     /// <summary>The default replica count, up to which <see cref="ReplicaGrowth"/> raises topics.</summary>
     public required int ReplicasDefault { get; init; }
 
+    /// <summary>Null unless <c>Replication.AutoBalance</c> is on.</summary>
+    public AutoBalancer? Balancer { get; init; }
+
     public void Start() => _rounds.Start();
 
     public ValueTask DisposeAsync() => _rounds.DisposeAsync();
@@ -55,17 +58,30 @@ internal sealed class MoveScheduler : IAsyncDisposable
         if (!_group.IsLeader || !_group.HasCaughtUp)
         {
             _missingSince.Clear();
+            Balancer?.Reset();
             return;
         }
 
         var snapshot = _group.Snapshot;
         var reachable = snapshot.Brokers.Keys.Where(IsReachable).ToHashSet();
         var gone = Missing(snapshot, reachable);
-        if (gone.Count == 0 && ReferenceEquals(snapshot, _settled))
+        if (gone.Count > 0 || !ReferenceEquals(snapshot, _settled))
         {
-            return;
+            await RepairAsync(snapshot, reachable, gone, cancellationToken);
         }
 
+        // The balancer must see the moves that have just begun, but no broker that is unknown above.
+        var latest = _group.Snapshot;
+        if (Balancer is not null && ReferenceEquals(snapshot.Brokers, latest.Brokers))
+        {
+            var moves = await Balancer.PlanAsync(latest, reachable, gone, _fitnessOf, cancellationToken);
+            await BeginAsync(moves, cancellationToken);
+        }
+    }
+
+    private async Task RepairAsync(
+        MetadataSnapshot snapshot, HashSet<int> reachable, HashSet<int> gone, CancellationToken cancellationToken)
+    {
         var isRaising = await RaiseReplicaCountsAsync(snapshot, cancellationToken);
         var fitness = snapshot.Brokers.Keys.ToDictionary(static broker => broker, _fitnessOf);
         var moves = MovePlanner.Next(snapshot, reachable, gone, _options.MovesMax, broker => fitness[broker]);
@@ -74,6 +90,19 @@ internal sealed class MoveScheduler : IAsyncDisposable
         var mayImprove = _missingSince.Count > 0 || fitness.Values.Any(static one => one >= BrokerFitness.Unwritable);
         var isWaiting = gone.Count > 0 || (mayImprove && MovePlanner.IsAnythingUnfit(snapshot, gone));
         _settled = !isRaising && moves.Count == 0 && !isWaiting && !snapshot.IsRebalancing ? snapshot : null;
+        await BeginAsync(moves, cancellationToken);
+        if (snapshot.IsRebalancing
+            && moves.Count == 0
+            && !snapshot.ByGroup.Values.Any(static partition => partition.IsMoving)
+            && !MovePlanner.IsAnythingUnfit(snapshot, gone))
+        {
+            _logger.Rebalanced();
+            await ProposeAsync(new SetRebalancingCommand(false), "finish the rebalance", cancellationToken);
+        }
+    }
+
+    private async Task BeginAsync(IReadOnlyList<PlannedMove> moves, CancellationToken cancellationToken)
+    {
         foreach (var move in moves)
         {
             var (before, after) = (string.Join(", ", move.Partition.Replicas), string.Join(", ", move.Brokers));
@@ -87,15 +116,6 @@ internal sealed class MoveScheduler : IAsyncDisposable
                 },
                 $"move {move.Partition}",
                 cancellationToken);
-        }
-
-        if (snapshot.IsRebalancing
-            && moves.Count == 0
-            && !snapshot.ByGroup.Values.Any(static partition => partition.IsMoving)
-            && !MovePlanner.IsAnythingUnfit(snapshot, gone))
-        {
-            _logger.Rebalanced();
-            await ProposeAsync(new SetRebalancingCommand(false), "finish the rebalance", cancellationToken);
         }
     }
 

@@ -15,9 +15,12 @@ internal sealed class RebalancePlan
     private readonly Dictionary<GroupId, int[]> _brokers;
     private readonly Dictionary<GroupId, string> _moved = [];
     private readonly int _movesMax;
+    private readonly DiskLedger? _disks;
 
-    private RebalancePlan(MetadataSnapshot snapshot, IReadOnlySet<int> reachable, BrokerLedger ledger, int movesMax)
+    private RebalancePlan(
+        MetadataSnapshot snapshot, IReadOnlySet<int> reachable, BrokerLedger ledger, int movesMax, DiskLedger? disks)
     {
+        _disks = disks;
         _ledger = ledger;
         _partitions = [.. MovePlanner.InOrder(snapshot).Where(partition => IsMovable(partition, reachable))];
         _brokers = _partitions.ToDictionary(
@@ -27,13 +30,23 @@ internal sealed class RebalancePlan
     }
 
     /// <summary>The moves, each partition at most once; at most so many.</summary>
+    /// <param name="disks">
+    /// For automatic balancing, which first relieves filling disks, and leaves manually assigned partitions alone.
+    /// </param>
     public static IReadOnlyList<PlannedMove> Compute(
         MetadataSnapshot snapshot,
         IReadOnlySet<int> reachable,
         int movesMax = int.MaxValue,
-        Func<int, BrokerFitness>? fitnessOf = null)
+        Func<int, BrokerFitness>? fitnessOf = null,
+        DiskLedger? disks = null)
     {
-        var plan = new RebalancePlan(snapshot, reachable, new BrokerLedger(snapshot, reachable, fitnessOf), movesMax);
+        var ledger = new BrokerLedger(snapshot, reachable, fitnessOf);
+        var plan = new RebalancePlan(snapshot, reachable, ledger, movesMax, disks);
+        if (disks is not null)
+        {
+            plan.RelieveDisks(snapshot, disks);
+        }
+
         plan.SpreadOverRacks();
         while (plan.HasRoom && plan.TryLevel())
         {
@@ -46,9 +59,31 @@ internal sealed class RebalancePlan
 
     private bool HasRoom => _moved.Count < _movesMax;
 
-    private static bool IsMovable(PartitionInfo partition, IReadOnlySet<int> reachable) =>
+    private bool IsMovable(PartitionInfo partition, IReadOnlySet<int> reachable) =>
         !partition.IsMoving
+        && (_disks is null || !partition.IsPinned)
         && partition.Replicas.Count(replica => reachable.Contains(replica.Value)) > partition.Replicas.Length / 2;
+
+    private void RelieveDisks(MetadataSnapshot snapshot, DiskLedger disks)
+    {
+        foreach (var from in _ledger.Usable.Where(disks.IsFilling))
+        {
+            foreach (var group in disks.LargestOn(from).Where(_brokers.ContainsKey))
+            {
+                if (!HasRoom || !disks.IsFilling(from))
+                {
+                    break;
+                }
+
+                var partition = snapshot.ByGroup[group];
+                var to = _ledger.Usable.OrderBy(_ledger.ReplicasOf).FirstOrDefault(one => CanGo(partition, from, one));
+                if (to != 0)
+                {
+                    Replace(partition, from, to, $"the disk of broker {from} is above Replication.DiskPercentMax");
+                }
+            }
+        }
+    }
 
     private void SpreadOverRacks()
     {
@@ -60,6 +95,7 @@ internal sealed class RebalancePlan
                 var worst = _ledger.Worst(brokers);
                 int[] others = [.. brokers.Where(broker => broker != worst)];
                 if (_ledger.Best(others, avoided: brokers) is not { } best
+                    || _disks?.CanTake(best, partition.Group) == false
                     || _ledger.RacksOf([.. others, best]) <= _ledger.RacksOf(brokers))
                 {
                     break;
@@ -96,6 +132,7 @@ internal sealed class RebalancePlan
         return brokers.Contains(from)
             && !brokers.Contains(to)
             && _ledger.HasRoom(to)
+            && _disks?.CanTake(to, partition.Group) != false
             && _ledger.RacksOf(brokers.Select(broker => broker == from ? to : broker)) >= _ledger.RacksOf(brokers);
     }
 
@@ -104,6 +141,7 @@ internal sealed class RebalancePlan
         var before = _brokers[partition.Group];
         int[] after = [.. before.Select(broker => broker == from ? to : broker)];
         _ledger.Move(before, after);
+        _disks?.Move(partition.Group, from, to);
         _brokers[partition.Group] = after;
         _moved[partition.Group] = why;
     }

@@ -38,4 +38,9 @@ internal static partial class RepairLog
     [LoggerMessage(5316, LogLevel.Warning,
         "Broker {Broker} has no metadata and cannot tell yet whether the cluster is new: waiting for {Missing}")]
     public static partial void WaitingForFounders(this ILogger logger, int broker, string missing);
+
+    [LoggerMessage(5318, LogLevel.Error,
+        "The replicas of {Partition} have diverged: before offset {Offset}, this broker has other records than "
+        + "{Brokers}. A replica that differs from a majority is set aside and rebuilt.")]
+    public static partial void ReplicasDiverged(this ILogger logger, string partition, string brokers, long offset);
 }

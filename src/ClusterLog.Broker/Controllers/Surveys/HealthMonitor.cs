@@ -80,6 +80,9 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     /// <summary>What is wrong with the brokers' clocks; null if nothing is.</summary>
     public Func<string?> ClockProblem { get; set; } = static () => null;
 
+    /// <summary>Broken paths and diverged replicas.</summary>
+    public Func<IEnumerable<string>> CheckProblems { get; set; } = static () => [];
+
     /// <summary>Completes when the replicas have been looked at again.</summary>
     public Task NextLook => _nextLook.Task;
 
@@ -112,9 +115,8 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     [
         .. _storage.Closed.Select(static closed =>
             $"the data directory {closed.Directory} could not be opened: {closed.Reason.Message}"),
-        .. _storage.Engines.Where(static engine => engine.Failure is not null).Select(engine =>
-            $"the data directory {engine.Directory} has failed: {engine.Failure!.Message}"
-            + (_storage.HomeOf(GroupId.Metadata) == engine ? "; it held the metadata log, so restart the broker" : "")),
+        .. _storage.Engines.Where(static engine => engine.Failure is not null).Select(static engine =>
+            $"the data directory {engine.Directory} has failed: {engine.Failure!.Message}"),
         .. _storage.Engines.Where(static engine => engine.State == StorageState.Full).Select(static engine =>
             $"the disk of data directory {engine.Directory} is full: records are refused"),
         .. _storage.Engines.Where(static engine => engine.IsStalled).Select(static engine =>
@@ -122,6 +124,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
         .. Lost().Order(StringComparer.Ordinal).Take(LostNamedMax).Select(static partition =>
             $"the only replica of {partition} was on this broker and is lost: the partition is unavailable"),
         .. _keys.Problem is { } problem ? [problem] : Array.Empty<string>(),
+        .. CheckProblems(),
         .. IsSettled && Replicas.WithoutLeader > 0
             ? [$"{Replicas.WithoutLeader} of {Replicas.Groups} replicas have had no leader for "
                 + $"{WithoutLeaderFor.TotalSeconds:F0} s"]

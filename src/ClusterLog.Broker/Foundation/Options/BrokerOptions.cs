@@ -55,8 +55,8 @@ internal sealed class BrokerOptions
     public ListenAddress? ClientAdvertised { get; set; }
 
     /// <summary>
-    /// Where other brokers are told to reach a node that joins; default: <see cref="PeerListen"/>. A founder's is that in
-    /// <see cref="Cluster"/>.
+    /// Where other brokers are told to reach this one. Default: a founder's entry in <see cref="Cluster"/>, and
+    /// otherwise <see cref="PeerListen"/>.
     /// </summary>
     public ListenAddress? PeerAdvertised { get; set; }
 
@@ -107,6 +107,9 @@ internal sealed class BrokerOptions
     public CompactionOptions Compaction { get; } = new();
 
     public ReplicationOptions Replication { get; } = new();
+
+    /// <summary>Whether the cluster's feature level rises only when an operator finalizes the upgrade.</summary>
+    public bool HoldsUpgrade { get; set; }
 
     public GroupOptions Groups { get; } = new();
 

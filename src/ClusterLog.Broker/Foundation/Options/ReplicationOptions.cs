@@ -1,6 +1,6 @@
 namespace ClusterLog.Broker.Foundation.Options;
 
-/// <summary>How partitions move between brokers.</summary>
+/// <summary>How replicas are moved and checked.</summary>
 internal sealed class ReplicationOptions
 {
     /// <summary>
@@ -20,4 +20,19 @@ internal sealed class ReplicationOptions
     /// default 10 min; 0: never. That of the broker which leads the metadata counts, from when it began to lead.
     /// </summary>
     public TimeSpan ReplaceAfter { get; set; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>Whether the controller levels the brokers and relieves filling disks without being asked.</summary>
+    public bool AutoBalance { get; set; }
+
+    /// <summary>How long the same brokers must have been up before automatic balancing moves anything.</summary>
+    public TimeSpan BalanceAfter { get; set; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>The disk usage above which automatic balancing moves replicas away.</summary>
+    public int DiskPercentMax { get; set; } = 85;
+
+    /// <summary>How often this broker compares its replicas with the others; 0: never.</summary>
+    public TimeSpan CompareInterval { get; set; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>How often this broker connects to the others' advertised client addresses; 0: never.</summary>
+    public TimeSpan ProbeInterval { get; set; } = TimeSpan.FromSeconds(5);
 }

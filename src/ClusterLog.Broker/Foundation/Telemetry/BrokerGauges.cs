@@ -111,6 +111,14 @@ internal sealed record BrokerGauges
     /// <summary>The cluster's feature level.</summary>
     public int FeatureLevel { get; init; }
 
+    public bool IsUpgradeHeld { get; init; }
+
+    public int BrokenPaths { get; init; }
+
+    public int GroupsDiverged { get; init; }
+
+    public long DivergenceFound { get; init; }
+
     /// <summary>Counter: bytes read from disk for replicas that are coming into their groups.</summary>
     public long CatchUpBytes { get; init; }
 

@@ -40,6 +40,7 @@ internal sealed partial class BrokerMetrics
         ObserveClock(gauges);
         ObserveStorage(gauges);
         ObserveMoves(gauges);
+        ObserveIncidents(gauges);
         ObserveCompaction(gauges);
         ObservePeers(gauges);
         ObserveSchemas(gauges);
@@ -130,6 +131,22 @@ internal sealed partial class BrokerMetrics
                 new KeyValuePair<string, object?>("version", BrokerVersion.Text)),
             "",
             "Always 1, by broker id and version.");
+    }
+
+    private void ObserveIncidents(GaugeCache gauges)
+    {
+        Gauge(
+            "upgrade.held", "", "1 while all brokers are upgraded and a hold keeps the feature level, else 0.",
+            () => gauges.Read().IsUpgradeHeld ? 1 : 0);
+        Gauge(
+            "paths.broken", "{path}", "Running brokers whose peer or client port this broker cannot reach.",
+            () => gauges.Read().BrokenPaths);
+        Gauge(
+            "groups.diverged", "{group}", "Replicas here that differed from another at the last comparison.",
+            () => gauges.Read().GroupsDiverged);
+        Total(
+            "divergence.found", "{group}", "Times that a replica here was found to differ from another.",
+            () => gauges.Read().DivergenceFound);
     }
 
     private void ObserveMoves(GaugeCache gauges)

@@ -29,6 +29,9 @@ internal sealed partial record BrokerInfo(
     /// <summary>The feature levels that it has announced.</summary>
     public FeatureLevels Levels => FeatureLevels.Read(Version).Levels;
 
+    /// <summary>Whether it reports paths, checksums and disk usage. That also works while an upgrade is held.</summary>
+    public bool AnswersChecks => Levels.Highest >= FeatureLevel.Failover;
+
     /// <summary>What it is for; set by an operator, and kept when it registers again.</summary>
     [WireIgnore]
     public BrokerState State { get; init; }

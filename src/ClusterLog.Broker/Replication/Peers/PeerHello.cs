@@ -92,7 +92,7 @@ internal sealed record PeerHello(
                 + $"{BrokerId} by brokers {FounderIds}";
         }
 
-        return ReasonByMembership(own, membership) ?? ReasonByDirection(own.BrokerId, dialedId);
+        return ReasonByMembership(own, membership) ?? ReasonByAddress(dialedId);
     }
 
     /// <summary>The refusal for a broker of another cluster with the same name; null if the ids are equal or one is unknown.</summary>
@@ -131,18 +131,7 @@ internal sealed record PeerHello(
                 + $"{PeerMembership.Join(membership.Members.Keys)}";
     }
 
-    private string? ReasonByDirection(int ownId, int? dialedId)
-    {
-        if (dialedId is { } expected)
-        {
-            return BrokerId == expected
-                ? null
-                : $"expected broker {expected} at this address, but broker {BrokerId} answered";
-        }
-
-        // One connection per pair: the lower id dials.
-        return BrokerId < ownId
-            ? null
-            : $"broker {BrokerId} must not connect to broker {ownId}: the lower id opens the connection";
-    }
+    private string? ReasonByAddress(int? dialedId) => dialedId is null || dialedId == BrokerId
+        ? null
+        : $"expected broker {dialedId} at this address, but broker {BrokerId} answered";
 }

@@ -7,7 +7,10 @@ using Microsoft.AspNetCore.Connections;
 
 namespace ClusterLog.Broker.Replication.Peers;
 
-/// <content>The side that dials: one loop for each broker of a higher id.</content>
+/// <content>
+/// The side that dials. The lower id of a pair dials first. The higher id dials only after that has not worked for a
+/// while, because it may have a new address, or the network may let connections through in one direction only.
+/// </content>
 internal sealed partial class PeerMesh
 {
     private const string StoppingReason = "this broker is stopping";
@@ -38,7 +41,13 @@ internal sealed partial class PeerMesh
         var delay = _options.ReconnectDelayMin;
         while (true)
         {
-            var wasConnected = await TryConnectAsync(link);
+            await WaitForTurnAsync(link, cancellationToken);
+            var wasConnected = await TryConnectAsync(link, link.Address);
+            if (!wasConnected && link.Current is null && OtherConfiguredAddressOf(link) is { } configured)
+            {
+                wasConnected = await TryConnectAsync(link, configured);
+            }
+
             delay = wasConnected ? _options.ReconnectDelayMin : Min(delay * 2, _options.ReconnectDelayMax);
 
             // From the upper half, so that brokers that lost each other at once do not dial in step.
@@ -46,15 +55,42 @@ internal sealed partial class PeerMesh
         }
     }
 
+    private async Task WaitForTurnAsync(PeerLink link, CancellationToken cancellationToken)
+    {
+        do
+        {
+            if (link.Current is { } accepted)
+            {
+                await accepted.Ended.WaitAsync(cancellationToken);
+            }
+
+            if (link.Peer.Value < _options.BrokerId)
+            {
+                await Task.Delay(_options.DialBackDelay, _context.Time, cancellationToken);
+            }
+        }
+        while (link.Current is not null);
+    }
+
+    /// <summary>A founder's address in the settings, in case it has registered a wrong PeerAdvertised.</summary>
+    private PeerAddress? OtherConfiguredAddressOf(PeerLink link) =>
+        _options.Cluster.FirstOrDefault(one => one.BrokerId == link.Peer.Value && one != link.Address);
+
     private static TimeSpan Min(TimeSpan left, TimeSpan right) => left < right ? left : right;
 
     /// <summary>Connects and stays until the connection ends; false when it did not come about.</summary>
-    private async Task<bool> TryConnectAsync(PeerLink link)
+    private async Task<bool> TryConnectAsync(PeerLink link, PeerAddress address)
     {
         var connected = false;
         try
         {
-            await using var connection = await DialAsync(link.Address.ToListenAddress());
+            await using var connection = await DialAsync(address.ToListenAddress());
+            if (link.Current is not null)
+            {
+                // The peer's own attempt was faster.
+                return true;
+            }
+
             using var peer = await GreetAsync(connection, link);
             connected = true;
             await RunConnectionAsync(link, peer);
@@ -66,7 +102,7 @@ internal sealed partial class PeerMesh
             var reason = e is OperationCanceledException
                 ? $"connecting timed out after {_options.HandshakeTimeout.TotalMilliseconds} ms"
                 : e.Message;
-            if (link.NoteFailure(reason))
+            if (address == link.Address && link.Current is null && link.NoteFailure(reason))
             {
                 PeerLog.NotReached(_logger, link.Peer, link.Address, link.Address.ToListenAddress(), reason);
             }

@@ -64,7 +64,7 @@ internal sealed partial class PeerMesh
 
     private void StartDialing(PeerLink link)
     {
-        if (_isStarted && link.Peer.Value > _options.BrokerId)
+        if (_isStarted)
         {
             var random = new Random(_random.Next());
             _loops.RemoveAll(static loop => loop.IsCompleted);

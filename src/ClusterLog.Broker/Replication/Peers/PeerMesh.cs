@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace ClusterLog.Broker.Replication.Peers;
 
 /// <summary>
-/// The links to all other brokers of the cluster: one connection per pair, dialed by the lower id, over which the Raft
+/// The links to all other brokers of the cluster: one connection per pair, over which the Raft
 /// messages of all groups, leader announcements and small requests share the way. Safe for use by many threads.
 /// <see cref="Send"/> never waits: what finds no connection or no room is dropped and counted, for Raft sends again.
 /// </summary>
@@ -59,7 +59,7 @@ internal sealed partial class PeerMesh : IReplicaTransport, IPeerRequests, IPeer
     /// <summary>What went over all links since the start.</summary>
     public PeerCounters Counters { get; }
 
-    /// <summary>Starts to dial the brokers of higher ids and to watch over all links. Once.</summary>
+    /// <summary>Starts to dial the other brokers and to watch over all links. Once.</summary>
     public void Start()
     {
         if (_isStarted)

@@ -75,6 +75,9 @@ internal sealed record PeerOptions
     /// <summary>The longest wait between attempts to connect; each is drawn from the upper half. 1 s.</summary>
     public TimeSpan ReconnectDelayMax { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long the higher id of a pair waits to be dialed before each attempt of its own. 2 s.</summary>
+    public TimeSpan DialBackDelay { get; init; } = TimeSpan.FromSeconds(2);
+
     /// <summary>How long a broker that asks to be taken in waits for the answer. 15 s.</summary>
     public TimeSpan JoinTimeout { get; init; } = TimeSpan.FromSeconds(15);
 

@@ -8,4 +8,7 @@ internal interface IShardSet : IShards
 
     /// <summary>Asks every shard.</summary>
     Task<IReadOnlyList<T>> AskAllAsync<T>(Func<Shard, T> question);
+
+    /// <summary>Posts the same work to every shard.</summary>
+    void PostToAll(IShardWork work);
 }

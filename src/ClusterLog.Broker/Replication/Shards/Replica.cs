@@ -159,6 +159,10 @@ internal sealed partial class Replica
                 _shard.Services.Storage.Quarantine(Group, damage, Identity.Incarnation);
                 _shard.Services.OnDamaged(this, damage.Message);
             }
+            else if (Group == GroupId.Metadata)
+            {
+                _shard.Services.OnMetadataFailed(reason);
+            }
         }
     }
 

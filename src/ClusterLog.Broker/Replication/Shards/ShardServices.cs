@@ -70,6 +70,9 @@ internal sealed class ShardServices
     /// </summary>
     public Action<Replica, string> OnDirectoryFailed { get; init; } = static (_, _) => { };
 
+    /// <summary>The metadata replica has stopped for another reason than corruption. On its shard.</summary>
+    public Action<Exception> OnMetadataFailed { get; init; } = static _ => { };
+
     /// <summary>
     /// Told, perhaps more than once, that the members of a group are those of an assignment, for good; on the shard's thread of
     /// the replica that leads it.

@@ -142,6 +142,7 @@ internal sealed class CatalogService(ClientServices services)
         Require(access.Allows(key.Type, key.Resource, AclOperation.Alter) ? AclOperation.Alter : change switch
         {
             { Action: CatalogAction.Check } => AclOperation.Describe,
+            { Entry.Key.Kind: UpgradeHold.Kind } => AclOperation.Alter,
             { Action: CatalogAction.Delete } => AclOperation.Delete,
             { Expected: CatalogChange.Absent } => AclOperation.Create,
             _ => isRenewal ? AclOperation.Create : AclOperation.Alter,

@@ -12,6 +12,11 @@ namespace ClusterLog.Broker.State.Partitions;
 /// <content>Applies committed entries.</content>
 internal sealed partial class Partition
 {
+    private ChecksumTrail _trail;
+
+    /// <summary>The current checksum and a few earlier ones, newest first. Unused ones have offset 0.</summary>
+    public ChecksumSample[] SampleChecksums() => [new(HighWatermark, Checksum), .. _trail];
+
     /// <inheritdoc/>
     public void Apply(LogEntry entry)
     {
@@ -45,6 +50,7 @@ internal sealed partial class Partition
         Ids?.Marks.Append(entry, (SizeBytes, SizeBytes + producedBytes), keepsRecent: !Address.Config.IsMirror);
         SizeBytes += producedBytes;
         Checksum = Crc32C.Append(Checksum, identity);
+        _trail.Add(entry.Index, new(entry.NextOffset, Checksum));
         Terms = Terms?.After(entry, Checksum);
         _retention.Count(batch.Length);
         Delays.OnApplied(entry, header);

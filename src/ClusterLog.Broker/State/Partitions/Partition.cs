@@ -201,6 +201,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         }
 
         (HighWatermark, _, Checksum, SizeBytes, _, _, _notedAssignment, _, _, DeliveriesFrom, _) = state;
+        _trail = default;
         Trimmer.Restore(state);
         _durability.Restore(state.Durability);
         (Transactions, Records.Empty) = (state.Transactions, state.Empty);

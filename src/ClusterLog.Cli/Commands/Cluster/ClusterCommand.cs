@@ -8,9 +8,10 @@ internal static class ClusterCommand
 {
     /// <summary>Builds the group.</summary>
     public static Command Create(CliHost host) =>
-        new CliCommand("cluster", "Inspect the cluster", StatusExamples)
+        new CliCommand("cluster", "Inspect or upgrade the cluster", StatusExamples)
     {
         CreateStatus(host),
+        UpgradeCommand.Create(host),
     };
 
     private static readonly CommandExample[] StatusExamples =

@@ -5,6 +5,7 @@ using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Replication.Peers;
 using ClusterLog.Broker.Tests.State.Metadata;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Raft;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -73,6 +74,28 @@ public sealed class LevelRaiserTests : IAsyncLifetime
         Assert.Equal("down 2", await _nodes[0].Events.NextLinkAsync());
         Assert.True(await raiser.TryRaiseAsync(Token));
         Assert.Equal(FeatureLevel.Joining, _group.Snapshot.FeatureLevel);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task TryRaise_WithAHold_WaitsForFinalize(bool isBySetting)
+    {
+        var (raiser, newest) = (await StartAsync(FeatureLevel.Spoken), FeatureLevel.Spoken.Highest);
+        Register(1, FeatureLevel.Spoken.Announce("v"));
+        Register(2, FeatureLevel.Spoken.Announce(isBySetting ? "v" + UpgradeHold.VersionMark : "v"));
+        _group.Apply(new SetFeatureLevelCommand(newest - 1));
+        _group.Apply(new NameClusterCommand(7, [1, 2]));
+
+        // The setting outlasts the finalizing of an earlier upgrade.
+        _group.Apply(new AlterCatalogCommand(1, [isBySetting ? UpgradeHold.Allow(newest - 1) : UpgradeHold.Hold()]));
+        Assert.False(await raiser.TryRaiseAsync(Token));
+        Assert.True(FeatureGate.AwaitsFinalize(_group.Snapshot));
+        Assert.False(FeatureGate.IsAboutToRise(newest, _group.Snapshot));
+
+        _group.Apply(new AlterCatalogCommand(2, [UpgradeHold.Allow(newest)]));
+        Assert.True(await raiser.TryRaiseAsync(Token));
+        Assert.False(FeatureGate.AwaitsFinalize(_group.Snapshot));
     }
 
     /// <summary>Two brokers, connected, of which the second one speaks these levels.</summary>

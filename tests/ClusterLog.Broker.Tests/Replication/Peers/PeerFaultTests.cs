@@ -27,7 +27,6 @@ public sealed class PeerFaultTests : IAsyncLifetime
         { 2, "other", "1,2,3", 1, "cluster 'other'" },
         { 2, "test", "1,2", 1, "brokers 1,2" },
         { 2, "test", "1,2,3", 2, "two brokers have the id 2" },
-        { 2, "test", "1,2,3", 3, "broker 3 must not connect to broker 2" },
         { 2, "test", "1,2,3", 9, "broker 9" },
         { 1, "test", "1,2,3", 1, "version 1" },
     };
@@ -151,7 +150,7 @@ public sealed class PeerFaultTests : IAsyncLifetime
         var peer = await GreetAsync(node);
         var request = node.Mesh.RequestAsync(
             new(1), new byte[3], TimeSpan.FromMinutes(5), TestContext.Current.CancellationToken);
-        Assert.Equal(3, Assert.IsType<PeerRequest>(await peer.ReceiveAsync()).Body.Length);
+        Assert.Equal(3, Assert.IsType<PeerRequest>(await peer.SkipPingsAsync()).Body.Length);
         peer.Reset();
         Assert.Equal("down 1", await node.Events.NextLinkAsync());
         await Assert.ThrowsAsync<PeerUnavailableException>(() => request);
@@ -236,7 +235,7 @@ public sealed class PeerFaultTests : IAsyncLifetime
         node.Mesh.Send(new(1), new(1), new AppendRequest(new(2), new(1), new(1), new(1), new(1), default, [entry]));
         node.Mesh.Send(new(1), new(1), new HeartbeatResponse(new(2), new(1), new(5)));
         node.Mesh.Flush();
-        Assert.IsType<HeartbeatResponse>(await peer.ReceiveAsync());
+        Assert.IsType<HeartbeatResponse>(await peer.SkipPingsAsync());
         Assert.Equal(1, node.Mesh.Counters.DroppedOutboundFull);
     }
 
@@ -289,7 +288,7 @@ public sealed class PeerFaultTests : IAsyncLifetime
         await peer.SendAsync(new PeerResponse(99, null, new byte[2]));
         var request = node.Mesh.RequestAsync(
             new(1), new byte[1], TimeSpan.FromMinutes(5), TestContext.Current.CancellationToken);
-        var asked = Assert.IsType<PeerRequest>(await peer.ReceiveAsync());
+        var asked = Assert.IsType<PeerRequest>(await peer.SkipPingsAsync());
         await peer.SendAsync(new PeerResponse(asked.CorrelationId + 1, null, new byte[2]));
         await peer.SendAsync(new PeerResponse(asked.CorrelationId, null, new byte[7]));
         await peer.SendAsync(new PeerResponse(asked.CorrelationId, null, new byte[8]));

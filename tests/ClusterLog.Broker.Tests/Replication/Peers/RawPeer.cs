@@ -58,6 +58,13 @@ internal sealed class RawPeer : IDisposable
                 ?? throw new InvalidOperationException(error);
     }
 
+    /// <summary>The next frame that is not a ping, which can come at any time.</summary>
+    public async Task<object?> SkipPingsAsync()
+    {
+        var frame = await ReceiveAsync();
+        return frame is PeerPing ? await SkipPingsAsync() : frame;
+    }
+
     /// <summary>Fails unless the connection ends. Pings may come first, because they are sent on a timer.</summary>
     public async Task ExpectEndAsync()
     {

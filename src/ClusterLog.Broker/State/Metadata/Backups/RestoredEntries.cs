@@ -22,8 +22,8 @@ internal static class RestoredEntries
         // A restore must not start to deliver dead letters by itself.
         StoredRedrive.Kind, MoveTaskKind,
 
-        // Reports on the former cluster, and the throttles of its reassignments.
-        BackupHistory.Kind, PushFailure.Kind, BrokerThrottles.Kind, QueueSeal.Kind,
+        // Reports on the former cluster, the throttles of its reassignments, and the state of its upgrade.
+        BackupHistory.Kind, PushFailure.Kind, BrokerThrottles.Kind, QueueSeal.Kind, UpgradeHold.Kind,
     ];
 
     /// <summary>The definitions, in the order in which to write them.</summary>

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -43,12 +44,21 @@ internal static class FeatureGate
 
     /// <summary>Whether the cluster is below a level that every registered broker supports, and so will reach it without an upgrade.</summary>
     public static bool IsAboutToRise(int level, MetadataSnapshot snapshot) =>
-        snapshot.FeatureLevel < level && AllSupport(snapshot, level);
+        snapshot.FeatureLevel < level && AllSupport(snapshot, level) && !IsHeld(level, snapshot);
+
+    /// <summary>Whether an operator keeps the cluster below a level. A new cluster has nothing to go back to.</summary>
+    public static bool IsHeld(int level, MetadataSnapshot snapshot) => snapshot.ClusterId != 0 && UpgradeHold.Blocks(
+        level, snapshot.Catalog.Find(UpgradeHold.Key), snapshot.Brokers.Values.Select(static one => one.Program));
+
+    /// <summary>Whether all brokers are upgraded, and only a hold keeps the level from rising.</summary>
+    public static bool AwaitsFinalize(MetadataSnapshot snapshot) =>
+        AllSupport(snapshot, snapshot.FeatureLevel + 1) && IsHeld(snapshot.FeatureLevel + 1, snapshot);
 
     /// <summary>Why the cluster has not come to a level yet, in words.</summary>
     public static string WhoHoldsBack(MetadataSnapshot snapshot, int level) =>
         WhoDoesNotSpeak(snapshot, level) is { Length: > 0 } who ? who
         : snapshot.ClusterId == 0 ? "it rises when all founding brokers have registered"
+        : IsHeld(level, snapshot) ? "the upgrade is on hold until 'clusterlog cluster upgrade finalize'"
         : "it is about to rise";
 
     /// <summary>The brokers that do not speak a level, in words; empty where all do.</summary>

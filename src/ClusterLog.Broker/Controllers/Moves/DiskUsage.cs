@@ -1,0 +1,50 @@
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Controllers.Moves;
+
+/// <summary>
+/// The fullest disk of a broker, and the sizes of its replicas.
+/// <code>
+/// request   [112]
+/// response  [usedBytes, sizeBytes, [[group, bytes, isOnDisk] ...]]
+/// </code>
+/// </summary>
+/// <param name="SizeBytes">0 if no disk could be measured.</param>
+/// <param name="Replicas">Only those of at least <see cref="ListedBytesMin"/>.</param>
+[WireRecord]
+internal sealed partial record DiskUsage(long UsedBytes, long SizeBytes, IReadOnlyList<ReplicaSize> Replicas)
+    : IPeerMessage<DiskUsage>
+{
+    /// <summary>The kind of request between brokers.</summary>
+    public const int Kind = 112;
+
+    /// <summary>Moving a smaller replica frees no space worth having.</summary>
+    public const long ListedBytesMin = 1 << 20;
+
+    public static async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(IShardSet shards) =>
+        PeerMessage.Encode(await MeasureAsync(shards));
+
+    public static async Task<DiskUsage> MeasureAsync(IShardSet shards)
+    {
+        // A hanging mount must not block the caller, which may be a peer's connection.
+        var disks = await Task.Run(() => DirectoryGauges.Of(shards.Services.Storage));
+        var fullest = disks.Where(static disk => disk.SizeBytes > 0)
+            .OrderBy(static disk => (double?)disk.FreeBytes / disk.SizeBytes)
+            .FirstOrDefault();
+        var sizes = await shards.AskAllAsync(shard => shard.Replicas
+            .Where(static one => !one.IsStopped && one.Log.DiskBytes >= ListedBytesMin)
+            .Select(one => new ReplicaSize(
+                one.Group, one.Log.DiskBytes, IsOnDisk: one.Log.Storage.Directory == fullest.Directory))
+            .ToArray());
+        var size = fullest.SizeBytes ?? 0;
+        return new(size - (fullest.FreeBytes ?? 0), size, [.. sizes.SelectMany(static some => some)]);
+    }
+}
+
+/// <param name="IsOnDisk">Whether the replica is on the broker's fullest disk.</param>
+[WireRecord]
+internal readonly partial record struct ReplicaSize(GroupId Group, long Bytes, bool IsOnDisk);

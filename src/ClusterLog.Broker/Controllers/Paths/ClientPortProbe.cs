@@ -1,0 +1,64 @@
+using System.Net;
+using System.Net.Sockets;
+using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Transports;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Controllers.Paths;
+
+/// <summary>Connects to the peers' advertised client addresses, as a client would. One round at a time.</summary>
+/// <param name="canConnect">Tries one broker's address.</param>
+internal sealed class ClientPortProbe(
+    Func<MetadataSnapshot> metadata, IPeerRequests peers, Func<BrokerInfo, CancellationToken, Task<bool>> canConnect)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
+
+    private int[] _failed = [];
+    private volatile int[] _closed = [];
+
+    // Until then, a failure may only mean that this broker is outside the clients' network.
+    private bool _hasReachedAny;
+
+    /// <summary>The connected peers that have failed twice in a row. Any thread.</summary>
+    public IReadOnlyList<int> Closed => _closed;
+
+    public static async Task<bool> CanConnectAsync(
+        BrokerInfo broker, TimeProvider time, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(Timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            await using var connection =
+                await ConnectionTransport.ConnectAsync(broker.ClientHost, broker.ClientPort, layer: null, either.Token);
+            return true;
+        }
+        catch (Exception error) when (error is SocketException or IOException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return false;
+        }
+    }
+
+    public async Task RunOnceAsync(CancellationToken cancellationToken)
+    {
+        var brokers = metadata().Brokers.Values
+            .Where(one => peers.IsConnected(new ReplicaId(one.BrokerId)) && !IsPortMapped(one))
+            .ToList();
+        var results = await Task.WhenAll(brokers.Select(one => canConnect(one, cancellationToken)));
+        int[] failed = [.. brokers.Where((_, i) => !results[i]).Select(static one => one.BrokerId)];
+        _hasReachedAny |= failed.Length < brokers.Count;
+        _closed = _hasReachedAny ? [.. failed.Intersect(_failed)] : [];
+        _failed = failed;
+    }
+
+    /// <summary>A container may advertise a port on its host's loopback address, which is not this broker's.</summary>
+    private static bool IsPortMapped(BrokerInfo broker) => IsLoopback(broker.ClientHost)
+        && ListenAddress.TryParse(broker.PeerAddress, out var peer) && !IsLoopback(peer.Host);
+
+    private static bool IsLoopback(string host) => IPAddress.TryParse(host, out var address)
+        ? IPAddress.IsLoopback(address)
+        : $".{host}".EndsWith(".localhost", StringComparison.OrdinalIgnoreCase);
+}

@@ -1,0 +1,32 @@
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+
+namespace ClusterLog.Broker.Controllers.Repair;
+
+/// <summary>
+/// Asks a peer for the checksums of its replicas. It leaves out those that cannot be compared right now.
+/// <code>
+/// request   [111, [group ...]]
+/// response  [[[group, term, [[offset, checksum] ...]] ...]]
+/// </code>
+/// </summary>
+[WireRecord]
+internal sealed partial record ChecksumQuestion(IReadOnlyList<GroupId> Groups) : IPeerMessage<ChecksumQuestion>
+{
+    /// <summary>The kind of request between brokers.</summary>
+    public const int Kind = 111;
+
+    public static async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(IShardSet shards, ReadOnlyMemory<byte> request)
+    {
+        var groups = PeerMessage.Decode<ChecksumQuestion>(request, Kind)?.Groups ?? [];
+        var found = await shards.AskAllAsync(
+            shard => groups.Select(group => ReplicaChecksums.Of(shard.Find(group))).ToArray());
+        var replicas = found.SelectMany(static some => some).OfType<ReplicaChecksums>();
+        return PeerMessage.Encode(new ChecksumAnswer([.. replicas]));
+    }
+}
+
+[WireRecord]
+internal sealed partial record ChecksumAnswer(IReadOnlyList<ReplicaChecksums> Replicas) : IPeerMessage<ChecksumAnswer>;

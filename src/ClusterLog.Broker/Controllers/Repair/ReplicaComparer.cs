@@ -1,0 +1,109 @@
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Raft;
+using ClusterLog.Storage.Damage;
+using ClusterLog.Storage.Foundation;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Broker.Controllers.Repair;
+
+/// <summary>
+/// Compares this broker's replicas with those of its peers. One that differs from an agreeing majority of the voters
+/// is treated as corrupt, so it loses its identity and is rebuilt. Each broker judges only its own replicas. One round
+/// at a time.
+/// </summary>
+internal sealed class ReplicaComparer(
+    int self, Func<MetadataSnapshot> metadata, IShardSet shards, IPeerRequests peers, ILogger logger)
+{
+    /// <summary>Keeps each message and each turn of a shard short.</summary>
+    private const int GroupsAtOnceMax = 500;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    // Replaced whole, never changed.
+    private volatile HashSet<GroupId> _diverged = [];
+    private long _found;
+
+    /// <summary>How many replicas differed from another in the last round, and were kept.</summary>
+    public int Diverged => _diverged.Count;
+
+    /// <summary>How many differences were found since the start.</summary>
+    public long Found => Interlocked.Read(ref _found);
+
+    public async Task RunOnceAsync(CancellationToken cancellationToken)
+    {
+        var snapshot = metadata();
+        var held = snapshot.ByGroup.Values.Where(one => one.Replicas.Length > 1 && !one.ReplicaOn(self).IsNone);
+        HashSet<GroupId> diverged = [];
+        foreach (var chunk in held.Chunk(GroupsAtOnceMax))
+        {
+            var asked = snapshot.Brokers.Values.Where(one => one.BrokerId != self && one.AnswersChecks);
+            var answers = await Task.WhenAll(asked.Select(one => AskAsync(one.BrokerId, chunk, cancellationToken)));
+            var byGroup = answers.SelectMany(static some => some).ToLookup(static one => one.Checksums.Group);
+            var kept = await shards.AskAllAsync(shard => Judge(shard, byGroup));
+            diverged.UnionWith(kept.SelectMany(static some => some));
+        }
+
+        _diverged = diverged;
+    }
+
+    private async Task<IEnumerable<(int Broker, ReplicaChecksums Checksums)>> AskAsync(
+        int broker, PartitionInfo[] partitions, CancellationToken cancellationToken)
+    {
+        GroupId[] shared = [.. partitions.Where(one => !one.ReplicaOn(broker).IsNone).Select(static one => one.Group)];
+        if (shared.Length == 0)
+        {
+            return [];
+        }
+
+        var request = PeerMessage.Encode(new ChecksumQuestion(shared), ChecksumQuestion.Kind);
+        var answer = await peers.TryAskAsync<ChecksumAnswer>(broker, request, Timeout, cancellationToken);
+        return answer?.Replicas.Select(one => (broker, one)) ?? [];
+    }
+
+    /// <returns>The shard's replicas that differ from another, but not from a majority.</returns>
+    private List<GroupId> Judge(Shard shard, ILookup<GroupId, (int Broker, ReplicaChecksums Checksums)> byGroup)
+    {
+        List<GroupId> kept = [];
+        foreach (var others in byGroup)
+        {
+            var replica = shard.Find(others.Key);
+            if (replica is null || ReplicaChecksums.Of(replica)?.Compare(others) is not { } divergence)
+            {
+                continue;
+            }
+
+            var voters = replica.Configuration.Voters.ToArray();
+            var isOutvoted = 2 * voters.Count(voter => divergence.Brokers.Contains(voter.Value)) > voters.Length;
+            var brokers = ReplicaText.Brokers(divergence.Brokers);
+            if (!_diverged.Contains(replica.Group))
+            {
+                Interlocked.Increment(ref _found);
+                logger.ReplicasDiverged(replica.Name, brokers, divergence.Own.Offset);
+            }
+
+            if (isOutvoted)
+            {
+                SetAside(replica, divergence, brokers);
+            }
+            else
+            {
+                kept.Add(replica.Group);
+            }
+        }
+
+        return kept;
+    }
+
+    private static void SetAside(Replica replica, Divergence divergence, string brokers)
+    {
+        // The checksum does not say where the difference begins, so no record is reused.
+        var expected = $"checksum {divergence.OtherChecksum:x8} at offset {divergence.Own.Offset}, as on {brokers}";
+        replica.Fail(new CorruptLogException(
+            replica.Group, StorageLayout.SegmentsFolder, 0, expected, $"{divergence.Own.Checksum:x8}")
+        {
+            LostFrom = GroupSalvage.AllAside,
+        });
+    }
+}

@@ -1,0 +1,104 @@
+using ClusterLog.Broker.Controllers.Moves;
+using ClusterLog.Broker.Controllers.Paths;
+using ClusterLog.Broker.Controllers.Repair;
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Text;
+using ClusterLog.Raft;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterLog.Broker.Hosting;
+
+/// <summary>Runs a broker's checks of network paths and of its replicas, and answers those of its peers.</summary>
+internal sealed class ClusterChecks : IAsyncDisposable
+{
+    private static readonly TimeSpan MeasureTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly int _broker;
+    private readonly IShardSet _shards;
+    private readonly IPeerRequests _peers;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly List<Rounds> _rounds = [];
+
+    public ClusterChecks(
+        int broker, IMetadataGroup metadata, IShardSet shards, IPeerRequests peers, TimeProvider time, ILogger logger)
+    {
+        _broker = broker;
+        _shards = shards;
+        _peers = peers;
+        _time = time;
+        _logger = logger;
+        CanConnect = (peer, token) => ClientPortProbe.CanConnectAsync(peer, time, token);
+        Probe = new(() => metadata.Snapshot, peers, (peer, token) => CanConnect(peer, token));
+        Paths = new(broker, () => metadata.Snapshot, peers, () => Probe.Closed, time, logger);
+        Replicas = new(broker, () => metadata.Snapshot, shards, peers, logger);
+    }
+
+    /// <summary>Tries a peer's client address. The simulator has a network of its own.</summary>
+    public Func<BrokerInfo, CancellationToken, Task<bool>> CanConnect { get; init; }
+
+    public ClientPortProbe Probe { get; }
+
+    public PathMonitor Paths { get; }
+
+    public ReplicaComparer Replicas { get; }
+
+    public void Start(ReplicationOptions options)
+    {
+        Start(PathMonitor.Interval, Paths.RunOnceAsync);
+        Start(options.ProbeInterval, Probe.RunOnceAsync);
+        Start(options.CompareInterval, Replicas.RunOnceAsync);
+    }
+
+    public IEnumerable<string> DescribeProblems() => Replicas.Diverged is > 0 and var count
+        ? Paths.Warnings.Append($"the replicas of {HumanFormat.Count(count, "partition")} have diverged")
+        : Paths.Warnings;
+
+    /// <summary>Null if the broker does not answer in time.</summary>
+    public async Task<DiskUsage?> MeasureAsync(int broker, CancellationToken cancellationToken)
+    {
+        if (broker != _broker)
+        {
+            var request = PeerMessage.EncodeNumbers(DiskUsage.Kind);
+            return await _peers.TryAskAsync<DiskUsage>(broker, request, MeasureTimeout, cancellationToken);
+        }
+
+        try
+        {
+            return await DiskUsage.MeasureAsync(_shards).WaitAsync(MeasureTimeout, _time, cancellationToken);
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+    }
+
+    public ValueTask<ReadOnlyMemory<byte>> AnswerAsync(int kind, ReplicaId peer, ReadOnlyMemory<byte> request) =>
+        kind switch
+        {
+            PathReport.Kind => ValueTask.FromResult(Paths.Answer(peer, request)),
+            ChecksumQuestion.Kind => ChecksumQuestion.AnswerAsync(_shards, request),
+            _ => DiskUsage.AnswerAsync(_shards),
+        };
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var rounds in _rounds)
+        {
+            await rounds.DisposeAsync();
+        }
+    }
+
+    private void Start(TimeSpan interval, Func<CancellationToken, Task> round)
+    {
+        if (interval > TimeSpan.Zero)
+        {
+            _rounds.Add(new(interval, _time, round, _logger.CheckEnded));
+            _rounds[^1].Start();
+        }
+    }
+}
