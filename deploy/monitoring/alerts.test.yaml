@@ -246,3 +246,30 @@ tests:
           - {labels: '{alertname="ClusterLogGroupBehind", group="stopped"}', value: 1}
           - {labels: '{alertname="ClusterLogFault", api="Get"}', value: 1}
           - {labels: '{alertname="ClusterLogWorkDeleted"}', value: 1}
+
+  - name: a broken path, and diverged replicas
+    interval: 1m
+    input_series:
+      - {series: 'clusterlog_broker_paths_broken{instance="short"}', values: "0x8 1 1"}
+      - {series: 'clusterlog_broker_paths_broken{instance="long"}', values: "1x10"}
+      - {series: 'clusterlog_broker_divergence_found_total{instance="rebuilt"}', values: "0x5 1x5"}
+      - {series: 'clusterlog_broker_divergence_found_total{instance="equal"}', values: "0x10"}
+      - {series: 'clusterlog_broker_groups_diverged{instance="kept"}', values: "1x10"}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="ClusterLogPathBroken", instance="long"}', value: 1}
+          - {labels: '{alertname="ClusterLogReplicasDiverged", instance="rebuilt"}', value: 1}
+          - {labels: '{alertname="ClusterLogReplicasDiverged", instance="kept"}', value: 1}
+
+  - name: a hold of six days is no alert, one of a week is
+    interval: 4m
+    input_series:
+      - {series: 'clusterlog_broker_upgrade_held{job="recent"}', values: "0x360 1x2200"}
+      - {series: 'clusterlog_broker_upgrade_held{job="forgotten"}', values: "1x2560"}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 169h
+        exp_samples:
+          - {labels: '{alertname="ClusterLogUpgradeHeld", job="forgotten"}', value: 1}

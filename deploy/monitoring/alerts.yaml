@@ -89,6 +89,29 @@ groups:
           summary: "{{ $labels.instance }} has no connection to broker {{ $labels.peer }}."
           runbook: docs/operations/alerts.md#clusterlogpeerdisconnected
 
+      - alert: ClusterLogPathBroken
+        expr: clusterlog_broker_paths_broken > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach a broker that is running."
+          runbook: docs/operations/alerts.md#clusterlogpathbroken
+
+      - alert: ClusterLogReplicasDiverged
+        expr: increase(clusterlog_broker_divergence_found_total[1h]) > 0 or clusterlog_broker_groups_diverged > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A replica on {{ $labels.instance }} has other records than its peers."
+          runbook: docs/operations/alerts.md#clusterlogreplicasdiverged
+
+      - alert: ClusterLogUpgradeHeld
+        expr: max by (job) (clusterlog_broker_upgrade_held) > 0
+        for: 7d
+        labels: {severity: warning}
+        annotations:
+          summary: "An upgrade has been on hold for a week."
+          runbook: docs/operations/alerts.md#clusterlogupgradeheld
+
       - alert: ClusterLogLeadersUnstable
         expr: sum by (job) (increase(clusterlog_broker_leader_changes_total[5m])) > 0
         for: 30m

@@ -2,6 +2,7 @@
 # Installs a broker on a machine with systemd, upgrades it, or takes it off. Run as root; running it again does no harm.
 #
 #   install.sh BUILD         installs the published build in the folder BUILD, or upgrades to it and waits until it is ready
+#   install.sh --hold BUILD  the same with Upgrade.Hold: you can go back until "clusterlog cluster upgrade finalize"
 #   install.sh --secrets DIR installs or renews the files in DIR, the folder "broker" that deploy/create-secrets writes
 #   install.sh --uninstall   removes the program and the service; configuration and data stay
 #
@@ -16,6 +17,7 @@ config=/etc/clusterlog/broker.json
 secrets=/etc/clusterlog/secrets
 data=/var/lib/clusterlog
 unit=/etc/systemd/system/clusterlog.service
+hold=$unit.d/upgrade-hold.conf
 commands=(clusterlog clusterlog-server)
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 
@@ -23,8 +25,9 @@ main() {
   ((EUID == 0)) || fail "run it as root"
   case ${1-} in
     --secrets) install_secrets "${2-}" ;;
+    --hold) install_build "${2:?--hold needs the folder of a build}" hold ;;
     --uninstall) uninstall ;;
-    '' | -*) sed -n '2,6s/^# \{0,1\}//p' "${BASH_SOURCE[0]}" >&2; exit 2 ;;
+    '' | -*) sed -n '2,7s/^# \{0,1\}//p' "${BASH_SOURCE[0]}" >&2; exit 2 ;;
     *) install_build "$1" ;;
   esac
 }
@@ -47,6 +50,7 @@ install_build() {
     [[ -d $secrets ]] || echo "the broker needs certificates and keys: run deploy/create-secrets, then $0 --secrets DIR"
   fi
 
+  set_hold "$kept" "${2-}"
   local before
   before=$(readlink "$program/current" || true)
   link "$kept" "$program/current"
@@ -57,6 +61,17 @@ install_build() {
   systemctl daemon-reload
   [[ $kept == "$before" ]] || forget_builds_but "$kept" "$before"
   start_anew "$kept" "$before"
+}
+
+# set_hold BUILD [hold]: a hold stays until a build comes that would refuse the setting, as 0.3.0 does.
+set_hold() {
+  if ! CLUSTERLOG__Upgrade__Hold=true "$1/clusterlog-server" run --config "$config" --print-config &>/dev/null; then
+    [[ -z $2 ]] || fail "nothing was changed: this build does not take Upgrade.Hold with $config"
+    rm -f "$hold"
+  elif [[ -n $2 ]]; then
+    install -d -m 0755 "$(dirname "$hold")"
+    printf '[Service]\nEnvironment=CLUSTERLOG__Upgrade__Hold=true\n' >"$hold"
+  fi
 }
 
 install_secrets() {
@@ -162,7 +177,7 @@ wait_until_ready() {
 uninstall() {
   if [[ -e $unit ]]; then
     systemctl disable --now --quiet clusterlog.service
-    rm -f "$unit"
+    rm -f "$unit" "$hold"
     systemctl daemon-reload
   fi
 

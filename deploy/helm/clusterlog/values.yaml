@@ -11,6 +11,13 @@ replicas: 3
 # Brokers 1 to this number create the cluster, and the others join it. Cannot be changed later.
 founders: 3
 
+# Moves replicas to new or returned brokers, and away from filling disks.
+# Default: on for a new release, and unchanged by an upgrade. Tools that only render the chart always turn it on.
+autoBalance: null
+
+# Keeps the feature level, so that "helm rollback" works until "clusterlog cluster upgrade finalize".
+holdUpgrade: false
+
 # TLS, logins, ACLs, audit and encryption at rest.
 security:
   enabled: true

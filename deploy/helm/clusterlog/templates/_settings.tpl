@@ -11,6 +11,14 @@ ClusterName: {{ quote $name }}
 Cluster: {{ join "," $founders }}
 Join: {{ join "," $peers }}
 PeerAdvertised: $(POD).{{ $name }}-brokers:9401
+{{- $balances := .Values.autoBalance }}
+{{- if not (kindIs "bool" $balances) }}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | toJson }}
+{{- $balances = or .Release.IsInstall (contains `"CLUSTERLOG__Replication__AutoBalance","value":"true"` $running) }}
+{{- end }}
+{{- /* Both are left out unless they are on, because 0.3.0 refuses unknown settings. */}}
+Replication.AutoBalance: {{ $balances | default "" }}
+Upgrade.Hold: {{ .Values.holdUpgrade | default "" }}
 Log.Format: json
 Otlp.Endpoint: {{ quote .Values.monitoring.otlpEndpoint }}
 
