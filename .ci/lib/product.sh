@@ -55,6 +55,12 @@ upgrade() {
     scenario 1200 "$3" rolling-upgrade --from "$commit" --only "$2"
 }
 
+held_upgrade() {
+  local python=$python
+  [[ ! -d $tools/gateways ]] || python=$tools/gateways/bin/python
+  check "an upgrade with a hold can be rolled back on all brokers, and loses nothing" scenario 900 200 held-upgrade
+}
+
 simulator() {
   timeout 14400 dotnet tests/ClusterLog.Simulation/bin/Release/net10.0/ClusterLog.Simulation.dll "$@"
 }
