@@ -112,14 +112,10 @@ internal static class BrokerOptionsMapping
         };
     }
 
-    /// <summary>
-    /// PeerAdvertised, if it can be where this broker has moved to. Founders of earlier releases ignored the setting,
-    /// so it may be a leftover from an example or from another broker's file.
-    /// </summary>
+    /// <summary>Null also if peers would reject this broker's certificate there.</summary>
     private static ListenAddress? FindNewPeerAddress(BrokerOptions options, CertificateStore? certificates)
     {
-        if (options.PeerAdvertised is not { IsAnyAddress: false } address
-            || options.Cluster.Any(founder => founder.ToListenAddress() == address))
+        if (options.NewPeerAddress is not { } address)
         {
             return null;
         }

@@ -104,6 +104,7 @@ internal sealed partial class BrokerParts
         Durability = new DurabilityReports(Metadata, MetadataService, Time, logger);
         Checks = new(Options.BrokerId, Metadata, Shards, Mesh, Time, logger);
         Health.CheckProblems = Checks.DescribeProblems;
+        Health.IsDiverting = () => Checks.Paths.IsDiverting;
         Moves = new MoveScheduler(
             Options.Replication,
             Metadata,

@@ -111,8 +111,11 @@ internal sealed class LeaderBalancer : IAsyncDisposable
             (_seen, _seenAt) = (view, _time.GetTimestamp());
         }
 
+        // A broken path has already lasted for seconds when it is reported.
+        var isSettled = (view.IsDiverted && _applied?.IsDiverted != true)
+            || _time.GetElapsedTime(_seenAt) >= SettleTime;
         var isNew = (_isOvertaken || !view.IsSameAs(_applied))
-            && (_time.GetElapsedTime(_seenAt) >= SettleTime || _time.GetElapsedTime(_appliedAt) >= SettleTimeMax);
+            && (isSettled || _time.GetElapsedTime(_appliedAt) >= SettleTimeMax);
         if (isNew || (_hasPutOff && _time.GetElapsedTime(_appliedAt) >= RetryInterval))
         {
             await ApplyAsync(isNew);

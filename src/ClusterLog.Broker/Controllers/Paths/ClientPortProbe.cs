@@ -15,14 +15,14 @@ internal sealed class ClientPortProbe(
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
-    private int[] _failed = [];
-    private volatile int[] _closed = [];
+    private BrokerInfo[] _failed = [];
+    private volatile BrokerInfo[] _closed = [];
 
     // Until then, a failure may only mean that this broker is outside the clients' network.
     private bool _hasReachedAny;
 
-    /// <summary>The connected peers that have failed twice in a row. Any thread.</summary>
-    public IReadOnlyList<int> Closed => _closed;
+    /// <summary>The connected peers that have failed twice in a row at their current address. Any thread.</summary>
+    public IEnumerable<int> Closed => _closed.Where(metadata().Brokers.ContainsValue).Select(one => one.BrokerId);
 
     public static async Task<bool> CanConnectAsync(
         BrokerInfo broker, TimeProvider time, CancellationToken cancellationToken)
@@ -48,7 +48,7 @@ internal sealed class ClientPortProbe(
             .Where(one => peers.IsConnected(new ReplicaId(one.BrokerId)) && !IsPortMapped(one))
             .ToList();
         var results = await Task.WhenAll(brokers.Select(one => canConnect(one, cancellationToken)));
-        int[] failed = [.. brokers.Where((_, i) => !results[i]).Select(static one => one.BrokerId)];
+        BrokerInfo[] failed = [.. brokers.Where((_, i) => !results[i])];
         _hasReachedAny |= failed.Length < brokers.Count;
         _closed = _hasReachedAny ? [.. failed.Intersect(_failed)] : [];
         _failed = failed;

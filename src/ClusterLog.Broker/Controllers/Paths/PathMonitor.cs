@@ -24,15 +24,21 @@ internal sealed class PathMonitor(
     /// <summary>Longer than a restarted broker takes between its first connection and its last.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
 
+    /// <summary>From the first sign of a cut until its leaders should have moved.</summary>
+    private static readonly TimeSpan DivertTimeMax = TimeSpan.FromSeconds(20);
+
     private static readonly TimeSpan ReportLifetime = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<int, (PathReport Report, long At)> _reports = [];
-    private Dictionary<int, long> _cutSince = [];
+    private volatile Dictionary<int, long> _cutSince = [];
     private volatile BrokenPath[] _passedOn = [];
     private volatile BrokenPath[] _broken = [];
 
     /// <summary>All broken paths of the cluster that this broker knows of.</summary>
     public IReadOnlyList<BrokenPath> Broken => _broken;
+
+    /// <summary>Whether a path from here has only just broken, so that its leaders are about to move.</summary>
+    public bool IsDiverting => _cutSince.Values.Any(since => time.GetElapsedTime(since) < DivertTimeMax);
 
     /// <summary>The broken paths that begin or end here, in words.</summary>
     public IEnumerable<string> Warnings =>
@@ -41,14 +47,14 @@ internal sealed class PathMonitor(
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
         var others = metadata().Brokers.Values.Where(one => one.BrokerId != self).ToLookup(IsConnected);
-        var hadBroken = _broken.Length > 0;
-        Update([.. others[false].Select(static one => one.BrokerId)]);
-        if (others[false].Any() || hadBroken || _broken.Length > 0)
+        if (others[false].Any() || _broken.Length > 0)
         {
             var request = PeerMessage.Encode(Describe(), PathReport.Kind);
             var asked = others[true].Where(static one => one.AnswersChecks);
             await Task.WhenAll(asked.Select(one => ExchangeAsync(one.BrokerId, request, cancellationToken)));
         }
+
+        Update([.. others[false].Select(static one => one.BrokerId)]);
     }
 
     public ReadOnlyMemory<byte> Answer(ReplicaId peer, ReadOnlyMemory<byte> request)

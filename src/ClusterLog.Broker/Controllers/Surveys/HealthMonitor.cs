@@ -80,6 +80,9 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     /// <summary>What is wrong with the brokers' clocks; null if nothing is.</summary>
     public Func<string?> ClockProblem { get; set; } = static () => null;
 
+    /// <summary>Whether leaders are about to move away from a path that has just broken.</summary>
+    public Func<bool> IsDiverting { get; set; } = static () => false;
+
     /// <summary>Broken paths and diverged replicas.</summary>
     public Func<IEnumerable<string>> CheckProblems { get; set; } = static () => [];
 
@@ -235,7 +238,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
         // Until the start's catch-up is done, the metadata may be too old to say which replicas belong here.
         _refilling = CatchUp.IsDone ? await _refills.FindAsync(_metadata.Snapshot) : null;
         _outOfSync = Sync.Table.FindBehind(_metadata.Snapshot).Union(_refilling ?? []).Count();
-        _readiness.Note(IsServing, IsSettled, isBehind: _outOfSync > 0);
+        _readiness.Note(IsServing, IsSettled, isBehind: _outOfSync > 0, IsDiverting());
     }
 
     private SyncReport DescribeSelf()

@@ -22,12 +22,13 @@ internal sealed class Readiness(TimeProvider time)
     /// <param name="isServing">The conditions that have no grace period hold.</param>
     /// <param name="isSettled">The broker's groups have leaders.</param>
     /// <param name="isBehind">One of its replicas is out of sync.</param>
-    public void Note(bool isServing, bool isSettled, bool isBehind)
+    /// <param name="isDiverting">Extends the grace period, or both ends of a cut path would be unready at once.</param>
+    public void Note(bool isServing, bool isSettled, bool isBehind, bool isDiverting = false)
     {
         var isTroubled = isBehind || !isSettled;
         _troubledSince = isTroubled ? _troubledSince ?? time.GetTimestamp() : null;
         _behindSince = isBehind ? _behindSince ?? time.GetTimestamp() : null;
-        _isReady = isServing && (!isTroubled || (_isReady && !HasLasted(_troubledSince)));
+        _isReady = isServing && (!isTroubled || (_isReady && (isDiverting || !HasLasted(_troubledSince))));
         _isLagging = HasLasted(_behindSince);
     }
 

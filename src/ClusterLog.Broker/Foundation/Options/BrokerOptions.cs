@@ -61,6 +61,15 @@ internal sealed class BrokerOptions
     public ListenAddress? PeerAdvertised { get; set; }
 
     /// <summary>
+    /// <see cref="PeerAdvertised"/>, if a founder can have moved there. Founders of earlier releases ignored the
+    /// setting, so it may be a leftover from an example or from another broker's file.
+    /// </summary>
+    internal ListenAddress? NewPeerAddress =>
+        PeerAdvertised is { IsAnyAddress: false } address && Cluster.All(one => one.ToListenAddress() != address)
+            ? address
+            : null;
+
+    /// <summary>
     /// What the node shares its fate with, such as a rack or a zone: up to 512 characters; default "", which says nothing.
     /// Replicas are spread over different ones.
     /// </summary>

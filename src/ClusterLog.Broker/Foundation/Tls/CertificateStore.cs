@@ -218,6 +218,13 @@ internal sealed class CertificateStore : IAsyncDisposable
 
         var host = _options.Cluster.FirstOrDefault(member => member.BrokerId == _options.BrokerId)?.Host
             ?? (_options.PeerAdvertised ?? _options.PeerListen).Host;
+
+        // A founder that has moved keeps its first host in Cluster.
+        if (_options.NewPeerAddress is { } moved && CertificateChecks.CheckHost(own, moved.Host) is null)
+        {
+            host = moved.Host;
+        }
+
         return cas.VerifyOwn(TlsSnapshot.ServerUsage, TlsSnapshot.ClientUsage).Rejection
             ?? CheckIsBroker(own) ?? CertificateChecks.CheckHost(own, host);
     }

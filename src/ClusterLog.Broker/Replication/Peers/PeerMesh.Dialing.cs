@@ -81,10 +81,17 @@ internal sealed partial class PeerMesh
     /// <summary>Connects and stays until the connection ends; false when it did not come about.</summary>
     private async Task<bool> TryConnectAsync(PeerLink link, PeerAddress address)
     {
+        // Another broker has taken over the address. Greeting it would replace its working connection.
+        var target = address.ToListenAddress();
+        if (_links.List.Any(one => one.Current is not null && one.Address.ToListenAddress() == target))
+        {
+            return false;
+        }
+
         var connected = false;
         try
         {
-            await using var connection = await DialAsync(address.ToListenAddress());
+            await using var connection = await DialAsync(target);
             if (link.Current is not null)
             {
                 // The peer's own attempt was faster.

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Controllers.Paths;
+using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Testing;
 
 namespace ClusterLog.Broker.Tests.Controllers.Paths;
 
@@ -41,6 +43,21 @@ public sealed class PathTests
         await probe.RunOnceAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(closed, string.Join(' ', probe.Closed));
+    }
+
+    [Fact]
+    public void Readiness_WhileLeadersLeaveACutPath_LastsBeyondItsGrace()
+    {
+        var time = new ManualTimeProvider();
+        var readiness = new Readiness(time);
+        readiness.Note(isServing: true, isSettled: true, isBehind: false);
+        readiness.Note(isServing: true, isSettled: false, isBehind: false);
+        time.Advance(Readiness.Grace);
+
+        readiness.Note(isServing: true, isSettled: false, isBehind: false, isDiverting: true);
+        Assert.True(readiness.IsReady);
+        readiness.Note(isServing: true, isSettled: false, isBehind: false);
+        Assert.False(readiness.IsReady);
     }
 
     private sealed class ConnectedPeers : IPeerRequests

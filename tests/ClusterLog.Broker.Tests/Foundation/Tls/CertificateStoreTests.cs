@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Tls;
+using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Protocol.Transports;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -152,6 +153,20 @@ public sealed class CertificateStoreTests : IDisposable
         await accepting;
 
         Assert.False(issuerSite.Pending());
+    }
+
+    [Theory]
+    [InlineData("old.invalid", "127.0.0.1")]
+    [InlineData("127.0.0.1", "leftover.invalid")]
+    public async Task Founder_WithAnotherPeerAdvertised_UsesTheHostInItsCertificate(string founded, string advertised)
+    {
+        _options.Cluster = [new(1, founded, 9401)];
+        _options.PeerAdvertised = new(advertised, 9401);
+        var bound = new IPEndPoint(IPAddress.Loopback, 1);
+
+        await using var store = Open();
+
+        Assert.Equal("127.0.0.1:9401", _options.ToBrokerInfo(bound, bound, bound, 1, store).PeerAddress);
     }
 
     private static TcpListener Listen(out ListenAddress address)
