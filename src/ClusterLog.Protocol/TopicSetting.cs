@@ -76,6 +76,7 @@ public static class TopicSetting
     /// <summary>
     /// <c>true</c> uploads records to the brokers' object store. It cannot be turned off again, or combined with
     /// <c>compact</c> or <c>memory</c>. Descriptions list it and the local retention settings only when it is on.
+    /// <c>remote.log.copy.disable=true</c> stops the uploads.
     /// </summary>
     public const string RemoteStorage = "remote.storage";
 

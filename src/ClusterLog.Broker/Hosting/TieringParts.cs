@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Controllers.Tiering;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Storage.Directories;
 using Microsoft.Extensions.Logging;
@@ -28,8 +29,16 @@ internal sealed class TieringParts : IAsyncDisposable
             WasUsed = TieredStoreFile.Names(disk, options.Location),
             RecordUse = () => TieredStoreFile.Save(disk, options.Location),
         };
-        Quorum = new UploadQuorum(_store, parts.Options.BrokerId, parts.Mesh, metadata);
-        Collector = new OrphanCollector(_store, guard, parts.Shards, metadata);
+        var holder = new HolderRecord(
+            _store,
+            parts.Options.BrokerId,
+            metadata,
+            PlaceOf(parts.Options),
+            HolderFile.Read(disk),
+            generation => HolderFile.Save(disk, generation));
+        Quorum = new UploadQuorum(_store, parts.Options.BrokerId, holder, parts.Mesh, metadata);
+        var ownership = new StoreOwnership(_store, guard, holder, Quorum, metadata);
+        Collector = new OrphanCollector(_store, guard, ownership, parts.Shards, metadata);
         var survey = MasterKeySurvey.Of(parts.Options.BrokerId, parts.Storage, parts.Mesh, parts.Metadata, parts.Time);
         var uploader = new SegmentUploader(
             _store,
@@ -44,6 +53,7 @@ internal sealed class TieringParts : IAsyncDisposable
         _rounds =
         [
             new(UploadPause, parts.Time, uploader.RunOnceAsync, Fail),
+            new(UploadPause, parts.Time, ownership.RunOnceAsync, Fail),
             new(options.CollectInterval, parts.Time, Collector.RunOnceAsync, Fail),
         ];
         if (survey.Encrypts)
@@ -61,6 +71,19 @@ internal sealed class TieringParts : IAsyncDisposable
     public OrphanCollector Collector { get; }
 
     public static TieringParts? Create(BrokerParts parts, ILogger logger) => parts.Options.TieredStorage.Location.Length > 0 ? new(parts, logger) : null;
+
+    /// <summary>
+    /// Where a broker runs, for its <see cref="HolderRecord"/>. A hash of it is stored, so the text must not change.
+    /// It omits the machine's name and the ports, which a container or a test cluster may get anew at each start.
+    /// </summary>
+    public static string PlaceOf(BrokerOptions options)
+    {
+        var founder = options.Cluster.FirstOrDefault(member => member.BrokerId == options.BrokerId);
+        var listed = founder?.ToListenAddress() ?? options.PeerAdvertised ?? options.PeerListen;
+        var advertised = options.PeerAdvertised ?? listed;
+        var directory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(options.DataDirectories[0]));
+        return $"{listed.Host} {advertised.Host} {directory}";
+    }
 
     public void Start() => Array.ForEach(_rounds, static rounds => rounds.Start());
 

@@ -62,7 +62,7 @@ internal sealed class TopicSettingsTranslator(SourceContext context)
         return
         [
             .. settings.OrderBy(static one => !Protective.Contains(one.Key))
-                .ThenBy(static one => IsLocalRetention(one.Key))
+                .ThenBy(static one => IsLocalRetention(one.Key) || one.Key == KafkaTopicSettings.RemoteCopyDisable)
                 .ThenBy(static one => one.Key, StringComparer.Ordinal),
         ];
     }
@@ -144,6 +144,11 @@ internal sealed class TopicSettingsTranslator(SourceContext context)
         if (config.ValidatesSchemas && link is not { CopiesSchemas: true, RegistryUrl.Length: > 0 })
         {
             return "the link copies no schemas, so the promoted topic would refuse every record";
+        }
+
+        if (config.IsTieringOff)
+        {
+            return "the source's history may not fit the disks";
         }
 
         var usual = Math.Min(services.Options.Topics.ReplicasDefault, services.Metadata.Snapshot.Brokers.Count);

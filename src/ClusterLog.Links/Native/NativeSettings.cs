@@ -66,6 +66,12 @@ internal static class NativeSettings
 
     private static TopicConfig WithStorage(TopicConfig config, SourceContext context, Action<string> warn)
     {
+        if (config.IsTieringOff)
+        {
+            warn("remote.log.copy.disable=true is not copied, because the source's history may not fit the disks.");
+            config = config with { KafkaValues = config.KafkaValues.Without([KafkaTopicSettings.RemoteCopyDisable]) };
+        }
+
         if (!config.RemoteStorage || context.Services.Options.TieredStorage.Location.Length > 0)
         {
             return config;

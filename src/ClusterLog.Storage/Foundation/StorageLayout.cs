@@ -41,4 +41,7 @@ internal static class StorageLayout
 
     /// <summary>The object store location that the broker has used.</summary>
     public const string TieredStoreFile = "TIERED";
+
+    /// <summary>The generation of the broker's record in the object store.</summary>
+    public const string HolderFile = "HOLDER";
 }

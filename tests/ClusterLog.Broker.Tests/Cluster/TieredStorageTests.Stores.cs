@@ -65,12 +65,7 @@ public sealed partial class TieredStorageTests
     {
         await StartMountedAsync(brokers: 2);
         await OffloadAsync(0);
-        foreach (var file in Directory.GetFiles(Store, "*", SearchOption.AllDirectories))
-        {
-            var copy = Path.Combine(Elsewhere, Path.GetRelativePath(Store, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(file, copy);
-        }
+        CopyDirectory(Store, Elsewhere);
 
         // With two replicas, it does not matter which of them leads.
         _mounts[1].Root = Elsewhere;

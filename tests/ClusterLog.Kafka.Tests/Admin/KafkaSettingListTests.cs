@@ -71,7 +71,8 @@ public sealed class KafkaSettingListTests
             .Split(["\n## ", "\n### ", "\n#### "], StringSplitOptions.None)
             .ToDictionary(section => section.Split('\n')[0], section => section.Split('\n'));
         var settings = KafkaTopicSettings.All.ToLookup(
-            setting => setting.Descriptor is not null || setting.Name == KafkaTopicSettings.Compression);
+            setting => setting.Descriptor is not null
+                || setting.Name is KafkaTopicSettings.Compression or KafkaTopicSettings.RemoteCopyDisable);
 
         Assert.Equal(
             settings[true].Select(one => $"{one.Name}={TopicConfigs.DefaultOf(one, 3, new BrokerOptions())}").Order(),

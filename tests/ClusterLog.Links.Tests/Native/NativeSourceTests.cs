@@ -50,6 +50,21 @@ public sealed class NativeSourceTests(TwoSites sites)
     }
 
     [Fact]
+    public void Settings_WithTieringTurnedOff_LeaveThatOut()
+    {
+        var config = TopicConfigText.Parse([new("remote.storage", "true"), new("remote.log.copy.disable", "true")]);
+        var settings = TopicConfigCodec.Encode(config);
+        var topic = new DescribedSourceTopic("t", ErrorCode.None, default, 1, [1], true, 1024, new(settings));
+        var link = sites.Source.LinkTo(LinkProtocol.ClusterLog, "");
+        List<LinkFinding> findings = [];
+
+        var reduced = NativeSettings.Reduce(topic, new(link, new(), sites.Target.Services[1]), findings);
+
+        Assert.Equal(TopicConfig.Default, reduced);
+        Assert.StartsWith("remote.log.copy.disable=true is not copied", findings[0].Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task ReadOffsets_ReturnsSelectedGroups_OfTheCurrentTopicOnly()
     {
         var topic = await sites.Source.CreateTopicAsync();

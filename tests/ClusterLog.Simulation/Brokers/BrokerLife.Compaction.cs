@@ -14,6 +14,7 @@ internal sealed partial class BrokerLife
 {
     private readonly CleanTable _clean = new();
     private readonly HorizonTable _horizons = new();
+    private HolderRecord? _holder;
 
     private Compactor NewCompactor(SimulatedLoggers loggers) => new(
         _world.Settings.Compaction,
@@ -36,6 +37,14 @@ internal sealed partial class BrokerLife
         Clock,
         loggers.CreateLogger<HorizonKeeper>());
 
+    private HolderRecord HolderOf(RemoteStore store) => _holder ??= new(
+        store,
+        _broker.Id,
+        () => Metadata.Snapshot,
+        "here",
+        _world.Tiered!.Generations.GetValueOrDefault(Directories.DirectoryId),
+        next => _world.Tiered!.Generations[Directories.DirectoryId] = next);
+
     private Rounds[] NewTiering(RemoteStore store, UploadQuorum quorum, MasterKeySurvey survey)
     {
         var metadata = () => Metadata.Snapshot;
@@ -43,10 +52,13 @@ internal sealed partial class BrokerLife
         var options = new TieredStorageOptions { MergeFrom = 10, RewriteBytesPerSecond = 16 << 10 };
         var keys = new KeyRotation(survey, options, metadata, Time) { Generate = _world.Tiered!.Keys.Generate };
         var uploader = new SegmentUploader(store, guard, quorum, keys, options, this, metadata, new(), ReadColdAsync);
+        var ownership = new StoreOwnership(store, guard, HolderOf(store), quorum, metadata);
+        var collector = new OrphanCollector(store, guard, ownership, this, metadata);
         return
         [
             new(this, BrokerStream.Compaction, uploader.RunOnceAsync),
-            new(this, BrokerStream.Horizons, new OrphanCollector(store, guard, this, metadata).RunOnceAsync),
+            new(this, BrokerStream.Horizons, collector.RunOnceAsync),
+            new(this, BrokerStream.Horizons, ownership.RunOnceAsync),
         ];
     }
 

@@ -112,7 +112,7 @@ internal sealed partial class BrokerLife : IShardSet, IColdReads
             OffsetCopies = new(Services.Shared),
             Catalog = Sessions.Peers,
             Silence = Sessions.Keeper.Vote,
-            Uploads = store is null ? null : new(store, broker.Id, Mesh, () => Metadata.Snapshot),
+            Uploads = store is null ? null : new(store, broker.Id, HolderOf(store), Mesh, () => Metadata.Snapshot),
             MasterKeys = store is null ? null
                 : new(broker.Id, () => _world.Tiered!.Keys.MasterKeyOf(broker.Id), Mesh, () => Metadata.Snapshot, Time),
         };

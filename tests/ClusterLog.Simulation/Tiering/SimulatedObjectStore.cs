@@ -19,7 +19,13 @@ internal sealed class SimulatedObjectStore(
         }
 
         await travel();
-        corrupt?.Invoke(content);
+
+        // Corrupt records of most holders stop deletions until an operator claims the store.
+        if (!key.Contains("/holders/", StringComparison.Ordinal))
+        {
+            corrupt?.Invoke(content);
+        }
+
         mounted()[key] = content;
         await travel();
     }

@@ -34,6 +34,9 @@ internal sealed class TieredWorld(World world) : IObserver
     /// <summary>Whether any leader has had records that were only in the store.</summary>
     public bool HasOffloaded { get; private set; }
 
+    /// <summary>The HOLDER files, by the id of their data directory.</summary>
+    public Dictionary<long, long> Generations { get; } = [];
+
     public TieredKeys Keys => field ??= new(world, Direct);
 
     // Without delays or faults.

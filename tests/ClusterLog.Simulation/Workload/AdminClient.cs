@@ -50,6 +50,15 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
             world.After(offAt, () => TurnCompactionOff(topic, offFor));
         }
 
+        // Half of the tiered topics upload nothing for a while.
+        foreach (var topic in workload.Plan.Topics.Where(topic => topic.Config.RemoteStorage && toggles.Next(2) == 0))
+        {
+            var offAt = toggles.Between(1, world.Settings.SafetyTime / 2);
+            var offFor = toggles.Between(1, world.Settings.SafetyTime / 2);
+            world.After(offAt, () => SetTieringUntilThere(topic, isOff: true));
+            world.After(offAt + offFor, () => SetTieringUntilThere(topic, isOff: false));
+        }
+
         world.Observe(_changes);
         var kafka = ClusterWorkload.RandomOf(world, 9_115);
         if (kafka.Next(3) == 0)
@@ -166,6 +175,17 @@ internal sealed class AdminClient(ClusterWorkload workload, World world)
             answer(() => onSet([.. partitions.Select(static partition => partition.Group)]));
         },
         () => world.After(WorldSettings.Second, () => SetCleanupUntilThere(topic, cleanup, onSet)));
+
+    private void SetTieringUntilThere(PlannedTopic topic, bool isOff) => Call(
+        _random.Next(1, world.Brokers.Count + 1),
+        async (life, answer) =>
+        {
+            life.RequireLevel(FeatureLevel.TieringOff);
+            var change = new TopicConfigChange().WithKafkaValue(KafkaTopicSettings.RemoteCopyDisable, $"{isOff}");
+            await life.MetadataService.AlterTopicAsync(topic.Name, change, Timeout, CancellationToken.None);
+            answer(static () => { });
+        },
+        () => world.After(WorldSettings.Second, () => SetTieringUntilThere(topic, isOff)));
 
     private void SubscribeUntilThere(PlannedSubscription subscription) => Call(
         _random.Next(1, world.Brokers.Count + 1),

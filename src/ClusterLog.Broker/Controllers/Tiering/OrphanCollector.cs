@@ -14,7 +14,7 @@ namespace ClusterLog.Broker.Controllers.Tiering;
 /// deleted topics. The decision uses no clock and stays valid forever, so a deposed or paused leader may act on it.
 /// </summary>
 internal sealed class OrphanCollector(
-    RemoteStore store, StoreGuard guard, IShards shards, Func<MetadataSnapshot> metadata)
+    RemoteStore store, StoreGuard guard, StoreOwnership ownership, IShards shards, Func<MetadataSnapshot> metadata)
 {
     private const long RetryMilliseconds = 60_000;
 
@@ -99,7 +99,16 @@ internal sealed class OrphanCollector(
 
         // The listing may have taken long.
         await guard.RequireAsync(cancellationToken);
-        await guard.RequireExclusiveAsync(cancellationToken);
+        if (await ownership.FindDoubtAsync(cancellationToken) is { } doubt)
+        {
+            if (orphans.Count > 0)
+            {
+                store.Report(TieringOperation.Own, store.Objects, doubt);
+            }
+
+            return;
+        }
+
         foreach (var (group, id) in orphans)
         {
             await store.Objects.DeleteAsync(store.KeyOf(group, id), cancellationToken);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Metadata;
@@ -16,6 +17,7 @@ namespace ClusterLog.Broker.Controllers.Tiering;
 internal sealed class RemoteStore(IObjectStore objects, Func<long> clusterId, TieringCounters counters, TimeProvider time, ILogger logger)
 {
     private const long LogPauseMilliseconds = 10_000;
+    private const int TextBytesMax = 64;
 
     private readonly long[] _logAt = [.. Enum.GetValues<TieringOperation>().Select(static _ => long.MinValue)];
 
@@ -61,6 +63,24 @@ internal sealed class RemoteStore(IObjectStore objects, Func<long> clusterId, Ti
             return false;
         }
     }
+
+    /// <summary>The beginning of an object; null if it does not exist.</summary>
+    public async Task<string?> ReadTextAsync(string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var buffer = new byte[TextBytesMax];
+            var length = await objects.ReadAsync(key, 0, buffer, cancellationToken);
+            return Encoding.ASCII.GetString(buffer, 0, length).Trim();
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    public Task WriteTextAsync(string key, string text, CancellationToken cancellationToken) => objects.PutAsync(
+        key, AsyncEnumerable.Repeat<ReadOnlyMemory<byte>>(Encoding.ASCII.GetBytes(text + "\n"), 1), cancellationToken);
 
     /// <summary>Counts a failure, and logs it unless another of its kind was just logged.</summary>
     public void Report(TieringOperation operation, object subject, string reason)

@@ -114,7 +114,7 @@ internal sealed class SegmentUploader(
             return true;
         }
 
-        if (plan.Manifest.Segments.Length >= options.MergeFrom && plan.FindMerge() is [_, ..] run)
+        if (!plan.IsOff && plan.Manifest.Segments.Length >= options.MergeFrom && plan.FindMerge() is [_, ..] run)
         {
             await UploadAsync(plan, ReadRemoteAsync(plan, run, cancellationToken), cancellationToken);
             return true;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Text;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Replication.Shards;
@@ -14,15 +13,16 @@ namespace ClusterLog.Broker.Controllers.Tiering;
 /// <code>
 /// brokers/ID-DIRECTORY  written by each broker; holds the time at which its process started
 /// owner                 written after a recovery; holds the id of the recovered cluster
-/// shared                written when two processes use one marker; stops deletions until an operator removes it
+/// shared                written when two processes use one marker; stops deletions until it is removed
 /// adopted               written by an operator; accepts a store that has lost its objects
+/// holders/ID            written by each broker of the cluster that may delete objects; see HolderRecord
+/// claim-ID-START        written by an operator; makes that process's cluster the one; see StoreOwnership
 /// </code>
 /// </summary>
 internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards, Func<MetadataSnapshot> metadata)
 {
     private const long CheckMilliseconds = 10_000;
     private const int SamplesMax = 16;
-    private const int TextBytesMax = 64;
 
     private readonly ConcurrentDictionary<string, bool> _seen = new();
     private string? _announced;
@@ -42,9 +42,9 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
     /// <summary>Records what <see cref="WasUsed"/> tells the next process. If it throws, the check fails.</summary>
     public Action RecordUse { get; init; } = static () => { };
 
-    private string Owner => store.Folder + "owner";
+    public string Shared => store.Folder + "shared";
 
-    private string Shared => store.Folder + "shared";
+    private string Owner => store.Folder + "owner";
 
     private string Adopted => store.Folder + "adopted";
 
@@ -65,7 +65,7 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
             await AnnounceAsync(hasObjects, cancellationToken);
             if (!isOwned)
             {
-                await WriteAsync(Owner, TextOf(metadata().ClusterId), cancellationToken);
+                await store.WriteTextAsync(Owner, TextOf(metadata().ClusterId), cancellationToken);
             }
 
             if (_hasFailed)
@@ -90,7 +90,8 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
     {
         try
         {
-            _ = await ReadAsync(MarkerOf(brokerId), cancellationToken) ?? throw NotTheStore(MarkerOf(brokerId));
+            _ = await store.ReadTextAsync(MarkerOf(brokerId), cancellationToken)
+                ?? throw NotTheStore(MarkerOf(brokerId));
             await RequireObjectsAsync(cancellationToken);
             if (!await IsOwnedAsync(cancellationToken))
             {
@@ -127,21 +128,10 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
         }
     }
 
-    /// <exception cref="IOException">A copy of this cluster may list objects that this one does not.</exception>
-    public async Task RequireExclusiveAsync(CancellationToken cancellationToken)
-    {
-        if (await ReadAsync(Shared, cancellationToken) is not null)
-        {
-            throw new IOException(
-                "a cluster started from a copy of the same data directories uses this store, so nothing is deleted; "
-                + $"stop it or give it its own copy of the store, then delete {Shared}");
-        }
-    }
-
     private async Task RequireMarkerAsync(int broker, CancellationToken cancellationToken)
     {
         var key = MarkerOf(broker);
-        if (await ReadAsync(key, cancellationToken) is not null)
+        if (await store.ReadTextAsync(key, cancellationToken) is not null)
         {
             return;
         }
@@ -149,7 +139,7 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
         // An older broker writes its marker only at its start. The objects show that this is no bare mount point.
         if (_seen.ContainsKey(key) && await RequireObjectsAsync(cancellationToken))
         {
-            await WriteAsync(key, string.Empty, cancellationToken);
+            await store.WriteTextAsync(key, string.Empty, cancellationToken);
             return;
         }
 
@@ -166,7 +156,7 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
         var samples = await SampleAsync();
         foreach (var key in samples.Append(Adopted))
         {
-            if (await ReadAsync(key, cancellationToken) is not null)
+            if (await store.ReadTextAsync(key, cancellationToken) is not null)
             {
                 return true;
             }
@@ -197,7 +187,7 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
     /// <summary>False if this cluster was recovered and has yet to take the store over.</summary>
     private async Task<bool> IsOwnedAsync(CancellationToken cancellationToken)
     {
-        var (cluster, owner) = (metadata(), await ReadAsync(Owner, cancellationToken));
+        var (cluster, owner) = (metadata(), await store.ReadTextAsync(Owner, cancellationToken));
         if (owner is null || cluster.Recoveries.Exists(recovery => TextOf(recovery.FormerClusterId) == owner))
         {
             return cluster.Recoveries.IsEmpty;
@@ -211,7 +201,7 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
     private async Task AnnounceAsync(bool hasObjects, CancellationToken cancellationToken)
     {
         var key = MarkerOf(brokerId);
-        var found = await ReadAsync(key, cancellationToken);
+        var found = await store.ReadTextAsync(key, cancellationToken);
         var isNew = _announced is null && !WasUsed;
         if (found is null && !isNew && !hasObjects && !await HasAnyMarkerAsync(key, cancellationToken))
         {
@@ -221,13 +211,13 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
         // An earlier time is no conflict: this broker may have started before the store was mounted.
         if (_announced == key && string.CompareOrdinal(found, TextOf(StartedAt)) > 0)
         {
-            await WriteAsync(Shared, key, cancellationToken);
+            await store.WriteTextAsync(Shared, key, cancellationToken);
             store.Report(TieringOperation.Verify, store.Objects, $"a copy of this broker has overwritten {key}");
         }
 
         if (found != TextOf(StartedAt))
         {
-            await WriteAsync(key, TextOf(StartedAt), cancellationToken);
+            await store.WriteTextAsync(key, TextOf(StartedAt), cancellationToken);
         }
 
         if (isNew)
@@ -243,7 +233,7 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
         // The key changes when the broker registers a new data directory.
         foreach (var key in metadata().Brokers.Keys.Select(MarkerOf).Append(_announced ?? own).Except([own]))
         {
-            if (await ReadAsync(key, cancellationToken) is not null)
+            if (await store.ReadTextAsync(key, cancellationToken) is not null)
             {
                 return true;
             }
@@ -251,24 +241,6 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
 
         return false;
     }
-
-    /// <summary>The beginning of an object; null if it does not exist.</summary>
-    private async Task<string?> ReadAsync(string key, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var buffer = new byte[TextBytesMax];
-            var length = await store.Objects.ReadAsync(key, 0, buffer, cancellationToken);
-            return Encoding.ASCII.GetString(buffer, 0, length).Trim();
-        }
-        catch (FileNotFoundException)
-        {
-            return null;
-        }
-    }
-
-    private Task WriteAsync(string key, string text, CancellationToken cancellationToken) => store.Objects.PutAsync(
-        key, AsyncEnumerable.Repeat<ReadOnlyMemory<byte>>(Encoding.ASCII.GetBytes(text + "\n"), 1), cancellationToken);
 
     private IOException NotTheStore(string key) => new(
         $"{key} is missing, so this is not the cluster's store; check the mount and TieredStorage.Location. "

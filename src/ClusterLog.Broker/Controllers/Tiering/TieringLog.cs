@@ -12,6 +12,9 @@ internal static partial class TieringLog
     [LoggerMessage(4180, LogLevel.Information, "Tiered storage: the store is available again")]
     public static partial void StoreAvailable(this ILogger logger);
 
+    [LoggerMessage(4181, LogLevel.Information, "Tiered storage: accepted the claim; this cluster now owns {Folder}")]
+    public static partial void StoreClaimed(this ILogger logger, string folder);
+
     [LoggerMessage(4987, LogLevel.Information,
         "Tiered storage: {Partition} has a new data key; {Objects} objects will be rewritten")]
     public static partial void DataKeyReplaced(this ILogger logger, object partition, int objects);

@@ -29,6 +29,9 @@ internal sealed record TieringPlan(
 
     public bool IsUploadDue { get; private init; }
 
+    /// <summary>Whether tiering is turned off. A restore uploads anyway, as its history may not fit the disk.</summary>
+    public bool IsOff => Address.Config is { IsTieringOff: true, IsRestoring: false };
+
     /// <summary>Bytes past the local retention that are not uploaded.</summary>
     public long OverdueBytes { get; private init; }
 
@@ -61,7 +64,7 @@ internal sealed record TieringPlan(
         // the disk.
         var isImporting = config.IsRestoring || (config.IsMirror && partition.Mirror.IsInFirstCopy);
         var localStart = isImporting ? allowed : Math.Min(wanted, allowed);
-        return new(
+        var plan = new TieringPlan(
             partition.Address, replica.Term, manifest, log.ColdView(), replica.Applied, from, localStart, objectBytes)
         {
             IsUploadDue = (wanted > from && !config.IsRestoring) || log.BytesFrom(from) >= objectBytes,
@@ -70,13 +73,14 @@ internal sealed record TieringPlan(
                 : manifest.Segments.Length >= RemoteManifest.SegmentsMax ? $"it has the maximum of {RemoteManifest.SegmentsMax} objects; lower its retention"
                 : null,
         };
+        return plan.IsOff ? plan with { LocalStart = 0, IsUploadDue = false, OverdueBytes = 0 } : plan;
     }
 
     /// <summary>The bytes that are not uploaded, if they are so many that a restore must wait; otherwise 0.</summary>
     /// <param name="isLast">Whether the import is complete, so that only an unflushed tail may remain.</param>
     public static long RestoreBacklogOf(Partition partition, bool isLast)
     {
-        if (Of(partition) is not { } plan)
+        if (Of(partition) is not { IsOff: false } plan)
         {
             return 0;
         }

@@ -15,9 +15,10 @@ namespace ClusterLog.Broker.Controllers.Tiering;
 /// request   [28, group, term, sequence, sizeBytes, checksum]
 /// response  [28, 0 for unknown, 1 for found or 2 for missing]
 /// </code>
+/// Group 0 has no objects, and asks whether the broker matches its <see cref="HolderRecord"/>. 0.3.0 answers "missing".
 /// </summary>
 internal sealed class UploadQuorum(
-    RemoteStore store, int brokerId, IPeerRequests peers, Func<MetadataSnapshot> metadata)
+    RemoteStore store, int brokerId, HolderRecord holder, IPeerRequests peers, Func<MetadataSnapshot> metadata)
 {
     /// <summary>The kind of request between brokers.</summary>
     public const int Kind = 28;
@@ -72,6 +73,18 @@ internal sealed class UploadQuorum(
         bool HasMajority() => found.Count(replicas.Contains) > replicas.Count / 2;
     }
 
+    /// <summary>Whether a broker confirms that it matches its <see cref="HolderRecord"/>.</summary>
+    public async Task<bool> IsHolderAsync(int broker, CancellationToken cancellationToken)
+    {
+        if (broker != brokerId && IsOlder(metadata(), broker))
+        {
+            return false;
+        }
+
+        var request = PeerMessage.Encode(new UploadRequest(GroupId.Metadata, default, 0, 0), Kind);
+        return await AskAsync(broker, request, cancellationToken) == Vote.Found;
+    }
+
     /// <summary>Answers a request. A malformed one gets the answer "unknown".</summary>
     public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(
         ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
@@ -115,7 +128,10 @@ internal sealed class UploadQuorum(
 
         try
         {
-            return await store.HasAsync(group, segment, cancellationToken) ? Vote.Found : Vote.Missing;
+            var isFound = group == GroupId.Metadata
+                ? await holder.MatchesAsync(cancellationToken)
+                : await store.HasAsync(group, segment, cancellationToken);
+            return isFound ? Vote.Found : Vote.Missing;
         }
         catch (IOException error)
         {

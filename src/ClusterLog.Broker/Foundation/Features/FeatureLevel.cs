@@ -51,6 +51,7 @@ namespace ClusterLog.Broker.Foundation.Features;
 ///        (transaction verbs 10 to 12); trims in transactions (partition command 115); conditional deletions; share
 ///        groups on compacted topics, and their isolation level; the topics of exchanges and SNS topics; peer questions
 ///        107 and 108
+/// 33     remote.log.copy.disable=true on a tiered topic
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -164,6 +165,9 @@ internal static class FeatureLevel
     /// </summary>
     public const int Failover = 32;
 
+    /// <summary>Enables turning off the uploads of a tiered topic.</summary>
+    public const int TieringOff = 33;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, Failover);
+    public static FeatureLevels Spoken { get; } = new(First, TieringOff);
 }

@@ -36,4 +36,5 @@ internal enum TieringOperation
     Read,
     Collect,
     Verify,
+    Own,
 }

@@ -55,6 +55,11 @@ internal sealed class TopicSettingsInput(MetadataSnapshot snapshot, BrokerOption
 
         // Kafka's AlterConfigs resets every setting that it omits, which must work before the schema settings exist.
         change = snapshot.FeatureLevel >= FeatureLevel.Schemas ? change : WithoutDefaults(change, FeatureLevel.Schemas);
+        if (!FeatureGate.IsAboutToRise(FeatureLevel.TieringOff, snapshot) || snapshot.ClusterId == 0)
+        {
+            TopicDescriptors.Table.ThrowIfInvalid(TopicConfigRules.RefuseTieringOff(snapshot, change.ApplyTo(before)));
+        }
+
         TopicConfigText.RequireSupported(change.Values, options);
         TopicDescriptors.Table.ThrowIfInvalid(RefuseGrowth(before.KafkaValues, change.ApplyTo(before).KafkaValues));
         return change;

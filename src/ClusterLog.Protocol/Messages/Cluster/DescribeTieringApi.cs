@@ -16,7 +16,7 @@ internal sealed partial record DescribeTieringResponse(
     string Location, IReadOnlyList<TieredTopic> Topics, IReadOnlyList<TieringFailure> Failures);
 
 /// <summary>The failures of one operation.</summary>
-/// <param name="Operation">Upload, Read, Collect or Verify.</param>
+/// <param name="Operation">Upload, Read, Collect, Verify or Own.</param>
 /// <param name="Count">Failures since the broker started.</param>
 /// <param name="LastAtMs">The Unix time of the last one.</param>
 /// <param name="Message">What failed last, and why.</param>

@@ -102,9 +102,9 @@ internal static class KafkaTopicSettings
         new(FlushMessages, Long(min: 1), Forever, "log.flush.interval.messages", AlwaysFlushed),
         new(FlushMs, Long(min: 0), Forever, "log.flush.interval.ms", AlwaysFlushed),
         new(RemoteCopyDisable, KafkaValueType.Boolean, "false", null,
-            "No effect. It cannot be true on a topic with remote storage."),
+            "Whether uploads and local retention stop. Uploaded records stay readable until they expire."),
         new("remote.log.delete.on.disable", KafkaValueType.Boolean, "false", null,
-            "No effect: remote storage cannot be turned off."),
+            "No effect: only retention, a trim or deleting the topic removes uploaded records."),
     ];
 
     private static KafkaTopicSetting[] Replication() =>

@@ -38,12 +38,6 @@ internal sealed class KafkaValuesDescriptor() : SettingDescriptor<TopicConfig>("
                 + "before they are fsynced";
         }
 
-        if (owner.RemoteStorage && owner.KafkaValues.Find(KafkaTopicSettings.RemoteCopyDisable) == "true")
-        {
-            return "remote.log.copy.disable=true is not supported with remote storage, because uploads cannot be "
-                + "stopped";
-        }
-
         return IsSet(KafkaTopicSettings.TimestampDifference)
             ? $"{KafkaTopicSettings.TimestampDifference} was removed in Kafka 4; use message.timestamp.before.max.ms "
                 + "and message.timestamp.after.max.ms"
@@ -54,7 +48,9 @@ internal sealed class KafkaValuesDescriptor() : SettingDescriptor<TopicConfig>("
 
     public override string? RefuseOnBroker(TopicConfig owner, BrokerOptions options) => null;
 
-    public override (int Level, string What) Needed(TopicConfig owner) => (FeatureLevel.KafkaTools, Format(owner));
+    public override (int Level, string What) Needed(TopicConfig owner) => owner.IsTieringOff
+        ? (FeatureLevel.TieringOff, $"{KafkaTopicSettings.RemoteCopyDisable}=true")
+        : (FeatureLevel.KafkaTools, Format(owner));
 
     public override void Write(ref WireWriter writer, TopicConfig owner)
     {

@@ -90,6 +90,9 @@ internal sealed record TopicConfig
     /// <summary>Whether records are uploaded to the object store. The retention limits then apply to both tiers together.</summary>
     public bool RemoteStorage { get; init; }
 
+    /// <summary>Whether a tiered topic keeps its objects, but moves no more records from the disks to them.</summary>
+    public bool IsTieringOff => RemoteStorage && KafkaValues.Find(KafkaTopicSettings.RemoteCopyDisable) == "true";
+
     /// <summary>Bytes that each replica keeps on disk of what is uploaded.</summary>
     public long LocalRetentionBytes { get; init; } = Unlimited;
 

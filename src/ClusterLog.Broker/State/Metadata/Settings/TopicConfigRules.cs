@@ -61,6 +61,13 @@ internal static class TopicConfigRules
     public static string? RefuseBelowLevel(MetadataSnapshot before, TopicConfig config) =>
         config.Depth.Overflow == Overflow.DropOldest && before.FeatureLevel < FeatureLevel.WideQueues
             ? $"overflow=drop-oldest needs feature level {FeatureLevel.WideQueues}"
+            : RefuseTieringOff(before, config);
+
+    /// <summary>Why tiering cannot be turned off yet, or null. Older brokers refuse it in the same entry.</summary>
+    public static string? RefuseTieringOff(MetadataSnapshot before, TopicConfig config) =>
+        config.IsTieringOff && before.FeatureLevel < FeatureLevel.TieringOff
+            ? $"remote.log.copy.disable=true on a tiered topic needs feature level {FeatureLevel.TieringOff}; "
+                + "finish the upgrade first"
             : null;
 
     private static Applied RefuseChange(MetadataSnapshot before, TopicInfo topic, string problem) =>

@@ -136,7 +136,8 @@ internal static class TopicDescriptors
         Kafka = new("remote.storage.enable"),
         IsListed = config => config.RemoteStorage,
         ChangeRule = (before, after) => before && !after
-            ? "remote.storage cannot be turned off, because some records may exist only in the object store"
+            ? "remote.storage cannot be turned off, because some records may exist only in the object store; "
+                + "set remote.log.copy.disable=true to stop tiering and keep them readable"
             : null,
         BrokerRule = (value, options) => value && options.TieredStorage.Location.Length == 0
             ? "remote.storage=true needs an object store: set TieredStorage.Location on every broker"
