@@ -5,6 +5,8 @@
 # Give a container 45 seconds to stop (docker run --stop-timeout 45): a broker hands its partitions over first, and the
 # engine's 10 seconds may cut that short.
 
+ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled
+
 FROM mcr.microsoft.com/dotnet/sdk:10.0-noble-aot AS build
 WORKDIR /source
 COPY . .
@@ -24,7 +26,7 @@ USER 1654
 ENV PATH=/opt/clusterlog:/usr/bin:/bin XDG_CONFIG_HOME=/secrets/client
 ENTRYPOINT ["setup", "/secrets", "/brokers"]
 
-FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled
+FROM $RUNTIME_IMAGE
 COPY --from=build /image/opt/ /opt/
 # A volume takes its owner from here: 1654 is the user "app" of the base image, which the process runs as.
 COPY --from=build --chown=1654:1654 /data/ /var/lib/
