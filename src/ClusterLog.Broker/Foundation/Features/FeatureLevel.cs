@@ -51,7 +51,7 @@ namespace ClusterLog.Broker.Foundation.Features;
 ///        (transaction verbs 10 to 12); trims in transactions (partition command 115); conditional deletions; share
 ///        groups on compacted topics, and their isolation level; the topics of exchanges and SNS topics; peer questions
 ///        107 and 108
-/// 33     remote.log.copy.disable=true on a tiered topic
+/// 33     remote.log.copy.disable=true on a tiered topic. Peer questions 110 to 112 go to any broker that supports it
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.

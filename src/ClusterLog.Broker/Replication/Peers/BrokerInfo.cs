@@ -30,7 +30,7 @@ internal sealed partial record BrokerInfo(
     public FeatureLevels Levels => FeatureLevels.Read(Version).Levels;
 
     /// <summary>Whether it reports paths, checksums and disk usage. That also works while an upgrade is held.</summary>
-    public bool AnswersChecks => Levels.Highest >= FeatureLevel.Failover;
+    public bool AnswersChecks => Levels.Highest >= FeatureLevel.TieringOff;
 
     /// <summary>What it is for; set by an operator, and kept when it registers again.</summary>
     [WireIgnore]
