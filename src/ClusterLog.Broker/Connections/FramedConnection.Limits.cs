@@ -32,7 +32,7 @@ internal abstract partial class FramedConnection
 
     /// <summary>The memory that an unfinished frame holds, if it began a while ago. Any thread may call it.</summary>
     public long StalledFrameBytes(long now) =>
-        IsOver(now, Interlocked.Read(ref _partialFrameSince), StallTime) ? Interlocked.Read(ref _partialFrameBytes) : 0;
+        IsOver(now, Interlocked.Read(ref _partialFrameSince), StallTime) ? _partialFrameBytes.Count : 0;
 
     /// <summary>Reads past a frame above the limit, whose prefix was consumed. False ends the connection.</summary>
     protected virtual Task<bool> DiscardAsync(PipeReader input, int length) => Task.FromResult(false);

@@ -20,7 +20,7 @@ internal abstract partial class FramedConnection
     private readonly bool _isBigEndian;
     private readonly long _connectedAt;
     private long _partialFrameSince;
-    private long _partialFrameBytes;
+    private RequestBytes _partialFrameBytes;
     private long _lastFrameAt;
 
     protected FramedConnection(ConnectionContext transport, ClientServices services, bool isBigEndian)
@@ -245,7 +245,7 @@ internal abstract partial class FramedConnection
 
     /// <summary>
     /// Counts what a frame that is not whole yet holds of the broker's memory. False, and the connection ends, where
-    /// all connections together hold too much.
+    /// its caller, or all connections together, hold too much.
     /// </summary>
     private bool NotePartialFrame(long bytes)
     {
@@ -258,16 +258,15 @@ internal abstract partial class FramedConnection
             Interlocked.CompareExchange(ref _partialFrameSince, Services.Time.GetTimestamp(), 0);
         }
 
-        if (!Services.BytesBuffered.TryReplace(_partialFrameBytes, bytes))
+        if (!_partialFrameBytes.TrySet(this, bytes))
         {
             Abort(
                 "buffers_full",
                 "Partial requests and unread responses exceed Limits.BytesBufferedMax "
-                + $"({Services.Options.Limits.BytesBufferedMax} bytes).");
+                + $"({Services.Options.Limits.BytesBufferedMax} bytes), or the caller's share of it.");
             return false;
         }
 
-        _partialFrameBytes = bytes;
         return true;
     }
 

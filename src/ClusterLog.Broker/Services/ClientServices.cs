@@ -76,8 +76,8 @@ internal sealed class ClientServices
     /// <summary>Bytes of frames half received and of fetched records not taken, of all connections.</summary>
     public required ByteBudget BytesBuffered { get; init; }
 
-    /// <summary>What each caller's responses hold of <see cref="BytesBuffered"/>.</summary>
-    public CallerShares ResponseShares { get; } = new();
+    /// <summary>What each caller's requests and responses hold of <see cref="BytesBuffered"/>.</summary>
+    public CallerShares BufferShares { get; } = new();
 
     public LargeBudgets Large =>
         field ?? LazyInitializer.EnsureInitialized(ref field, () => new(Options.Limits, Time));

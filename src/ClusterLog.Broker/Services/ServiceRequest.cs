@@ -102,13 +102,13 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
 
         // A caller that does not read must leave room for others. A response that has begun may grow.
         var isOverShare = _heldBytes == 0
-            && services.ResponseShares.HeldBy(caller.BudgetOwner) > services.Options.Limits.BytesBufferedMax / 2;
+            && services.BufferShares.HeldBy(caller.BudgetOwner) > services.Options.Limits.BytesBufferedMax / 2;
         if (isOverShare || !services.BytesBuffered.TryTake(bytes))
         {
             return false;
         }
 
-        services.ResponseShares.Add(caller.BudgetOwner, bytes);
+        services.BufferShares.Add(caller.BudgetOwner, bytes);
         _heldBytes += bytes;
         return true;
     }
@@ -195,7 +195,7 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     {
         if (_heldBytes > 0)
         {
-            services.ResponseShares.Add(caller.BudgetOwner, -_heldBytes);
+            services.BufferShares.Add(caller.BudgetOwner, -_heldBytes);
             services.BytesBuffered.Give(_heldBytes);
         }
 

@@ -17,6 +17,16 @@ internal sealed class FrameLoan : IDisposable
         }
     }
 
+    /// <summary>Hands its frames to a loan that lasts longer.</summary>
+    public void MoveTo(FrameLoan other)
+    {
+        lock (_frames)
+        {
+            _frames.ForEach(other.Add);
+            _frames.Clear();
+        }
+    }
+
     /// <summary>The records' keys, values and headers must not be read afterwards.</summary>
     public void Dispose()
     {

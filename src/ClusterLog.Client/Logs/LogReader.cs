@@ -15,12 +15,20 @@ internal sealed class LogReader(ClusterAccess access, LogAddress address)
 
     public async Task<RecordPage> ReadPageAsync(RecordRange range, CancellationToken cancellationToken)
     {
+        var allowance = range.Allowance;
+        range = range with { Allowance = null };
+
         // A broker limits the work for one request, so it may have passed only offsets without records.
         for (var stableOffset = (long?)null; ;)
         {
             var response = await AskAsync(range, cancellationToken).ConfigureAwait(false);
-            var records = Decode(response.Batches);
             stableOffset ??= response.StableOffset;
+            if (allowance?.TryKeep(response.Batches.Sum(static one => (long)one.Batch.Length)) == false)
+            {
+                return new RecordPage([], range) { StableOffset = stableOffset.Value };
+            }
+
+            var records = Decode(response.Batches);
             range = range with
             {
                 CountMax = range.CountMax - records.Count,

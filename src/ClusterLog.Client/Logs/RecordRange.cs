@@ -1,3 +1,4 @@
+using ClusterLog.Client.Connections;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Client;
@@ -24,4 +25,7 @@ public sealed record RecordRange
 
     /// <summary>The offsets that earlier pages have left to read.</summary>
     internal (long First, long End) Offsets { get; init; } = (0, long.MaxValue);
+
+    /// <summary>If the first page does not fit into this, it is empty, and its rest is the whole range.</summary>
+    internal ReadAllowance? Allowance { get; init; }
 }

@@ -117,7 +117,7 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
         var request = new KafkaRequest(this, _answered) { OversizedBytes = oversizedBytes };
         if (!request.TryKeep(frame))
         {
-            Close("Buffered requests and responses exceed Limits.BytesBufferedMax.");
+            Close("Buffered requests and responses exceed Limits.BytesBufferedMax, or the caller's share of it.");
             return false;
         }
 

@@ -19,6 +19,7 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
     private readonly List<IDisposable> _buffers = [];
     private KafkaCall? _borrowed;
     private byte[]? _frame;
+    private RequestBytes _frameBytes;
     private long _windowBytes;
     private long _heldBytes;
     private int _errorCharacters;
@@ -91,7 +92,7 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
     /// <summary>Copies the frame. False if the broker buffers too much already.</summary>
     public bool TryKeep(in ReadOnlySequence<byte> frame)
     {
-        if (!Services.BytesBuffered.TryTake(frame.Length))
+        if (!_frameBytes.TrySet(connection, frame.Length))
         {
             return false;
         }
@@ -112,7 +113,7 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
         }
 
         // The read that these bytes come from has passed the caller's limit already.
-        Services.ResponseShares.Add(connection.Caller.BudgetOwner, bytes);
+        Services.BufferShares.Add(connection.Caller.BudgetOwner, bytes);
         _heldBytes += bytes;
         _buffers.Add(buffer);
         return true;
@@ -140,7 +141,7 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
         if (_frame is not null)
         {
             BufferPool.Bytes.Return(_frame);
-            Services.BytesBuffered.Give(Frame.Length);
+            _frameBytes.TrySet(connection, 0);
             Weigh(-Frame.Length);
             (_frame, Frame) = (null, default);
         }
@@ -184,7 +185,7 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
         _borrowed?.Release();
         if (_heldBytes > 0)
         {
-            Services.ResponseShares.Add(connection.Caller.BudgetOwner, -_heldBytes);
+            Services.BufferShares.Add(connection.Caller.BudgetOwner, -_heldBytes);
             Services.BytesBuffered.Give(_heldBytes);
         }
 

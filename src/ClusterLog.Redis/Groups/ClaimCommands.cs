@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Connections;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Redis.Sessions;
@@ -32,14 +33,20 @@ internal static class ClaimCommands
             IdleMin = PendingCommands.ToTime(idleMin),
             AdvanceTo = lastId is { } last ? await group.FindStartAsync(last) : null,
         };
-        var consumer = group.Consumer(StreamNames.Read(arguments, 3));
+        var allowance = new ReadAllowance();
+        var consumer = group.Consumer(StreamNames.Read(arguments, 3), allowance);
         var (claimed, bytes) = (new List<PendingRecord>(), 0L);
         List<RecordId> claimedIds = [];
         var parts = (await group.Stream.OffsetsOfAsync([.. ids]))
             .Chunk(options.OffsetsOnly ? IdsPerRequest : EntriesPerRequest)
             .DefaultIfEmpty([]);
-        foreach (var offsets in parts.TakeWhile(_ => bytes < ClaimedBytesMax))
+        foreach (var offsets in parts)
         {
+            if (bytes >= ClaimedBytesMax || !allowance.HasRoom)
+            {
+                break;
+            }
+
             var records = await consumer.ClaimAsync(group.Partition, offsets, options, session.Closing);
             claimedIds.AddRange(await group.IdsOfAsync(records));
 
@@ -51,7 +58,7 @@ internal static class ClaimCommands
             }
         }
 
-        await group.WriteAsync(claimed, claimedIds, options.OffsetsOnly);
+        await group.WriteAsync(consumer, claimed, claimedIds, options.OffsetsOnly);
     }
 
     public static async ValueTask ScanAsync(RedisSession session, Arguments arguments)
@@ -70,12 +77,12 @@ internal static class ClaimCommands
 
         var group = await ConsumerGroup.ReadAsync(session, arguments, AclOperation.Read);
         options = options with { From = await group.Stream.FirstOffsetAsync(start) };
-        var scan = await group.Consumer(StreamNames.Read(arguments, 3))
-            .ScanAndClaimAsync(group.Partition, idleMin, options, session.Closing);
+        var consumer = group.Consumer(StreamNames.Read(arguments, 3), new ReadAllowance());
+        var scan = await consumer.ScanAndClaimAsync(group.Partition, idleMin, options, session.Closing);
         var cursor = scan.Next is { } next ? await group.Stream.IdOfAsync(next) : RecordId.Min;
         var (claimed, gone) = (await group.IdsOfAsync(scan.Claimed), await group.Stream.IdsOfAsync(scan.Gone));
         session.Reply.Array(3).Id(cursor);
-        await group.WriteAsync(scan.Claimed, claimed, options.OffsetsOnly);
+        await group.WriteAsync(consumer, scan.Claimed, claimed, options.OffsetsOnly);
         session.Reply.Array(gone.Length);
         Array.ForEach(gone, id => session.Reply.Id(id));
     }

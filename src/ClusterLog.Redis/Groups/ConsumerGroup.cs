@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Connections;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Security;
@@ -69,10 +70,12 @@ internal sealed record ConsumerGroup(RedisSession Session, RedisStream Stream, s
         return [.. groups.OrderBy(static group => group.Name, StreamNames.Order)];
     }
 
-    public NamedConsumer Consumer(string name)
+    public NamedConsumer Consumer(string name, ReadAllowance allowance)
     {
         Session.Uses?.Record(ResourceUse.Receiver(Stream.Key.Topic, Subscription));
-        return Session.Lease.Client.GetNamedConsumer(Subscription, name);
+        var consumer = Session.Lease.Client.GetNamedConsumer(Subscription, name);
+        consumer.Calls.Allowance = allowance;
+        return consumer;
     }
 
     public async Task<PendingSummary> DescribeAsync()
@@ -96,20 +99,24 @@ internal sealed record ConsumerGroup(RedisSession Session, RedisStream Stream, s
 
     /// <summary>Writes an array of entries, or only of their ids.</summary>
     public async ValueTask WriteAsync(
-        IReadOnlyList<PendingRecord> records, IReadOnlyList<RecordId> ids, bool idsOnly = false)
+        NamedConsumer consumer, IReadOnlyList<PendingRecord> records, IReadOnlyList<RecordId> ids, bool idsOnly = false)
     {
         Session.Reply.Array(ids.Count);
-        for (var i = 0; i < ids.Count; i++)
+        if (idsOnly)
         {
-            if (idsOnly)
+            foreach (var id in ids)
             {
-                Session.Reply.Id(ids[i]);
-            }
-            else
-            {
-                Session.Reply.Entry(ids[i], records[i].Record);
+                Session.Reply.Id(id);
+                await Session.SendPartAsync();
             }
 
+            return;
+        }
+
+        var index = 0;
+        await foreach (var record in consumer.Calls.WithContentsAsync(records, Session.Closing))
+        {
+            Session.Reply.Entry(ids[index++], record.Record);
             await Session.SendPartAsync();
         }
     }

@@ -12,6 +12,9 @@ namespace ClusterLog.Redis.Groups;
 /// <param name="after">The id after which it reads the consumer's pending entries; null for new entries.</param>
 internal sealed class GroupRead(ConsumerGroup group, string consumer, RecordId? after, ReadOptions options)
 {
+    /// <summary>The pending entries of all streams together. Each takes memory even without its content.</summary>
+    private const int PendingEntriesMax = 100_000;
+
     /// <summary>A blocked read starts again after this time, so that the connection's uses stay listed.</summary>
     private static readonly TimeSpan RoundMax = TimeSpan.FromSeconds(30);
 
@@ -21,9 +24,15 @@ internal sealed class GroupRead(ConsumerGroup group, string consumer, RecordId? 
     /// <summary>A read of pending entries is in the reply even if it has none.</summary>
     private bool _hasResult;
 
+    /// <summary>Whether new entries were delivered, but their contents did not fit the command's allowance.</summary>
+    private bool _isDropped;
+
     private ConsumerGroup Group => group;
 
     private bool ReadsPending => after is not null;
+
+    /// <summary>With NOACK, dropped entries must stay pending until they have been read again.</summary>
+    private bool AcksItself => options.AutoAck && options.Streams > 1;
 
     public static async ValueTask RunAsync(RedisSession session, Arguments arguments)
     {
@@ -67,13 +76,10 @@ internal sealed class GroupRead(ConsumerGroup group, string consumer, RecordId? 
             if (postponed.Contains(read))
             {
                 session.Abandoned.ThrowIfCancellationRequested();
-                await read.ReadAsync(loan, TimeSpan.Zero, session.Closing);
+                await read.ReadAsync(loan, new ReadAllowance(), TimeSpan.Zero, session.Closing);
             }
 
-            ReadOptions.WriteKey(session.Reply, read.Group.Stream.Key);
-            await read.Group.WriteAsync(read._records, read._ids);
-            read._records = [];
-            read._ids = [];
+            await read.WriteAsync();
         }
     }
 
@@ -100,7 +106,8 @@ internal sealed class GroupRead(ConsumerGroup group, string consumer, RecordId? 
         List<GroupRead> reads, FrameLoan loan, TimeSpan wait, CancellationToken cancellationToken)
     {
         using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var running = reads.ConvertAll(read => read.ReadAsync(loan, wait, interrupt.Token));
+        var allowance = new ReadAllowance();
+        var running = reads.ConvertAll(read => read.ReadAsync(loan, allowance, wait, interrupt.Token));
         if (wait > TimeSpan.Zero && running.Count > 1)
         {
             await Task.WhenAny(running);
@@ -113,29 +120,62 @@ internal sealed class GroupRead(ConsumerGroup group, string consumer, RecordId? 
         await (all.IsFaulted && !reads.Exists(static read => read._ids.Length > 0) ? all : Task.CompletedTask);
     }
 
-    private async Task ReadAsync(FrameLoan loan, TimeSpan wait, CancellationToken interrupt)
+    private async Task ReadAsync(FrameLoan loan, ReadAllowance allowance, TimeSpan wait, CancellationToken interrupt)
     {
-        var (named, count) = (group.Consumer(consumer), (int)Math.Min(options.CountMax, int.MaxValue));
+        var (named, count) = (group.Consumer(consumer, allowance), (int)Math.Min(options.CountMax, int.MaxValue));
         if (after is { } id)
         {
             var from = await group.Stream.FirstOffsetAsync(new(id, IsExclusive: true));
+            count = Math.Min(count, PendingEntriesMax / options.Streams);
             _records = await named.ReadPendingAsync(group.Partition, from, count, group.Session.Closing);
         }
         else
         {
+            using var frames = new FrameLoan();
             var receive = new NamedReceiveOptions
             {
                 Partition = group.Partition,
                 RecordsMax = count,
                 BytesMax = options.BytesPerStream,
                 Wait = wait,
-                AutoAck = options.AutoAck,
-                Loan = loan,
+                AutoAck = options.AutoAck && !AcksItself,
+                Loan = frames,
             };
             _records = await named.ReceiveAsync(receive, interrupt);
+            _isDropped = !allowance.TryKeep(_records.Sum(static one => one.Record?.PayloadBytes ?? 0L));
+            if (_isDropped)
+            {
+                _records = [.. _records.Select(static one => one with { Record = null })];
+            }
+            else
+            {
+                frames.MoveTo(loan);
+                await AckAsync(named);
+            }
         }
 
         _ids = await group.IdsOfAsync(_records);
         _hasResult = ReadsPending || _records.Count > 0;
     }
+
+    private async ValueTask WriteAsync()
+    {
+        var named = group.Consumer(consumer, new ReadAllowance());
+        if (_isDropped)
+        {
+            // They are one page. Clients expect no deleted entries among new ones.
+            var reread = await named.Calls.WithContentsAsync(_records, group.Session.Closing).ToListAsync();
+            await AckAsync(named);
+            _ids = [.. _ids.Where((_, index) => !reread[index].IsGone)];
+            _records = reread.FindAll(static one => !one.IsGone);
+        }
+
+        ReadOptions.WriteKey(group.Session.Reply, group.Stream.Key);
+        await group.WriteAsync(named, _records, _ids);
+        _records = [];
+        _ids = [];
+    }
+
+    private Task AckAsync(NamedConsumer named) =>
+        AcksItself ? named.AckAsync(_records, group.Session.Closing) : Task.CompletedTask;
 }

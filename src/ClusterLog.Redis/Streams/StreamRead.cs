@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Connections;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
@@ -151,7 +152,8 @@ internal sealed class StreamRead(RedisSession session, ReadOptions options, Stre
         var existing = _indexes.Select(stream => stream.MinBy(index => _after[index]))
             .Where(index => _streams[index] is not null)
             .ToList();
-        var reads = existing.ConvertAll(index => (_streams[index]!.Log, RangeOf(index)));
+        var allowance = new ReadAllowance();
+        var reads = existing.ConvertAll(index => (_streams[index]!.Log, RangeOf(index) with { Allowance = allowance }));
         var wait = TimeSpan.FromTicks(Math.Clamp(Left.Ticks, 0, RoundMax.Ticks));
         using var done = CancellationTokenSource.CreateLinkedTokenSource(
             options.Wait > TimeSpan.Zero ? session.Abandoned : session.Closing);
@@ -160,7 +162,9 @@ internal sealed class StreamRead(RedisSession session, ReadOptions options, Stre
         {
             await (reads.Count == 0 ? Task.Delay(wait, session.Gateway.Time, done.Token) : Task.CompletedTask);
             var pages = await session.Lease.Client.ReadLogsAsync(reads, wait, done.Token);
-            return existing.Zip(pages).Where(static one => one.Second.Records.Count > 0).ToDictionary();
+            return existing.Zip(pages)
+                .Where(static one => one.Second.Records.Count > 0 || one.Second.Rest is not null)
+                .ToDictionary();
         }
         catch (OperationCanceledException) when (!session.Abandoned.IsCancellationRequested)
         {

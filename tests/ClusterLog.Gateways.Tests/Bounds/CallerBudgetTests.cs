@@ -1,9 +1,12 @@
+using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Tests.Native;
+using ClusterLog.Client.Testing.Brokers;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Gateways.Tests.Redis;
+using ClusterLog.Kafka;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Tracking;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
@@ -117,16 +120,70 @@ public sealed class CallerBudgetTests : IAsyncDisposable
         Assert.Equal("[]", await other.RunAsync("XRANGE absent - +"));
     }
 
+    [Fact(Timeout = 120_000)]
+    public async Task UnfinishedRequests_BesideUnreadResponses_CountInTheSameShare()
+    {
+        await StartBrokerAsync();
+        var other = await OpenAsync(Other);
+        var fetch = RawFrames.Fetch("t", 0, (await other.ProduceAsync("t", 0, BatchOf(7 * MiB))).BaseOffset, 8 * MiB);
+        for (var i = 0; i < 3; i++)
+        {
+            await (await OpenAsync(IPAddress.Loopback)).SendAsync(9, fetch);
+        }
+
+        await UntilAsync(() => Task.FromResult(Buffered > 21 * MiB));
+        var frame = RawFrames.Of(9, RawFrames.Produce("t", 0, BatchOf(3 * MiB)));
+        var last = await OpenAsync(IPAddress.Loopback);
+        await (await OpenAsync(IPAddress.Loopback)).SendAsync(frame.AsMemory(0, 100));
+        await UntilAsync(() => Task.FromResult(Buffered > 24 * MiB));
+
+        await last.SendAsync(frame.AsMemory(0, 100));
+        await last.ReceiveUntilClosedAsync();
+        Assert.Equal(ErrorCode.None, (await other.TryAskAsync(fetch)).Error);
+    }
+
+    [Fact(Timeout = 120_000)]
+    public async Task KafkaRequests_QueuedBehindLongPolls_CountInTheirCallersShare()
+    {
+        await StartBrokerAsync();
+        var same = await OpenAsync(IPAddress.Loopback);
+        var other = await OpenAsync(Other);
+
+        // Fetch v4 of t/0 at its end, with the longest wait.
+        var poll = Convert.FromHexString(
+            "00000036" + "0001000400000001FFFF" + "FFFFFFFF000927C0000000010010000000" + "00000001000174"
+            + "00000001" + "00000000" + "0000000000000001" + "00100000");
+        var queued = new byte[4 + (5 * MiB)];
+        BinaryPrimitives.WriteInt32BigEndian(queued, 5 * MiB);
+        for (var i = 0; i < 5; i++)
+        {
+            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            await socket.ConnectAsync(Host, _cluster.Brokers[0].Options.Kafka.Listen!.Port, Cancellation);
+            var stream = new NetworkStream(socket, ownsSocket: true);
+            _owned.Push(stream);
+            await stream.WriteAsync((byte[])[.. poll, .. queued], Cancellation);
+        }
+
+        await UntilAsync(() => Task.FromResult(Buffered >= 25 * MiB));
+        await same.SendAsync(RawFrames.Of(9, RawFrames.Produce("t", 0, BatchOf(3 * MiB))).AsMemory(0, 100));
+        await same.ReceiveUntilClosedAsync();
+        await other.ProduceAsync("t", 0, BatchOf(6 * MiB));
+    }
+
     private static byte[] BatchOf(int bytes) =>
         RawFrames.Batch([.. Enumerable.Repeat(new string('x', MiB / 2), 2 * bytes / MiB)]);
 
     private async Task StartBrokerAsync()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "It needs 127.0.0.2, and sockets that buffer less than 7 MiB.");
-        _cluster = await StartAsync(1, static options =>
+        using var port = new ReservedPort();
+        port.AllowListener();
+        _cluster = await StartAsync(1, kafka: static services => new KafkaProtocol(services), configure: options =>
         {
+            options.Kafka.Listen = new(Host, port.Number);
             options.Limits.BytesBufferedMax = BudgetBytes;
             options.Limits.FrameTimeout = options.Limits.WriteTimeout = TimeSpan.FromMinutes(10);
+            options.Limits.FetchWaitMax = TimeSpan.FromMinutes(10);
         });
         _owned.Push(_cluster);
         await _cluster.Client.Admin.CreateTopicAsync("t");

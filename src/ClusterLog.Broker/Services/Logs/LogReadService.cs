@@ -32,10 +32,22 @@ internal sealed class LogReadService(ClientServices services)
         var first = Math.Max(query.Offsets.First, await search.FindOffsetAsync(query.From));
         var end = Math.Min(query.Offsets.End, await search.FindOffsetAsync(query.To.Next()));
         first = Math.Clamp(first, view.First, view.End);
-        var read = new RangeRead(services, view, query.IsReverse, Math.Min(query.CountMax, CountMax), bytesMax);
-        (var batches, first, end) = await read.ReadAsync(first, Math.Clamp(end, first, view.End));
-        await ChargeAsync(request, address, batches, query.BytesMax);
-        return (batches, first, end, view.End);
+        end = Math.Clamp(end, first, view.End);
+        while (true)
+        {
+            var read = new RangeRead(services, view, query.IsReverse, Math.Min(query.CountMax, CountMax), bytesMax);
+            var page = await read.ReadAsync(first, end);
+            var bytes = page.Batches.Sum(static one => (long)one.Batch.Length);
+            if (request.TryReserveLarge(bytes))
+            {
+                await ChargeAsync(request, address, page.Batches, query.BytesMax);
+                return (page.Batches, page.First, page.End, view.End);
+            }
+
+            // A thousand reads can wait here, so none may keep its record.
+            page.Batches.Clear();
+            await request.ReserveLargeAsync(bytes);
+        }
     }
 
     /// <summary>Returns how many of the offsets it has covered, and their visible records.</summary>

@@ -37,7 +37,8 @@ internal sealed class RangeRead(ClientServices services, LogView view, bool isRe
                 (first, end) = isReverse ? (first, rest) : (Math.Min(rest, part.Next), end);
             }
 
-            if (!isWhole && (!isReverse || _count > 0))
+            var isFull = _count > 0 && _bytes >= bytesMax;
+            if (isFull || (!isWhole && (!isReverse || _count > 0)))
             {
                 break;
             }

@@ -31,6 +31,8 @@ public sealed class NamedConsumer
     /// <summary>The consumer's name.</summary>
     public string Name { get; }
 
+    internal PendingCalls Calls => _calls;
+
     /// <summary>Receives records that were not delivered yet. Returns none if the wait ends first.</summary>
     /// <param name="options">The limits and the wait; by default it waits for up to 100 records.</param>
     /// <param name="cancellationToken">

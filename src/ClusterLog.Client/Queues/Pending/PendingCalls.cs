@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using ClusterLog.Client.Connections;
 using ClusterLog.Client.Consuming;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
@@ -20,6 +22,9 @@ internal sealed class PendingCalls
     }
 
     public string Subscription { get; }
+
+    /// <summary>Claimed records beyond this come without content. See <see cref="WithContentsAsync"/>.</summary>
+    public ReadAllowance? Allowance { get; set; }
 
     /// <summary>An id by which a partition recognizes a retry. It is always above the poll ids of workers.</summary>
     public static long NewRequestId()
@@ -102,14 +107,41 @@ internal sealed class PendingCalls
             return (records, response.Next);
         }
 
-        var offsets = records.Where(static record => !record.IsGone).Select(static record => record.Offset.Value);
-        var contents = await ReadAsync(partition, [.. offsets.Distinct().Order()], cancellationToken)
-            .ConfigureAwait(false);
-        return (records.ConvertAll(WithContent), response.Next);
+        var contents = new Dictionary<long, ConsumedRecord?>();
+        for (var offsets = FindUnread(records, 0); offsets.Length > 0 && Allowance?.HasRoom != false;)
+        {
+            var page = await ReadPageAsync(partition, offsets, cancellationToken).ConfigureAwait(false);
+            if (Allowance?.TryKeep(page.Values.Sum(static content => content?.PayloadBytes ?? 0L)) == false)
+            {
+                break;
+            }
 
-        PendingRecord WithContent(PendingRecord record) => contents.TryGetValue(record.Offset.Value, out var content)
-            ? record with { Record = content }
-            : record with { IsGone = true };
+            offsets = offsets[page.Count..];
+            foreach (var (offset, content) in page)
+            {
+                contents[offset] = content;
+            }
+        }
+
+        return (records.ConvertAll(record => WithContent(record, contents)), response.Next);
+    }
+
+    /// <summary>Adds the missing contents to one partition's records. It holds one page of them at a time.</summary>
+    public async IAsyncEnumerable<PendingRecord> WithContentsAsync(
+        IReadOnlyList<PendingRecord> records, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        Dictionary<long, ConsumedRecord?> page = [];
+        foreach (var record in records)
+        {
+            while (IsUnread(record) && !page.ContainsKey(record.Offset.Value))
+            {
+                page.Clear();
+                var offsets = FindUnread(records, record.Offset.Value);
+                page = await ReadPageAsync(record.Partition, offsets, cancellationToken).ConfigureAwait(false);
+            }
+
+            yield return WithContent(record, page);
+        }
     }
 
     public Task<ListPendingResponse> ListAsync(
@@ -127,31 +159,40 @@ internal sealed class PendingCalls
         return response.Result;
     }
 
+    private static bool IsUnread(PendingRecord record) => record.Record is null && !record.IsGone;
+
+    private static long[] FindUnread(IEnumerable<PendingRecord> records, long first)
+    {
+        var offsets = records.Where(IsUnread).Select(static record => record.Offset.Value);
+        return [.. offsets.Where(offset => offset >= first).Distinct().Order()];
+    }
+
+    private static PendingRecord WithContent(PendingRecord record, Dictionary<long, ConsumedRecord?> contents) =>
+        contents.TryGetValue(record.Offset.Value, out var content)
+            ? record with { Record = content, IsGone = content is null }
+            : record;
+
     private PendingTarget TargetOf(TopicPartition partition) => new(Subscription, partition.Topic, partition.Partition);
 
-    /// <summary>Reads pending records by ascending offsets, in as many requests as their size requires.</summary>
-    private async Task<Dictionary<long, ConsumedRecord>> ReadAsync(
+    /// <summary>Reads as many of the ascending offsets as fit in a response. A record that is gone is null.</summary>
+    private async Task<Dictionary<long, ConsumedRecord?>> ReadPageAsync(
         TopicPartition partition, long[] offsets, CancellationToken cancellationToken)
     {
-        var (wanted, contents) = (offsets.ToHashSet(), new Dictionary<long, ConsumedRecord>());
-        var decoder = new BatchDecoder(countsRecords: false) { Wants = wanted.Contains };
-        while (offsets.Length > 0)
+        var request = new ReadPendingRequest(TargetOf(partition), offsets, ReadBytesMax);
+        var response = await _access
+            .AskLeaderAsync<ReadPendingRequest, ReadPendingResponse>(partition, request, cancellationToken)
+            .ConfigureAwait(false);
+        var contents = offsets.Where(offset => response.Next < 0 || offset < response.Next)
+            .ToDictionary(static offset => offset, static _ => default(ConsumedRecord?));
+        var decoder = new BatchDecoder(countsRecords: false) { Wants = contents.ContainsKey };
+        var cursor = new PartitionCursor(partition, StartPosition.Earliest) { TopicId = response.TopicId };
+        foreach (var batch in response.Batches)
         {
-            var request = new ReadPendingRequest(TargetOf(partition), offsets, ReadBytesMax);
-            var response = await _access
-                .AskLeaderAsync<ReadPendingRequest, ReadPendingResponse>(partition, request, cancellationToken)
-                .ConfigureAwait(false);
-            var cursor = new PartitionCursor(partition, StartPosition.Earliest) { TopicId = response.TopicId };
-            foreach (var batch in response.Batches)
+            var count = decoder.Decode(new FetchedBatch(cursor, batch.First, offsets[0], Next: long.MaxValue));
+            foreach (var record in decoder.Records.Take(count))
             {
-                var count = decoder.Decode(new FetchedBatch(cursor, batch.First, offsets[0], Next: long.MaxValue));
-                foreach (var record in decoder.Records.Take(count))
-                {
-                    contents[record.Offset.Value] = record;
-                }
+                contents[record.Offset.Value] = record;
             }
-
-            offsets = response.Next < 0 ? [] : Array.FindAll(offsets, offset => offset >= response.Next);
         }
 
         return contents;
