@@ -6,6 +6,7 @@ using ClusterLog.Client;
 using ClusterLog.Gateways;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Tracking;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
@@ -23,7 +24,7 @@ internal sealed class AwsEndpoint(
     ILogger<AwsEndpoint> logger)
 {
     /// <summary>Maximum bytes of the bodies of all requests in progress. Further requests are throttled.</summary>
-    private const int TotalBytesMax = 64 << 20;
+    private static readonly int TotalBytesMax = MemoryLimit.Process.Share(64 << 20, bytesMin: 32 << 20);
     /// <summary>A larger body is parsed only after the login. An unsigned ConfirmSubscription is smaller.</summary>
     private const int UnverifiedBytesMax = 16 << 10;
 

@@ -3,6 +3,7 @@ using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Threads;
+using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Gateways;
 
@@ -17,6 +18,7 @@ internal sealed class LargeResponses(long bytesMax = 128 << 20, int smallBytesMa
     /// <summary>A response of ordinary records is never larger, and is not counted.</summary>
     public const int SmallBytesMax = 4 << 20;
 
+    private readonly int _bytesMax = MemoryLimit.Process.Share(bytesMax, bytesMin: 8 << 20);
     private readonly int _smallBytesMax = smallBytesMax;
     private long _heldBytes;
 
@@ -26,7 +28,7 @@ internal sealed class LargeResponses(long bytesMax = 128 << 20, int smallBytesMa
     private bool TryTake(long bytes)
     {
         // The last one may exceed the limit, so that a response of any size can be sent.
-        if (Interlocked.Add(ref _heldBytes, bytes) - bytes < bytesMax)
+        if (Interlocked.Add(ref _heldBytes, bytes) - bytes < _bytesMax)
         {
             return true;
         }

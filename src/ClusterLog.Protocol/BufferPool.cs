@@ -12,6 +12,9 @@ internal sealed class BufferPool : ArrayPool<byte>
     private const int SmallBytesMax = 2 << 20;
     private const int LargeArraysMax = 32;
 
+    /// <summary>A size of its own for the largest records, which are just above a power of two.</summary>
+    private const int LargestRecordBytes = ProtocolLimits.LargeFrameBytesMax;
+
     private readonly Lock _gate = new();
     private readonly WeakReference[] _large =
         [.. Enumerable.Range(0, LargeArraysMax).Select(static _ => new WeakReference(null))];
@@ -26,6 +29,11 @@ internal sealed class BufferPool : ArrayPool<byte>
         }
 
         var length = (int)BitOperations.RoundUpToPowerOf2((uint)minimumLength);
+        if (minimumLength <= LargestRecordBytes)
+        {
+            length = Math.Min(length, LargestRecordBytes);
+        }
+
         lock (_gate)
         {
             foreach (var slot in _large)

@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Tracking;
+
 namespace ClusterLog.SchemaRegistry;
 
 /// <summary>The settings of the REST API. A singleton service.</summary>
@@ -8,5 +10,5 @@ internal sealed record RegistryOptions(IReadOnlyList<string> AllowedHosts)
     public const int BodyBytesMax = 5 << 20;
 
     /// <summary>The bodies and large responses of all requests in progress. Further requests get 429.</summary>
-    public const int BufferedBytesMax = 64 << 20;
+    public static readonly int BufferedBytesMax = MemoryLimit.Process.Share(64 << 20, bytesMin: 32 << 20);
 }

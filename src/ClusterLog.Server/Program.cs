@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Tracking;
 using ClusterLog.Server;
 using ClusterLog.Server.Commands;
 
@@ -5,6 +6,8 @@ using ClusterLog.Server.Commands;
 // holds up the other sockets; to hand over to the pool costs more than most of them take (docs/internals/profiling.md). Read once, when the first socket is made.
 Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
 NativeHeap.KeepSmall();
+MemoryLimit.Process = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+using var collecting = IdleCollection.Start(TimeProvider.System);
 
 return await ServerCommand.InvokeAsync(
     args, new ServerConsole(Console.Out, Console.Error, Environment.GetEnvironmentVariables()));

@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Tracking;
+
 namespace ClusterLog.Amqp.Management;
 
 /// <summary>What the management API knows about its broker.</summary>
@@ -12,7 +14,7 @@ internal sealed record ManagementOptions(
     Func<IReadOnlyList<int>> FindFullDisks)
 {
     /// <summary>Request bodies and fetched messages of all requests in progress. Further requests get 503.</summary>
-    public int BufferedBytesMax { get; init; } = 128 << 20;
+    public int BufferedBytesMax { get; init; } = MemoryLimit.Process.Share(128 << 20, bytesMin: 64 << 20);
 
     public string Node => NodeOf(BrokerId);
 

@@ -1,5 +1,5 @@
-using System.Buffers;
 using System.Runtime.InteropServices;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Connections;
 
@@ -15,14 +15,14 @@ internal static class FrameMemory
     /// <summary>So many bytes, which hold anything.</summary>
     public static Memory<byte> Rent(int count) => count < PooledBytesMin
         ? GC.AllocateUninitializedArray<byte>(count)
-        : ArrayPool<byte>.Shared.Rent(count).AsMemory(0, count);
+        : BufferPool.Bytes.Rent(count).AsMemory(0, count);
 
     /// <summary>Nobody reads the frame any more that this is a part of, nor any other part of it.</summary>
     public static void Return(ReadOnlyMemory<byte> part)
     {
         if (MemoryMarshal.TryGetArray(part, out var segment) && segment.Array!.Length >= PooledBytesMin)
         {
-            ArrayPool<byte>.Shared.Return(segment.Array);
+            BufferPool.Bytes.Return(segment.Array);
         }
     }
 }

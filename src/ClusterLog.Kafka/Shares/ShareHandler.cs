@@ -5,6 +5,7 @@ using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Kafka.Shares;
 
@@ -14,7 +15,7 @@ internal sealed class ShareHandler(ClientServices services)
     private const int MemberLengthMax = 36;
     private const int GroupLengthMax = 512;
 
-    private readonly ShareSessions _sessions = new();
+    private readonly ShareSessions _sessions = new(MemoryLimit.Process.Share(ShareSessions.BytesMax, 8 << 20));
     private readonly ShareSettler _settler = new(services);
     private readonly ReceiveService _receiver = new(services);
 

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
+using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Links.Copying;
 
@@ -19,7 +20,7 @@ internal sealed class CopyMemory(TimeProvider time)
     private const int BacklogBytesMax = 8 << 20;
 
     /// <summary>At this limit, fetches wait.</summary>
-    private const long HeldBytesMax = 24 << 20;
+    private static readonly long HeldBytesMax = MemoryLimit.Process.Share(24 << 20, bytesMin: 16 << 20);
 
     private static readonly ConditionalWeakTable<ClientServices, CopyMemory> ByBroker = [];
 

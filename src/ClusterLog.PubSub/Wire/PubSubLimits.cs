@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Tracking;
+
 namespace ClusterLog.PubSub.Wire;
 
 /// <summary>The gateway's limits. Those on messages and resources are Google's.</summary>
@@ -23,10 +25,10 @@ internal static class PubSubLimits
     /// <summary>
     /// Publish requests in progress on one broker. Other unary requests have a quarter of this, and so do streams.
     /// </summary>
-    public const int RequestMemoryBytesMax = 128 << 20;
+    public static readonly int RequestMemoryBytesMax = MemoryLimit.Process.Share(128 << 20, bytesMin: 64 << 20);
 
     /// <summary>Large responses being sent by one broker. Beyond it, responses are small.</summary>
-    public const int ResponseMemoryBytesMax = 128 << 20;
+    public static readonly int ResponseMemoryBytesMax = MemoryLimit.Process.Share(128 << 20, bytesMin: 24 << 20);
 
     /// <summary>Open StreamingPull calls on one broker.</summary>
     public const int StreamsMax = 10_000;

@@ -3,6 +3,7 @@ using System.Globalization;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Protocol.Tracking;
 using ClusterLog.Server.Configuration;
 using ClusterLog.Server.Demo;
 using ClusterLog.Server.Hosting;
@@ -126,8 +127,11 @@ internal sealed class DevCommand
         var data = HomePath.Expand(parsed.GetValue(_data)!);
         ConfigurationText.WriteWarnings(_console.Error, ConfigurationLoader.TildeWarnings([data]));
         var brokers = DevCluster.Create(portBase, data);
+        MemoryLimit.Process = MemoryLimit.Process with { Brokers = brokers.Count };
+        errors.AddRange(MemoryDefaults.Validate(MemoryLimit.Process));
         foreach (var broker in brokers)
         {
+            MemoryDefaults.Apply(broker, MemoryLimit.Process, configured: []);
             broker.Aws.SigningCertUrl = parsed.GetValue(_certificateUrl) ?? "";
             broker.Push.AllowedDestinations = parsed.GetValue(_push) ?? "";
             broker.Links.AllowedSources = parsed.GetValue(_links) ?? "";

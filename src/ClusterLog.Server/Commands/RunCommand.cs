@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ClusterLog.Protocol.Tracking;
 using ClusterLog.Server.Configuration;
 using ClusterLog.Server.Hosting;
 using ClusterLog.Server.Logging;
@@ -47,7 +48,7 @@ internal sealed class RunCommand
 
     private async Task<int> ExecuteAsync(ParseResult parsed)
     {
-        var configuration = Load(parsed);
+        var configuration = MemoryDefaults.Apply(Load(parsed), MemoryLimit.Process);
         ConfigurationText.WriteWarnings(_console.Error, configuration.Warnings);
         if (configuration.Errors.Count > 0)
         {

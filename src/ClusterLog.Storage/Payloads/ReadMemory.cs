@@ -12,6 +12,11 @@ internal sealed class ReadMemory
     /// <summary>The shortest buffer: most of it is whole pages.</summary>
     public const int BufferBytesMin = 16 << 10;
 
+    // A length of its own for the largest records, which are just above a power of two.
+    private const int LargestRecordBytes = 18 << 20;
+
+    private readonly SurplusBlocks<byte[]> _freeForLargest = new(ReleasePages);
+
     // By the logarithm of their length.
     private readonly SurplusBlocks<byte[]>[] _free = [.. Enumerable.Range(0, 31).Select(static _ => new SurplusBlocks<byte[]>(ReleasePages))];
     private long _usedBytes;
@@ -20,13 +25,19 @@ internal sealed class ReadMemory
     public long UsedBytes => Interlocked.Read(ref _usedBytes);
 
     /// <summary>Bytes of buffers that wait to be used again, and have their pages.</summary>
-    public long FreeBytes => _free.Select(static (free, log) => (long)free.ResidentCount << log).Sum();
+    public long FreeBytes => _free.Select(static (free, log) => (long)free.ResidentCount << log).Sum()
+        + ((long)_freeForLargest.ResidentCount * LargestRecordBytes);
 
     /// <summary>A buffer of at least so many bytes, up to 1 GiB, with anything in it.</summary>
     public byte[] Rent(int bytes)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(bytes, 1 << (_free.Length - 1));
         var length = (int)BitOperations.RoundUpToPowerOf2((uint)Math.Max(bytes, BufferBytesMin));
+        if (bytes <= LargestRecordBytes)
+        {
+            length = Math.Min(length, LargestRecordBytes);
+        }
+
         var free = FreeOf(length);
         var buffer = free.TakeResident() ?? free.TakeReleased() ?? GC.AllocateUninitializedArray<byte>(length, pinned: true);
         Interlocked.Add(ref _usedBytes, length);
@@ -41,9 +52,14 @@ internal sealed class ReadMemory
     }
 
     /// <summary>Gives the system the pages of buffers that were not needed since the last call. To be called now and then.</summary>
-    public void Trim() => Array.ForEach(_free, static free => free.Trim());
+    public void Trim()
+    {
+        Array.ForEach(_free, static free => free.Trim());
+        _freeForLargest.Trim();
+    }
 
-    private SurplusBlocks<byte[]> FreeOf(int length) => _free[BitOperations.Log2((uint)length)];
+    private SurplusBlocks<byte[]> FreeOf(int length) =>
+        length == LargestRecordBytes ? _freeForLargest : _free[BitOperations.Log2((uint)length)];
 
     private static unsafe void ReleasePages(byte[] buffer)
     {

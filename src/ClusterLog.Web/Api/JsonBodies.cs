@@ -3,6 +3,7 @@ using ClusterLog.Client;
 using ClusterLog.Gateways;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Protocol.Tracking;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing;
@@ -13,7 +14,7 @@ namespace ClusterLog.Web.Api;
 internal sealed class JsonBodies
 {
     /// <summary>Maximum bytes of the bodies of all requests in progress. Further requests get 429.</summary>
-    private const int TotalBytesMax = 64 << 20;
+    private static readonly int TotalBytesMax = MemoryLimit.Process.Share(64 << 20, bytesMin: 32 << 20);
 
     /// <summary>The default of Web.BodyBytesMax.</summary>
     private const int DefaultBodyBytesMax = 4 << 20;

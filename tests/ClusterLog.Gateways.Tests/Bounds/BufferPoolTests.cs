@@ -14,4 +14,8 @@ public sealed class BufferPoolTests
         Assert.Same(array, pool.Rent(4 << 20));
         Assert.NotSame(array, pool.Rent(4 << 20));
     }
+
+    [Fact]
+    public void Rent_ForTheLargestRecord_DoesNotDoubleIt() =>
+        Assert.Equal(ProtocolLimits.LargeFrameBytesMax, new BufferPool().Rent((16 << 20) + 1).Length);
 }

@@ -4,6 +4,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Tracking;
 using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Payloads;
 using ClusterLog.Storage.Segments;
@@ -19,7 +20,11 @@ internal sealed class ColdFetches(IShards shards, ReadMemory pool) : IDisposable
     /// <summary>While answers hold more than this of what was read, further ones are shorter.</summary>
     public const long CrowdedBytes = 16 << 20;
 
-    private readonly SemaphoreSlim _places = new(ReadsMax);
+    /// <summary>Each read may bring a record of this size before any budget counts it.</summary>
+    private const int ReadBytes = ProtocolLimits.LargeFrameBytesMax;
+
+    private readonly SemaphoreSlim _places =
+        new(MemoryLimit.Process.Share(ReadsMax * ReadBytes, 2 * ReadBytes, MemoryLimit.ThroughputBytes) / ReadBytes);
 
     /// <summary>Whether answers that are being made or sent hold much of what was read.</summary>
     public bool IsCrowded => pool.UsedBytes > CrowdedBytes;

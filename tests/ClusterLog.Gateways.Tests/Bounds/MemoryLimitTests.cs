@@ -1,0 +1,63 @@
+using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Server;
+using ClusterLog.Server.Configuration;
+using ClusterLog.Server.Tests;
+using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
+
+namespace ClusterLog.Gateways.Tests.Bounds;
+
+public sealed class MemoryLimitTests
+{
+    private const long MiB = 1 << 20;
+
+    private static readonly string[] Print =
+        ["run", "--broker-id", "1", "--cluster", "1=127.0.0.1:9401", "--data-dir", "unused", "--print-config"];
+
+    [Theory]
+    [InlineData(384, 1, 96, 12)]
+    [InlineData(1536, 1, 256, 48)]
+    [InlineData(3072, 3, 170, 32)]
+    public void Apply_WithALimit_SharesItAmongTheBrokers(long heapMiB, int brokers, long bufferedMiB, long tailMiB)
+    {
+        var options = new BrokerOptions();
+        MemoryDefaults.Apply(options, new(heapMiB * MiB, brokers), configured: []);
+        Assert.Equal(bufferedMiB * MiB, options.Limits.BytesBufferedMax);
+        Assert.Equal(tailMiB * MiB, options.Storage.TailBytesMax);
+    }
+
+    [Fact]
+    public void Apply_WithAmpleMemory_ChangesNothing() =>
+        Assert.Empty(MemoryDefaults.Apply(new(), new(6144 * MiB), configured: []));
+
+    [Fact]
+    public async Task PrintConfig_WithALimit_ShowsTheSharesAndKeepsWhatIsSet()
+    {
+        await using var server = ServerProcess.Start(
+            [("DOTNET_GCHeapHardLimit", "0x18000000")], [.. Print, "--set", "Limits.BytesBufferedMax=1GiB"]);
+        Assert.Equal(0, await server.ExitCodeAsync(Cancellation));
+        var output = string.Join('\n', server.Output);
+        Assert.Matches(@"Limits\.BytesBufferedMax += 1 GiB", output);
+        Assert.Matches(@"Storage\.TailBytesMax += 12 MiB  \[default for a heap of 384 MiB\]", output);
+    }
+
+    [Fact]
+    public async Task Run_WithTooSmallALimit_IsRefused()
+    {
+        await using var server = ServerProcess.Start([("DOTNET_GCHeapHardLimit", "0xC000000")], Print);
+        Assert.Equal(ExitCode.Usage, await server.ExitCodeAsync(Cancellation));
+        Assert.Contains("found a heap of 192 MiB; allowed: at least 360 MiB", string.Join('\n', server.Error));
+    }
+
+    [Fact]
+    public void IdleCollection_AfterEachBurst_IsDueOnce()
+    {
+        var collection = new IdleCollection();
+        foreach (var allocated in new[] { 1000 * MiB, 2000 * MiB })
+        {
+            Assert.False(collection.IsDue(allocated, 600 * MiB));
+            Assert.True(collection.IsDue(allocated, 600 * MiB));
+            Assert.False(collection.IsDue(allocated, 600 * MiB));
+            Assert.False(collection.IsDue(allocated, 200 * MiB));
+        }
+    }
+}
