@@ -21,7 +21,8 @@ internal sealed class LogReader(ClusterAccess access, LogAddress address)
         // A broker limits the work for one request, so it may have passed only offsets without records.
         for (var stableOffset = (long?)null; ;)
         {
-            var response = await AskAsync(range, cancellationToken).ConfigureAwait(false);
+            var asking = allowance?.RunAsync(token => AskAsync(range, token), cancellationToken);
+            var response = await (asking ?? AskAsync(range, cancellationToken)).ConfigureAwait(false);
             stableOffset ??= response.StableOffset;
             if (allowance?.TryKeep(response.Batches.Sum(static one => (long)one.Batch.Length)) == false)
             {

@@ -140,6 +140,7 @@ internal sealed class GroupRead(ConsumerGroup group, string consumer, RecordId? 
                 Wait = wait,
                 AutoAck = options.AutoAck && !AcksItself,
                 Loan = frames,
+                Allowance = allowance,
             };
             _records = await named.ReceiveAsync(receive, interrupt);
             _isDropped = !allowance.TryKeep(_records.Sum(static one => one.Record?.PayloadBytes ?? 0L));

@@ -23,6 +23,7 @@ internal sealed class NamedPoll(
     private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(100);
 
     private readonly long _requestId = PendingCalls.NewRequestId();
+    private bool _isBrokerBusy;
 
     public List<PendingRecord> Records { get; } = [];
 
@@ -71,6 +72,7 @@ internal sealed class NamedPoll(
         }
         catch (ClusterLogException error) when (error.IsTransient)
         {
+            _isBrokerBusy = error.Code == ErrorCode.TooManyRequests;
             return false;
         }
     }
@@ -117,9 +119,13 @@ internal sealed class NamedPoll(
     private async Task RetryAsync(TopicPartition partition)
     {
         var request = RequestFor([partition], waitMs: 0);
-        Take(await access
-            .AskLeaderAsync<ReceivePendingRequest, ReceiveResponse>(partition, request, CancellationToken.None)
-            .ConfigureAwait(false));
+        var asking = options.Allowance is { } allowance && (_isBrokerBusy || !allowance.HasRoom)
+            ? allowance.RunInTurnAsync(AskAsync, CancellationToken.None)
+            : AskAsync(CancellationToken.None);
+        Take(await asking.ConfigureAwait(false));
+
+        Task<ReceiveResponse> AskAsync(CancellationToken token) =>
+            access.AskLeaderAsync<ReceivePendingRequest, ReceiveResponse>(partition, request, token);
     }
 
     private ReceivePendingRequest RequestFor(TopicPartition[] asked, int waitMs) => new(

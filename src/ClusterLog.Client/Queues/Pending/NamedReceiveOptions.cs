@@ -31,6 +31,9 @@ public sealed record NamedReceiveOptions
     /// <summary>If set, the records are not copied, and are valid only until it is disposed.</summary>
     internal FrameLoan? Loan { get; init; }
 
+    /// <summary>Receives that share it retry one at a time when the broker is short of memory.</summary>
+    internal ReadAllowance? Allowance { get; init; }
+
     internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(RecordsMax, 1);

@@ -110,7 +110,8 @@ internal sealed class PendingCalls
         var contents = new Dictionary<long, ConsumedRecord?>();
         for (var offsets = FindUnread(records, 0); offsets.Length > 0 && Allowance?.HasRoom != false;)
         {
-            var page = await ReadPageAsync(partition, offsets, cancellationToken).ConfigureAwait(false);
+            var reading = Allowance?.RunAsync(token => ReadIfRoomAsync(offsets, token), cancellationToken);
+            var page = await (reading ?? ReadPageAsync(partition, offsets, cancellationToken)).ConfigureAwait(false);
             if (Allowance?.TryKeep(page.Values.Sum(static content => content?.PayloadBytes ?? 0L)) == false)
             {
                 break;
@@ -124,6 +125,9 @@ internal sealed class PendingCalls
         }
 
         return (records.ConvertAll(record => WithContent(record, contents)), response.Next);
+
+        async Task<Dictionary<long, ConsumedRecord?>> ReadIfRoomAsync(long[] offsets, CancellationToken token) =>
+            Allowance!.HasRoom ? await ReadPageAsync(partition, offsets, token).ConfigureAwait(false) : [];
     }
 
     /// <summary>Adds the missing contents to one partition's records. It holds one page of them at a time.</summary>
