@@ -6,6 +6,7 @@ using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
 namespace ClusterLog.Gateways.Tests.Bounds;
 
 /// <summary>Single Redis commands whose entries do not fit into the server's heap together.</summary>
+[Trait("Category", "Sweep")]
 public sealed class LargeStreamReadTests(SmallHeapServer server) : IClassFixture<SmallHeapServer>
 {
     private const int Entries = 36;
