@@ -105,7 +105,7 @@ internal static class BrokerOptionsMapping
             advertised.Port,
             peerAddress.ToString(),
             (options.HttpListen with { Port = http.Port }).ToString(),
-            levels.Announce(options.HoldsUpgrade ? BrokerVersion.Text + UpgradeHold.VersionMark : BrokerVersion.Text),
+            levels.Announce(options.Upgrade.Hold ? BrokerVersion.Text + UpgradeHold.VersionMark : BrokerVersion.Text),
             directoryId)
         {
             Rack = options.Rack,

@@ -44,10 +44,10 @@ internal static partial class HostingLog
     public static partial void ReplicaSucceeded(
         this ILogger logger, ReplicaId Replica, GroupId Group, string partition);
 
-    [LoggerMessage(5191, LogLevel.Error, "A check of paths or replicas failed and has stopped. Restart this broker.")]
+    [LoggerMessage(5185, LogLevel.Error, "A check of paths or replicas failed and has stopped. Restart this broker.")]
     public static partial void CheckEnded(this ILogger logger, Exception exception);
 
-    [LoggerMessage(5192, LogLevel.Warning,
+    [LoggerMessage(5186, LogLevel.Warning,
         "Ignoring PeerAdvertised ({Advertised}), because it is a wildcard, another founder's address, or not in this "
         + "broker's certificate. Advertising {Address} instead.")]
     public static partial void PeerAdvertisedIgnored(this ILogger logger, ListenAddress advertised, string address);

@@ -248,6 +248,6 @@ internal static partial class SettingTable
             o => o.Replication.ProbeInterval, (o, v) => o.Replication.ProbeInterval = v),
         Setting.Flag("Upgrade.Hold",
             "Keep the cluster's feature level until 'clusterlog cluster upgrade finalize'.",
-            o => o.HoldsUpgrade, (o, v) => o.HoldsUpgrade = v),
+            o => o.Upgrade.Hold, (o, v) => o.Upgrade.Hold = v),
     ];
 }

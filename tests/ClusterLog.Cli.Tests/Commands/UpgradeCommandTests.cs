@@ -15,7 +15,7 @@ public sealed class UpgradeCommandTests
     public async Task NewCluster_WithTheSetting_StartsAtTheNewestLevelAndHoldsTheNext()
     {
         await using var cluster = await TestCluster.StartAsync(
-            new() { Configure = static options => options.HoldsUpgrade = true }, Token);
+            new() { Configure = static options => options.Upgrade.Hold = true }, Token);
 
         Assert.Matches($"level: {Newest}.*\nHold: on.*\n.*Upgrade.Hold: 1", await RunAsync(cluster, "status"));
     }

@@ -54,7 +54,7 @@ public sealed class LargeStreamReadTests(SmallHeapServer server) : IClassFixture
 
     private string EntryStart(string id) => $"*2\r\n${id.Length}\r\n{id}\r\n*2\r\n$1\r\nf\r\n${_value.Length}\r\n";
 
-    /// <param name="startOf">The text of an element before its value.</param>
+    /// <summary>Each element of the reply must be its start, followed by the value.</summary>
     private async Task ExpectAsync(string command, Func<int, string> startOf)
     {
         using var socket = new TcpClient();

@@ -3,7 +3,6 @@ using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
-using static ClusterLog.Kafka.Tests.KafkaCluster;
 
 namespace ClusterLog.Kafka.Tests.Admin;
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using ClusterLog.Broker.Controllers.Paths;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;

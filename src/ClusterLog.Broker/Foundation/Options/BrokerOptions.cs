@@ -117,8 +117,7 @@ internal sealed class BrokerOptions
 
     public ReplicationOptions Replication { get; } = new();
 
-    /// <summary>Whether the cluster's feature level rises only when an operator finalizes the upgrade.</summary>
-    public bool HoldsUpgrade { get; set; }
+    public UpgradeOptions Upgrade { get; } = new();
 
     public GroupOptions Groups { get; } = new();
 

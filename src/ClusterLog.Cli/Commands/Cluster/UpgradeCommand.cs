@@ -3,7 +3,6 @@ using ClusterLog.Cli.Output;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
-using ClusterLog.Protocol.Serialization;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
