@@ -25,7 +25,8 @@ internal sealed record MemoryLimit(long HeapBytes, int Brokers = 1)
     /// <param name="ampleBytes">The heap per broker below which it shrinks.</param>
     public int Share(long fullBytes, long bytesMin, long ampleBytes = AmpleBytes)
     {
-        var bytes = fullBytes / MiB * Math.Min(HeapBytes / Brokers, ampleBytes) / ampleBytes * MiB;
+        var heapBytes = HeapBytes / Brokers;
+        var bytes = heapBytes >= ampleBytes ? fullBytes : fullBytes / MiB * heapBytes / ampleBytes * MiB;
         return checked((int)Math.Min(fullBytes, Math.Max(bytes, bytesMin)));
     }
 }
