@@ -27,7 +27,9 @@ public sealed class ConnectionTests(SecureCluster secure)
         await driver.CreateAsync(queue);
         await driver.SendAsync(queue, new string('x', 5000));
 
-        var producers = await Admin.UntilConnectionsAsync(new() { Topic = queue }, static all => all.Count > 0);
+        // A request's bytes are counted after it has been dispatched, so its response can come first.
+        var producers = await Admin.UntilConnectionsAsync(
+            new() { Topic = queue }, static all => all.Any(static one => one.BytesIn > 5000));
         var producer = producers.MaxBy(static one => one.BytesIn)!;
         Assert.Equal(new(ConnectionRole.Producer, queue, null, null), Assert.Single(producer.Uses));
         Assert.Equal((protocol, user.Name, true), (producer.Protocol, producer.User, producer.IsEncrypted));
