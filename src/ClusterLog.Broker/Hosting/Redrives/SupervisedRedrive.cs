@@ -109,7 +109,7 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
                 Address = access.ClientAddress().ToString(),
                 ClientName = IPAddress.TryParse(entry.WriterHost, out var host) ? NameFor(host) : "redrive",
                 Dialer = access.Dialer,
-                IssueTicket = IsAnonymous(entry) ? null : IssueTicket,
+                IssueTicket = UsesTickets() ? IssueTicket : null,
                 FrameBytesMax = options.Limits.FrameBytesMax,
                 Clock = Services.Clock,
                 Report = progress => _progress = progress,
@@ -127,6 +127,10 @@ internal sealed class SupervisedRedrive(GatewayAccess access, CatalogEntry entry
 
     private bool IsAnonymous(CatalogEntry written) =>
         Services.Options.Authentication.Mode == AuthenticationMode.Off || written.Writer == SecurityNames.Anonymous;
+
+    /// <summary>An anonymous job needs a ticket too, as proof that its copies may skip validation.</summary>
+    private bool UsesTickets() => Services.Options.Authentication.Mode != AuthenticationMode.Off
+        && (!IsAnonymous(entry) || Services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Failover);
 
     /// <summary>A ticket for a deleted account is refused at the login.</summary>
     private string IssueTicket() => Services.Tickets.Issue(new(entry.Writer, FindCredentialVersion(entry) ?? -1));

@@ -1,4 +1,6 @@
+using System.Net;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
@@ -23,7 +25,7 @@ internal sealed class CatalogService(ClientServices services)
     {
         Version = 0,
         Writer = request.Caller.Principal.Name,
-        WriterHost = request.Caller.ForwardedHost ?? request.Caller.Host,
+        WriterHost = WriterHostOf(request),
         CheckedTargets = 0,
     };
 
@@ -171,5 +173,16 @@ internal sealed class CatalogService(ClientServices services)
                 throw refusal;
             }
         }
+    }
+
+    /// <summary>Background jobs act with this address, so only a gateway may name another than its own.</summary>
+    private static string WriterHostOf(ServiceRequest request)
+    {
+        var caller = request.Caller;
+
+        // Below this level, gateways do not always log in with a ticket.
+        var mayBeGateway = ConnectionQuota.IsInternal(request.Services, caller)
+            || request.Services.Metadata.Snapshot.FeatureLevel < FeatureLevel.Tenants;
+        return mayBeGateway && IPAddress.TryParse(caller.ForwardedHost, out _) ? caller.ForwardedHost : caller.Host;
     }
 }

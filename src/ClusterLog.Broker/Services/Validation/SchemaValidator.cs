@@ -63,9 +63,8 @@ internal sealed class SchemaValidator(ClientServices services)
     }
 
     /// <summary>Any client can mark a record as a copy, so that counts only for a broker's redrive job.</summary>
-    private static bool TrustsCopies(ServiceRequest request) =>
-        GatewayName.IsRedrive(request.Caller.ClientName)
-        && (request.Caller.HasTicket || request.Access.Mode == AuthorizationMode.Off);
+    private bool TrustsCopies(ServiceRequest request) =>
+        GatewayName.IsRedrive(request.Caller.ClientName) && ConnectionQuota.IsInternal(services, request.Caller);
 
     private async Task<BatchValidation?> RunAsync(
         BatchCheck check, ProduceWork work, ValidationQueue queue, long arrivedAt)
