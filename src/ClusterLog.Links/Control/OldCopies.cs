@@ -50,14 +50,16 @@ internal sealed class OldCopies(ControlledLink link)
 
         var sourceIds = topics.Values.Select(one => one.Id).ToHashSet();
         var gone = view.TopicsIn(MirrorState.Stopped)
-            .Where(topic => filter.Matches(topic.Name) && IsGone(topic, view, topics, sourceIds));
+            .Where(topic => IsSelected(topic.Name, filter, topics) && IsGone(topic, view, topics, sourceIds));
         await ControlledLink.ForEachAsync(
             gone, topic => RetireAsync(view.Link, topic, Now, cancellationToken), cancellationToken);
 
-        var copies = Find(link.Read().Snapshot, filter);
+
+        // Old delayed messages may belong to no link any more. All links have the same retention, so any expires them.
+        var copies = Find(link.Read().Snapshot, filter.Accepts);
         await ControlledLink.ForEachAsync(
             copies.SelectMany(FindExpired), topic => DeleteAsync(topic, cancellationToken), cancellationToken);
-        return copies.Select(Describe);
+        return copies.Where(one => IsSelected(one.Key, filter, topics)).Select(Describe);
     }
 
     /// <summary>Deletes what the source deleted first, if live topics lack room. Returns whether it did.</summary>
@@ -74,7 +76,8 @@ internal sealed class OldCopies(ControlledLink link)
             return false;
         }
 
-        var oldest = Find(view.Snapshot, LinkFilter.TopicsOf(view.Link.Definition))
+        var filter = LinkFilter.TopicsOf(view.Link.Definition);
+        var oldest = Find(view.Snapshot, name => IsSelected(name, filter, topics))
             .SelectMany(static copies => copies)
             .Concat(FindDeleted(view, topics))
             .Where(topic => refusedCount > 0 || Now - DeletedAt(topic, view) > AccidentAgeMax)
@@ -85,6 +88,10 @@ internal sealed class OldCopies(ControlledLink link)
             oldest, topic => EvictAsync(view, topic, cancellationToken), cancellationToken);
         return oldest.Count > 0;
     }
+
+    /// <summary>The source also lists delayed messages that it has selected with their queues.</summary>
+    private static bool IsSelected(string name, LinkFilter filter, IReadOnlyDictionary<string, SourceTopic> topics) =>
+        filter.Matches(name) || topics.ContainsKey(name);
 
     private static bool MayChange(LinkView view) =>
         view.Snapshot.FeatureLevel >= FeatureLevel.StreamLifecycle && !view.Link.IsPaused;
@@ -126,9 +133,9 @@ internal sealed class OldCopies(ControlledLink link)
     }
 
     /// <summary>The old copies by their former name, newest first.</summary>
-    private static ILookup<string, TopicInfo> Find(MetadataSnapshot snapshot, LinkFilter filter) =>
+    private static ILookup<string, TopicInfo> Find(MetadataSnapshot snapshot, Func<string, bool> isWanted) =>
         snapshot.Topics.Values
-            .Where(topic => RetirementRules.IsOldCopy(topic) && filter.Accepts(topic.Config.RetiredFrom))
+            .Where(topic => RetirementRules.IsOldCopy(topic) && isWanted(topic.Config.RetiredFrom))
             .OrderByDescending(static topic => topic.CreatedAt.Value)
             .ToLookup(static topic => topic.Config.RetiredFrom);
 

@@ -4,6 +4,7 @@ using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Links.Queues;
@@ -53,7 +54,11 @@ internal static class DefinitionCheck
             "",
             "The link's user may not describe some of the source's subscriptions, exchanges or SNS topics. Those are "
             + "not copied, and the link follows no deletions of queues or routes.");
-        return source.Findings.Take(FindingsMax)
+
+        // The source cannot tell whether the link would select delayed messages whose topic does not exist yet.
+        return source.Findings
+            .Where(one => !(one.Kind == "topic" && RouteTopics.IsDelayed(one.Name) && filter.Matches(one.Name)))
+            .Take(FindingsMax)
             .Concat(letters)
             .Concat(wide)
             .Concat(authors.Distinct())

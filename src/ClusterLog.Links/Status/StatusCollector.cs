@@ -24,15 +24,7 @@ internal sealed class StatusCollector(ClientServices services, Func<StatusReques
             return answerLocally(request);
         }
 
-        try
-        {
-            var question = PeerMessage.Encode(request, LinkHost.Kind);
-            var answer = await services.Peers.RequestAsync(new(broker), question, Timeout, cancellationToken);
-            return PeerMessage.Decode<StatusResponse>(answer);
-        }
-        catch (PeerUnavailableException)
-        {
-            return null;
-        }
+        var question = PeerMessage.Encode(request, LinkHost.Kind);
+        return await services.Peers.TryAskAsync<StatusResponse>(broker, question, Timeout, cancellationToken);
     }
 }

@@ -7,6 +7,7 @@ using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Schemas.Formats.Protobuf;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
 using static ClusterLog.Links.Tests.Queues.QueueScene;
 
@@ -160,11 +161,11 @@ public sealed class QueueDefinitionTests(TwoSites sites)
 
         var waiting = RouteTopics.DelayedOf(own);
         await Source.Queues.CreateAsync(waiting, null, Token);
-        await Source.Queues.CreateAsync(RouteTopics.DelayedOf(shared), null, Token);
         await _scene.ProduceAsync(new ProducerRecord(waiting, "a"u8.ToArray()) { DeliverAfter = TimeSpan.FromDays(1) });
 
         await _scene.LinkAsync();
-        await _scene.UntilFindingAsync(shared, "delayed messages are not copied");
+        await _scene.UntilFindingAsync(RouteTopics.DelayedOf(shared), "delayed messages are not copied");
+        await Source.Queues.CreateAsync(RouteTopics.DelayedOf(shared), null, Token);
         await _scene.PromoteAsync();
 
         await UntilAsync(async () => (await Target.Queues.CountAsync(waiting, Token)).Delayed == 1);

@@ -37,7 +37,7 @@ internal sealed class PauseLink(ClientServices services)
     /// <exception cref="BrokerException">The group does not exist.</exception>
     public async Task RequireGroupAsync(string group, CancellationToken cancellationToken)
     {
-        // A read succeeds for an unknown group too, but only then has a message.
+        // A read succeeds for an unknown group too, but only then has a message. Released peers give no other sign.
         var answer = await CallAsync(new(group, PauseAction.Read, TimeoutMs: 0), cancellationToken);
         if (answer.Message.Length > 0)
         {

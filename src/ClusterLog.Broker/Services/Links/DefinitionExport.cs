@@ -69,15 +69,22 @@ internal sealed class DefinitionExport(ServiceRequest request, MetadataSnapshot 
         return ExpiryEntry.IsAuthorized(entry) ? ExpiryEntry.MarkAuthorized(shown) : shown;
     }
 
-    private IEnumerable<LinkFinding> FindUncopiedDelays(List<TopicInfo> topics, List<CatalogEntry> entries) =>
-        from entry in entries
-        where entry.Key.Kind == ExchangeDefinition.Kind
-        let delayed = RouteTopics.DelayedOf(entry.Key.Resource)
-        where snapshot.Topics.ContainsKey(delayed) && !topics.Exists(topic => topic.Name == delayed)
-        select Warn(
-            "route",
-            entry.Key.Resource,
-            "Its delayed messages are not copied before they are due. Add the exchange's name to the link's topics.");
+    private IEnumerable<LinkFinding> FindUncopiedDelays(List<TopicInfo> topics, List<CatalogEntry> entries)
+    {
+        var copied = topics.Select(static topic => topic.Name).ToHashSet();
+        return
+            from entry in entries
+            where RouteDefinition.Of(entry) is ExchangeDefinition { Type: ExchangeTypes.Delayed }
+            let delayed = RouteTopics.DelayedOf(entry.Key.Resource)
+            where !copied.Contains(delayed)
+
+            // The first delayed message creates the topic.
+            where snapshot.Topics.ContainsKey(delayed) || !DelayedTopics.FeedsOnly(snapshot, delayed, copied.Contains)
+            select Warn(
+                "topic",
+                delayed,
+                "These delayed messages are not copied before they are due. Add their exchange to the link's topics.");
+    }
 
     private IEnumerable<LinkFinding> FindOmitted(
         QueueSelection selection, List<SubscriptionInfo> subscriptions, List<CatalogEntry> entries)
