@@ -29,6 +29,9 @@ internal static class BrokerCommand
     // Acknowledged messages are deleted by the segment.
     private static readonly string[] LargeSizes = ["Storage.SegmentBytesMax=64 MiB"];
 
+    // Short enough for moves to begin during a storm.
+    private static readonly string[] Balancing = ["Replication.AutoBalance=true", "Replication.BalanceAfter=1 s"];
+
     // Of what was not synced, this share reaches the disk all the same: nothing, or some of it, whole or torn.
     private static readonly string[] Reaching = ["0", "0.1", "0.5"];
 
@@ -66,6 +69,7 @@ internal static class BrokerCommand
             .. cluster.HasPubSub ? [$"PubSub.Listen={place.PubSub}"] : Array.Empty<string>(),
             .. cluster.HasGateways ? [$"Amqp.Listen={place.Amqp}", $"Aws.Listen={place.Aws}"] : Array.Empty<string>(),
             .. cluster.HasLargeMessages ? LargeSizes : cluster.IsReal ? [] : SmallSizes,
+            .. cluster.AutoBalances ? Balancing : [],
             .. cluster.Security.BrokerSettings,
             .. !cluster.IsReal && HoldsWal(place, cluster.Seed) ? ["Storage.WalSync=Fdatasync"] : Array.Empty<string>(),
         ];

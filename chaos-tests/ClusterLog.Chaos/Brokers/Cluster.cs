@@ -37,6 +37,8 @@ internal sealed class Cluster : IAsyncDisposable
 
     public ClusterSecurity Security => _settings.Security;
 
+    public bool AutoBalances => _settings.AutoBalances;
+
     /// <summary>Clients and health probes use TLS.</summary>
     public bool UsesTls { get; private set; }
 

@@ -81,6 +81,7 @@ internal sealed class ChaosRun
         LeftOvers.Tidy(BrokerFolder, keepData: !isGood);
         var verb = "run" + (_settings.IsSecure ? " --secure" : "") + (_settings.HasKafka ? " --kafka" : "") + (_settings.IsTransfers ? " --transfers" : "")
             + (_settings.HasPubSub ? " --pubsub" : "")
+            + (_settings.AutoBalances ? " --balance" : "")
             + (_settings.HasRedis ? " --redis" : "")
             + (_settings.HasKinesis ? " --kinesis" : "")
             + (_settings.HasGateways ? " --gateways" : "") + (_settings.HasLargeMessages ? " --large" : "");
@@ -149,6 +150,7 @@ internal sealed class ChaosRun
         new(schedule.Brokers, _settings.PortBase, BrokerFolder, schedule.Seed)
         {
             BrokersMax = _settings.Scenario?.BrokersMax ?? schedule.Brokers,
+            AutoBalances = _settings.AutoBalances,
             HasPubSub = _settings.HasPubSub,
             HasRedis = _settings.HasRedis,
             HasKafka = _settings.HasKafka,

@@ -22,6 +22,8 @@ internal sealed record RunSettings(Schedule Schedule, string Report, int Rate, i
 
     public bool HasKinesis { get; init; }
 
+    public bool AutoBalances { get; init; }
+
     public bool HasPubSub { get; init; }
 
     public bool HasKafka { get; init; }

@@ -78,6 +78,8 @@ internal static class RunVerb
         Description = "Add AMQP senders and consumers of 16 MiB messages, and count elections",
     };
 
+    private static readonly Option<bool> Balance = new("--balance") { Description = "Turn on automatic balancing" };
+
     private static readonly Option<bool> Transfers = new("--transfers") { Description = "Run the transactional transfer workload instead of the others" };
 
     public static Command Create()
@@ -97,7 +99,7 @@ internal static class RunVerb
         {
             Kinesis,
             Minutes, Names, Seed, Report, Brokers, Rate, PortBase, Replayed, Named, Rounds, Secure, Kafka, Gateways, Transfers,
-            Large,
+            Large, Balance,
         };
         command.Add(PubSub);
         command.Add(Redis);
@@ -128,6 +130,7 @@ internal static class RunVerb
                 HasPubSub = parsed.GetValue(PubSub),
                 HasRedis = parsed.GetValue(Redis),
                 HasLargeMessages = parsed.GetValue(Large),
+                AutoBalances = parsed.GetValue(Balance),
                 HasKinesis = parsed.GetValue(Kinesis),
                 HasKafka = parsed.GetValue(Kafka),
                 HasGateways = parsed.GetValue(Gateways),

@@ -49,7 +49,11 @@ internal static class MemberFaults
 
         while (!strike.IsOver)
         {
-            await TryAsync(strike, static async at => await at.Cluster.Admin.RebalanceAsync(execute: true, at.Cancelled));
+            if (!strike.Cluster.AutoBalances)
+            {
+                await TryAsync(strike, static at => at.Cluster.Admin.RebalanceAsync(execute: true, at.Cancelled));
+            }
+
             await strike.WaitAsync(strike.Between(200, 1_000));
         }
 
