@@ -19,6 +19,10 @@ internal sealed record ListenAddress(string Host, int Port)
     public bool IsAnyAddress =>
         IPAddress.TryParse(Host, out var ip) && (ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any));
 
+    public bool IsLoopback => IPAddress.TryParse(Host, out var ip)
+        ? IPAddress.IsLoopback(ip)
+        : $".{Host}".EndsWith(".localhost", StringComparison.OrdinalIgnoreCase);
+
     public static bool TryParse(string? text, [NotNullWhen(true)] out ListenAddress? address)
     {
         address = null;

@@ -54,6 +54,7 @@ internal static class BrokerOptionsMapping
         BrokerId = options.BrokerId,
         ClusterName = options.ClusterName,
         Cluster = options.Cluster,
+        Overrides = options.PeerAddresses,
         Incarnation = incarnation,
         PeerFrameBytesMax = options.Limits.PeerFrameBytesMax,
         OutboundBytesMax = options.Limits.PeerOutboundBytesMax,
@@ -90,11 +91,12 @@ internal static class BrokerOptionsMapping
         CertificateStore? certificates)
     {
         var advertised = options.ClientAdvertised ?? options.ClientListen with { Port = client.Port };
-        var founder = options.Cluster.FirstOrDefault(member => member.BrokerId == options.BrokerId);
-        var peerAddress = FindNewPeerAddress(options, certificates)
-            ?? founder?.ToListenAddress()
-            ?? options.PeerAdvertised
-            ?? options.PeerListen with { Port = peer.Port };
+        var peerAddress = FindNewPeerAddress(options, certificates) ?? options.ListedPeerAddress;
+        if (peerAddress.Port == 0)
+        {
+            peerAddress = peerAddress with { Port = peer.Port };
+        }
+
         var levels = FeatureLevel.Spoken with
         {
             Highest = Math.Min(FeatureLevel.Spoken.Highest, options.FeatureLevelMax),

@@ -58,6 +58,11 @@ internal static partial class BrokerOptionsValidator
 
     private static IEnumerable<OptionRule> JoinRules() =>
     [
+        new("PeerAddresses",
+            options => string.Join(",", options.PeerAddresses),
+            _ => "brokers as ID=HOST:PORT, each once, separated by commas",
+            options => options.PeerAddresses.All(static one => one.Port >= 1)
+                && options.PeerAddresses.DistinctBy(static one => one.BrokerId).Count() == options.PeerAddresses.Count),
         new("Join",
             options => options.Join.Count == 0 ? "nothing" : string.Join(",", options.Join),
             _ => $"up to {MembersMax} addresses as HOST:PORT, separated by commas",

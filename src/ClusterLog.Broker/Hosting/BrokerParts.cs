@@ -236,6 +236,8 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         AuditBuffers = AuditSetup.NewBuffers(Options, Metrics, Time, loggers, () => Metadata.Snapshot);
         CreateClients(logger);
         Clients.Links = new(Clients, loggers, Fail);
+        Clients.CanReach = Checks.CanReach;
+        Clients.IsBeyondCut = Checks.Paths.IsBeyondCut;
         CreateQueues(loggers);
         CreateSurvey(logger);
         Balancer = NewBalancer(loggers.CreateLogger(LogCategories.LeaderBalancer));

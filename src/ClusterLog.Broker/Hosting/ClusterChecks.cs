@@ -22,6 +22,7 @@ internal sealed class ClusterChecks : IAsyncDisposable
     private readonly IPeerRequests _peers;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private readonly ClientPortProbe _kafkaProbe;
     private readonly List<Rounds> _rounds = [];
 
     public ClusterChecks(
@@ -34,7 +35,8 @@ internal sealed class ClusterChecks : IAsyncDisposable
         _logger = logger;
         CanConnect = (peer, token) => ClientPortProbe.CanConnectAsync(peer, time, token);
         Probe = new(() => metadata.Snapshot, peers, (peer, token) => CanConnect(peer, token));
-        Paths = new(broker, () => metadata.Snapshot, peers, () => Probe.Closed, time, logger);
+        _kafkaProbe = new(() => metadata.Snapshot, peers, (peer, token) => CanConnect(peer, token)) { IsKafka = true };
+        Paths = new(broker, () => metadata.Snapshot, peers, () => Probe.Closed.Union(_kafkaProbe.Closed), time, logger);
         Replicas = new(broker, () => metadata.Snapshot, shards, peers, logger);
     }
 
@@ -51,8 +53,12 @@ internal sealed class ClusterChecks : IAsyncDisposable
     {
         Start(PathMonitor.Interval, Paths.RunOnceAsync);
         Start(options.ProbeInterval, Probe.RunOnceAsync);
+        Start(options.ProbeInterval, _kafkaProbe.RunOnceAsync);
         Start(options.CompareInterval, Replicas.RunOnceAsync);
     }
+
+    public bool CanReach(int broker) =>
+        broker == _broker || (_peers.IsConnected(new(broker)) && !Probe.Closed.Contains(broker));
 
     public IEnumerable<string> DescribeProblems() => Replicas.Diverged is > 0 and var count
         ? Paths.Warnings.Append($"the replicas of {HumanFormat.Count(count, "partition")} have diverged")

@@ -78,8 +78,7 @@ internal sealed class TieringParts : IAsyncDisposable
     /// </summary>
     public static string PlaceOf(BrokerOptions options)
     {
-        var founder = options.Cluster.FirstOrDefault(member => member.BrokerId == options.BrokerId);
-        var listed = founder?.ToListenAddress() ?? options.PeerAdvertised ?? options.PeerListen;
+        var listed = options.ListedPeerAddress;
         var advertised = options.PeerAdvertised ?? listed;
         var directory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(options.DataDirectories[0]));
         return $"{listed.Host} {advertised.Host} {directory}";

@@ -79,6 +79,12 @@ internal sealed class ClientServices
     /// <summary>What each caller's requests and responses hold of <see cref="BytesBuffered"/>.</summary>
     public CallerShares BufferShares { get; } = new();
 
+    /// <summary>False if the peer connection to a broker is down, or its client address does not answer.</summary>
+    public Func<int, bool> CanReach { get; set; } = static _ => true;
+
+    /// <summary>Whether a broker is running, although the path from here to it is broken.</summary>
+    public Func<int, bool> IsBeyondCut { get; set; } = static _ => false;
+
     public LargeBudgets Large =>
         field ?? LazyInitializer.EnsureInitialized(ref field, () => new(Options.Limits, Time));
 

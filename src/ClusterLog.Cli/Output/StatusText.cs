@@ -22,7 +22,7 @@ internal static class StatusText
         var text = new StringBuilder();
         text.Append("Cluster ").Append(palette.Paint(Tone.Strong, status.ClusterId)).Append(": ")
             .Append(health.IsHealthy
-                ? palette.Paint(Tone.Good, "healthy") + UnderReplicationWarning(status.Totals, palette)
+                ? palette.Paint(Tone.Good, "healthy") + Caveat(status, palette)
                 : palette.Paint(Tone.Bad, string.Join(", ", health.Problems)))
             .Append(status.UniqueId is { } id ? $"\nId: {id}" : string.Empty)
             .Append("\n\n");
@@ -42,9 +42,16 @@ internal static class StatusText
     /// <summary>A checksum, as everywhere: eight hexadecimal digits.</summary>
     public static string Checksum(uint checksum) => checksum.ToString("x8", CultureInfo.InvariantCulture);
 
-    private static string UnderReplicationWarning(ClusterTotals totals, Palette palette) => totals.UnderReplicated > 0
-        ? palette.Paint(Tone.Warning, ", but under-replicated: do not stop a broker")
-        : string.Empty;
+    private static string Caveat(ClusterStatus status, Palette palette)
+    {
+        if (status.Totals.UnderReplicated > 0)
+        {
+            return palette.Paint(Tone.Warning, ", but under-replicated: do not stop a broker");
+        }
+
+        var warning = status.Brokers.SelectMany(static broker => broker.Reasons).FirstOrDefault();
+        return warning is null ? string.Empty : palette.Paint(Tone.Warning, $", but {PrintableText.Escape(warning)}");
+    }
 
     private static TextTable Brokers(ClusterStatus status)
     {

@@ -12,6 +12,7 @@ internal sealed partial class BrokerConnection
     private readonly Dictionary<uint, PendingRequest> _inFlight = [];
     private int _responseCount;
     private int _openingResponseCount;
+    private PathWatch? _path;
     private volatile bool _isOverQuota;
 
     /// <summary>The number of responses received; wraps around.</summary>
@@ -142,6 +143,29 @@ internal sealed partial class BrokerConnection
         {
             var why = $"{late.Api} timed out after {HumanFormat.ExactDuration(late.Timeout)}";
             Close(Lost(why, new TimeoutException()));
+        }
+
+        CheckPath();
+    }
+
+    private void CheckPath()
+    {
+        if (_options.CanReach is not { } canReach || _handshake is not { } broker)
+        {
+            return;
+        }
+
+        var isReachable = canReach(broker.BrokerId);
+        bool isBroken;
+        lock (_gate)
+        {
+            _path ??= new();
+            isBroken = _path.CheckIsBroken(isReachable, ResponseCount);
+        }
+
+        if (isBroken)
+        {
+            Close(Lost("this broker can no longer reach it", new TimeoutException()));
         }
     }
 

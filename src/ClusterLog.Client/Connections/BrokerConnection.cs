@@ -190,6 +190,7 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
         }
 
         _openingResponseCount = ResponseCount;
+        CheckPath();
         ConnectionLog.Connected(_logger, Address, Handshake.BrokerId, Handshake.ServerVersion);
     }
 

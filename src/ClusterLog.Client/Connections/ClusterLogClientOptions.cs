@@ -88,6 +88,9 @@ public sealed class ClusterLogClientOptions
     /// <summary>For gateways: the broker in this process. It is asked first, because another may be frozen.</summary>
     internal BrokerAddress? OwnBroker { get; set; }
 
+    /// <summary>For gateways: whether the broker in this process reaches the broker with an id.</summary>
+    internal Func<int, bool>? CanReach { get; set; }
+
     /// <summary>So that later changes of what an application holds have no effect.</summary>
     internal ClusterLogClientOptions Copy() => (ClusterLogClientOptions)MemberwiseClone();
 

@@ -124,6 +124,7 @@ internal sealed class ClientPool(GatewayOptions options, ILocalBroker broker, Se
     {
         Bootstrap = [broker.ClientAddress],
         OwnBroker = BrokerAddress.Parse(broker.ClientAddress),
+        CanReach = broker.CanReach,
         Tls = TlsOf(broker),
         Credentials = broker.CredentialsOf(caller.Session, isRouting),
         ClientName = isRouting ? GatewayName.ForRouting(caller.Address) : GatewayName.For(caller.Address),

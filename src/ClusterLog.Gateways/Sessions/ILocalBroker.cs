@@ -58,6 +58,9 @@ internal interface ILocalBroker
     /// <summary>Why <see cref="Clock"/> is too uncertain for delays and expiry times; null if it is not.</summary>
     string? DeadlineRefusal { get; }
 
+    /// <summary>False if the peer connection to a broker is down, or its client address does not answer.</summary>
+    bool CanReach(int brokerId);
+
     /// <summary>Waits until its metadata has every change committed before the call. If false, it may lack queues and bindings.</summary>
     Task<bool> TrySyncAsync();
 

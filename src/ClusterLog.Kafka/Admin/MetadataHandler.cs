@@ -102,7 +102,8 @@ internal sealed class MetadataHandler(ClientServices services)
         [
             .. from broker in all.Values
                let address = ClusterLookup.AddressOf(request, broker.BrokerId)
-               where address is not null && (isCutOff || includesDown || IsUp(broker.BrokerId))
+               let isRunning = IsUp(broker.BrokerId) || services.IsBeyondCut(broker.BrokerId)
+               where address is not null && (isCutOff || includesDown || isRunning)
                select new MetadataResponse.Node(broker.BrokerId, address.Host, address.Port, broker.Rack.Length > 0 ? broker.Rack : null),
         ];
     }

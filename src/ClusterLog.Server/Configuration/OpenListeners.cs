@@ -1,4 +1,3 @@
-using System.Net;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 
@@ -33,11 +32,8 @@ internal static class OpenListeners
         }
 
         return from protection in protections
-               where !protection.IsSet && !IsLoopback(protection.Address.Host)
+               where !protection.IsSet && !protection.Address.IsLoopback
                group protection.Setting by protection.Address into listener
                select (listener.Key, string.Join(", ", listener));
     }
-
-    private static bool IsLoopback(string host) =>
-        IPAddress.TryParse(host, out var ip) ? IPAddress.IsLoopback(ip) : host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
 }

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Server.Configuration;
@@ -28,7 +29,14 @@ internal static partial class SettingTable
             o => o.BrokerId, (o, v) => o.BrokerId = v) with { IsRequired = true },
         Setting.Text("ClusterName", "--cluster-name", "Cluster name. Cannot be changed.",
             o => o.ClusterName, (o, v) => o.ClusterName = v),
-        Members() with { IsRequired = true, DefaultText = "none, required without Join" },
+        Members("Cluster", "--cluster", "Ids and peer addresses of the founding brokers, identical on every broker.",
+            o => o.Cluster, (o, v) => o.Cluster = v) with
+        {
+            IsRequired = true,
+            DefaultText = "none, required without Join",
+        },
+        Members("PeerAddresses", null, "Replaces brokers' registered peer addresses. Set it when all move at once.",
+            o => o.PeerAddresses, (o, v) => o.PeerAddresses = v) with { DefaultText = "none" },
         JoinAddresses() with { DefaultText = "none" },
         Setting.Text("JoinToken", null,
             "Shared secret required to join. Set it in the file or environment. Empty disables joining.",
@@ -67,12 +75,17 @@ internal static partial class SettingTable
     private static string ExpandPaths(string paths) =>
         string.Join(',', paths.Split(',', StringSplitOptions.TrimEntries).Select(HomePath.Expand));
 
-    private static Setting Members() => new(
-        "Cluster",
-        "--cluster",
-        "Ids and peer addresses of the founding brokers, identical on every broker.",
+    private static Setting Members(
+        string path,
+        string? flag,
+        string description,
+        Func<BrokerOptions, IReadOnlyList<PeerAddress>> get,
+        Action<BrokerOptions, IReadOnlyList<PeerAddress>> set) => new(
+        path,
+        flag,
+        description,
         "members as " + PeerAddress.Form + ", separated by commas",
-        options => string.Join(",", options.Broker.Cluster),
+        options => string.Join(",", get(options.Broker)),
         (options, text) =>
         {
             var members = new List<PeerAddress>();
@@ -87,7 +100,7 @@ internal static partial class SettingTable
                 members.Add(member);
             }
 
-            options.Broker.Cluster = members;
+            set(options.Broker, members);
             return true;
         });
 

@@ -67,6 +67,8 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
     private HttpLogin Login =>
         broker.Login ?? throw new ClusterLogException(ErrorCode.AuthenticationFailed, "Authentication is off on this broker.");
 
+    public bool CanReach(int brokerId) => Services.CanReach(brokerId);
+
     public Task<bool> TrySyncAsync() => Services.MetadataBarrier.TryPassAsync();
 
     public Task<bool> TrySyncAsync(TimeSpan timeout) => Services.MetadataBarrier.TryPassAsync(timeout);

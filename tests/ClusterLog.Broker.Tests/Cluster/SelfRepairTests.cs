@@ -17,6 +17,7 @@ public sealed class SelfRepairTests
     [InlineData(new[] { 1 })]
     [InlineData(new[] { 3 })]
     [InlineData(new[] { 2, 3 })]
+    [InlineData(new[] { 1, 2, 3 })]
     public async Task Founders_AtNewAddresses_AreFoundAndRegistered(int[] moved)
     {
         await using var cluster = await TestCluster.StartAsync(3, Token);
@@ -30,6 +31,7 @@ public sealed class SelfRepairTests
         var current = cluster.Ids.Select(id => new PeerAddress(id, "127.0.0.1", cluster.OptionsOf(id).PeerListen.Port));
         foreach (var id in moved)
         {
+            cluster.OptionsOf(id).PeerAddresses = moved.Length == 3 ? [.. current] : [];
             await cluster.StartBrokerAsync(id, Token);
         }
 
@@ -62,7 +64,7 @@ public sealed class SelfRepairTests
         await CreateTopicAsync(cluster, partitions: 6);
 
         await UntilAsync(() => cluster[1].Health.Replicas.Led == 0 && cluster[1].Health.Warnings.Count == 2);
-        Assert.Contains("broker 2 cannot reach the client address of broker 1", cluster[1].Health.Warnings);
+        Assert.Contains("broker 2 cannot reach the client or Kafka address of broker 1", cluster[1].Health.Warnings);
     }
 
     [Theory]

@@ -23,6 +23,6 @@ internal readonly partial record struct BrokenPath(int From, int To, bool IsClie
     }
 
     public override string ToString() => IsClientPort
-        ? $"broker {From} cannot reach the client address of broker {To}"
+        ? $"broker {From} cannot reach the client or Kafka address of broker {To}"
         : $"the path between brokers {Math.Min(From, To)} and {Math.Max(From, To)} is broken";
 }

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.Sockets;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Peers;
@@ -21,8 +20,11 @@ internal sealed class ClientPortProbe(
     // Until then, a failure may only mean that this broker is outside the clients' network.
     private bool _hasReachedAny;
 
+    /// <summary>Tries the Kafka addresses in place of the native ones.</summary>
+    public bool IsKafka { get; init; }
+
     /// <summary>The connected peers that have failed twice in a row at their current address. Any thread.</summary>
-    public IEnumerable<int> Closed => _closed.Where(metadata().Brokers.ContainsValue).Select(one => one.BrokerId);
+    public IEnumerable<int> Closed => _closed.Where(one => Targets().Contains(one)).Select(one => one.BrokerId);
 
     public static async Task<bool> CanConnectAsync(
         BrokerInfo broker, TimeProvider time, CancellationToken cancellationToken)
@@ -44,7 +46,7 @@ internal sealed class ClientPortProbe(
 
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
-        var brokers = metadata().Brokers.Values
+        var brokers = Targets()
             .Where(one => peers.IsConnected(new ReplicaId(one.BrokerId)) && !IsPortMapped(one))
             .ToList();
         var results = await Task.WhenAll(brokers.Select(one => canConnect(one, cancellationToken)));
@@ -54,11 +56,23 @@ internal sealed class ClientPortProbe(
         _failed = failed;
     }
 
-    /// <summary>A container may advertise a port on its host's loopback address, which is not this broker's.</summary>
-    private static bool IsPortMapped(BrokerInfo broker) => IsLoopback(broker.ClientHost)
-        && ListenAddress.TryParse(broker.PeerAddress, out var peer) && !IsLoopback(peer.Host);
+    private IEnumerable<BrokerInfo> Targets()
+    {
+        foreach (var broker in metadata().Brokers.Values)
+        {
+            if (!IsKafka)
+            {
+                yield return broker;
+            }
+            else if (ListenAddress.TryParse(broker.KafkaAddress, out var kafka))
+            {
+                yield return broker with { ClientHost = kafka.Host, ClientPort = kafka.Port };
+            }
+        }
+    }
 
-    private static bool IsLoopback(string host) => IPAddress.TryParse(host, out var address)
-        ? IPAddress.IsLoopback(address)
-        : $".{host}".EndsWith(".localhost", StringComparison.OrdinalIgnoreCase);
+    /// <summary>A container may advertise a port on its host's loopback address, which is not this broker's.</summary>
+    private static bool IsPortMapped(BrokerInfo broker) =>
+        new ListenAddress(broker.ClientHost, broker.ClientPort).IsLoopback
+        && ListenAddress.TryParse(broker.PeerAddress, out var peer) && !peer.IsLoopback;
 }

@@ -44,6 +44,9 @@ internal sealed class PathMonitor(
     public IEnumerable<string> Warnings =>
         _broken.Where(path => path.From == self || path.To == self).Select(static path => $"{path}").Distinct();
 
+    /// <summary>Whether a peer is running, although the path from here to it is broken.</summary>
+    public bool IsBeyondCut(int peer) => _broken.Contains(new(self, peer, IsClientPort: false));
+
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
         var others = metadata().Brokers.Values.Where(one => one.BrokerId != self).ToLookup(IsConnected);

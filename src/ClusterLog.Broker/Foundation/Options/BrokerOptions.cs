@@ -27,6 +27,9 @@ internal sealed class BrokerOptions
     /// </summary>
     public IReadOnlyList<PeerAddress> Cluster { get; set; } = [];
 
+    /// <summary>Where to reach brokers that have moved and cannot register that yet. Default: none.</summary>
+    public IReadOnlyList<PeerAddress> PeerAddresses { get; set; } = [];
+
     /// <summary>
     /// Where the peer listeners of any members of a cluster are, for the node to join it; default none; up to 63. Once it
     /// has joined it needs them only to find the others again after all of them have moved. A first member needs none.
@@ -59,6 +62,10 @@ internal sealed class BrokerOptions
     /// otherwise <see cref="PeerListen"/>.
     /// </summary>
     public ListenAddress? PeerAdvertised { get; set; }
+
+    /// <summary>The peer address, unless a founder has moved to <see cref="NewPeerAddress"/>.</summary>
+    internal ListenAddress ListedPeerAddress =>
+        Cluster.FirstOrDefault(one => one.BrokerId == BrokerId)?.ToListenAddress() ?? PeerAdvertised ?? PeerListen;
 
     /// <summary>
     /// <see cref="PeerAdvertised"/>, if a founder can have moved there. Founders of earlier releases ignored the

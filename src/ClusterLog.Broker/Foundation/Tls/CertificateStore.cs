@@ -216,8 +216,7 @@ internal sealed class CertificateStore : IAsyncDisposable
             return null;
         }
 
-        var host = _options.Cluster.FirstOrDefault(member => member.BrokerId == _options.BrokerId)?.Host
-            ?? (_options.PeerAdvertised ?? _options.PeerListen).Host;
+        var host = _options.ListedPeerAddress.Host;
 
         // A founder that has moved keeps its first host in Cluster.
         if (_options.NewPeerAddress is { } moved && CertificateChecks.CheckHost(own, moved.Host) is null)

@@ -73,8 +73,9 @@ internal sealed partial class PeerMesh
     }
 
     /// <summary>A founder's address in the settings, in case it has registered a wrong PeerAdvertised.</summary>
-    private PeerAddress? OtherConfiguredAddressOf(PeerLink link) =>
-        _options.Cluster.FirstOrDefault(one => one.BrokerId == link.Peer.Value && one != link.Address);
+    private PeerAddress? OtherConfiguredAddressOf(PeerLink link) => _options.Overrides.Contains(link.Address)
+        ? null
+        : _options.Cluster.FirstOrDefault(one => one.BrokerId == link.Peer.Value && one != link.Address);
 
     private static TimeSpan Min(TimeSpan left, TimeSpan right) => left < right ? left : right;
 

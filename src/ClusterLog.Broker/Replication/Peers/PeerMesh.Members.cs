@@ -24,13 +24,14 @@ internal sealed partial class PeerMesh
             _membership = membership with { FeatureLevelNext = _membership.FeatureLevelNext };
             var now = _context.Time.GetTimestamp();
             var links = _links.ById.ToDictionary();
-            foreach (var (id, address) in membership.Members)
+            foreach (var (id, registered) in membership.Members)
             {
                 if (id == _options.BrokerId)
                 {
                     continue;
                 }
 
+                var address = _options.Overrides.FirstOrDefault(one => one.BrokerId == id) ?? registered;
                 if (!links.TryGetValue(id, out var link))
                 {
                     links.Add(id, link = new PeerLink(address, Counters));

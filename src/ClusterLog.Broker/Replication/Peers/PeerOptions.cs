@@ -24,6 +24,9 @@ internal sealed record PeerOptions
     /// </summary>
     public required IReadOnlyList<PeerAddress> Cluster { get; init; }
 
+    /// <summary>These replace the addresses in <see cref="Cluster"/> and in the metadata.</summary>
+    public IReadOnlyList<PeerAddress> Overrides { get; init; } = [];
+
     /// <summary>This broker's data directory, of which a removed broker is known; 0 where that does not matter.</summary>
     public long DirectoryId { get; init; }
 

@@ -45,6 +45,33 @@ public sealed class PathTests
         Assert.Equal(closed, string.Join(' ', probe.Closed));
     }
 
+    [Theory]
+    [InlineData("down:1", "3")]
+    [InlineData("localhost:1", "")]
+    [InlineData("", "")]
+    public async Task Probe_OfKafka_TriesTheKafkaAddressIfThereIsOne(string third, string closed)
+    {
+        BrokerInfo[] brokers =
+        [
+            new(2, "down", 1, "b2:2", "", "v", 2) { KafkaAddress = "up:1" },
+            new(3, "up", 1, "b3:2", "", "v", 3) { KafkaAddress = third },
+        ];
+        var snapshot = new MetadataSnapshot
+        {
+            Brokers = brokers.ToImmutableSortedDictionary(static one => one.BrokerId, static one => one),
+        };
+        var probe = new ClientPortProbe(
+            () => snapshot, new ConnectedPeers(), static (one, _) => Task.FromResult(one.ClientHost == "up"))
+        {
+            IsKafka = true,
+        };
+
+        await probe.RunOnceAsync(TestContext.Current.CancellationToken);
+        await probe.RunOnceAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(closed, string.Join(' ', probe.Closed));
+    }
+
     [Fact]
     public void Readiness_WhileLeadersLeaveACutPath_LastsBeyondItsGrace()
     {
