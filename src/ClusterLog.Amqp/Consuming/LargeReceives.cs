@@ -39,6 +39,8 @@ internal sealed class LargeReceives(ConnectionState connection, Receiver receive
             Release();
             if (_expectedBytes > 0 && !TryReserve())
             {
+                // No budget counts these bodies, so nothing may refer to them while the return is committed.
+                batch = [.. batch.Select(static leased => Receiver.WithoutPayload(leased))];
                 receiver.Settle(batch, SettleVerb.Return);
                 await receiver.DrainAsync().WaitAsync(cancellationToken);
             }

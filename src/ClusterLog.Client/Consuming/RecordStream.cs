@@ -32,6 +32,9 @@ internal abstract class RecordStream(ClusterAccess access)
                         {
                             yield return decoder.Records[i];
                         }
+
+                        // An idle stream must not keep its last records alive.
+                        Array.Clear(decoder.Records, 0, count);
                     }
                 }
             }

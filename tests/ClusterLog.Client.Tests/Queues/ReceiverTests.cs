@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
@@ -170,6 +171,31 @@ public sealed class ReceiverTests : QueueTest
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => receiving);
         await receiver.StopReceivingAsync().WaitAsync(TimeSpan.FromMinutes(1), Cancelled);
+    }
+
+    [Fact]
+    public async Task Receiver_OfAGatewayConsumer_DoesNotKeepTheLastRecordAlive()
+    {
+        await ProduceAsync(1);
+        await using var receiver = Client.OpenReceiver("s", Options with { Mode = ReceiveMode.Consumer });
+
+        var payload = await Task.Run(ReceiveAsync, Cancelled);
+
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        while (payload.IsAlive)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, patience.Token);
+            GC.Collect();
+        }
+
+        Assert.Equal(1, Leased);
+
+        async Task<WeakReference> ReceiveAsync()
+        {
+            var leased = Assert.Single(await receiver.ReceiveAsync(1, Forever, Cancelled));
+            Assert.True(MemoryMarshal.TryGetArray(leased.Record.Value!.Value, out var bytes));
+            return new(bytes.Array);
+        }
     }
 
     /// <summary>No turn, linger or poll ends by itself.</summary>

@@ -171,6 +171,7 @@ internal sealed class FrameSplitter(PeerOutbound outbound, long bytesMax) : IDis
     private void FinishFrame()
     {
         _encoded.Reset();
+        _writer.Reset();
         var line = _lines[_turns.Peek()];
         var sent = line.Dequeue();
         sent.Release();

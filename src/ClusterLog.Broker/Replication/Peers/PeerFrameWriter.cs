@@ -64,6 +64,9 @@ internal sealed class PeerFrameWriter : IDisposable
         return WriteEncoded(output);
     }
 
+    /// <summary>Drops its references to the payloads of the last frame.</summary>
+    public void Reset() => _frame.Reset();
+
     public void Dispose() => _frame.Dispose();
 
     private void Encode(GroupId group, object content)

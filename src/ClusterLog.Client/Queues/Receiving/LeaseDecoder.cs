@@ -44,6 +44,9 @@ internal sealed class LeaseDecoder(FrameLoan? loan = null)
                     records.Add(new(new LeasedRecord(record, (long)one.Token, one.Deliveries, one.Failures) { IsSuspect = one.IsSuspect }));
                 }
             }
+
+            // A gateway has a decoder per consumer, and no budget counts the records that it would keep alive.
+            Array.Clear(_decoder.Records, 0, count);
         }
 
         if (answer.Batches.Count > 0 && loan is not null)
