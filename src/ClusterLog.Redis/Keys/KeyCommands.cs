@@ -77,13 +77,16 @@ internal static class KeyCommands
     /// <summary>Fails for a topic that Redis clients may use, but not delete.</summary>
     public static void RequireOwn(RedisSession session, StreamKey key)
     {
-        var broker = session.Gateway.Broker;
-        if (!ResourceOwner.IsRedis(broker.Catalog, key.Topic)
-            && broker.DescribeTopic(key.Topic) is { HasHiddenRetention: false })
+        if (!IsOwn(session, key))
         {
             throw new RedisException($"ERR {ResourceOwner.DescribeForeign("topic", key.Topic)}");
         }
     }
+
+    /// <summary>False if the key names another protocol's topic.</summary>
+    public static bool IsOwn(RedisSession session, StreamKey key) =>
+        ResourceOwner.IsRedis(session.Gateway.Broker.Catalog, key.Topic)
+        || session.Gateway.Broker.DescribeTopic(key.Topic) is not { HasHiddenRetention: false };
 
     /// <summary>DEL. It counts the streams that <paramref name="isReplaced"/> accepts, but leaves them.</summary>
     public static async ValueTask DeleteExceptAsync(

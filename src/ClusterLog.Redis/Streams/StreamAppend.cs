@@ -31,6 +31,9 @@ internal sealed class StreamAppend(RedisSession session, StreamKey key) : IDefer
     /// <summary>Whether the entries replace those of the stream, because a DEL precedes them.</summary>
     public bool Replaces { get; set; }
 
+    /// <summary>Whether their commit empties the stream, because a DEL follows them.</summary>
+    public bool IsDiscarded { get; set; }
+
     public int Count => _entries.Count;
 
     public long Bytes => _buffer.Length + ((long)Count * RecordOverheadBytes);

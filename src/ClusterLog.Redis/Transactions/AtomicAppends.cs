@@ -1,6 +1,7 @@
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Redis.Keys;
 using ClusterLog.Redis.Sessions;
 using ClusterLog.Redis.Streams;
 
@@ -11,6 +12,7 @@ namespace ClusterLog.Redis.Transactions;
 internal sealed class AtomicAppends(RedisSession session, TransactionWriter writer, int firstAdd) : IDisposable
 {
     private readonly Dictionary<string, StreamAppend> _appends = [];
+    private readonly Dictionary<StreamAppend, List<StreamKey>> _deletes = [];
     private bool _needsTransaction;
 
     public int FirstAdd => firstAdd;
@@ -53,10 +55,20 @@ internal sealed class AtomicAppends(RedisSession session, TransactionWriter writ
         return true;
     }
 
+    /// <summary>Notes that the next command to use a key is a DEL of these keys.</summary>
+    public void NoteDelete(StreamKey key, List<StreamKey> keys)
+    {
+        if (Find(key.Name) is { } append)
+        {
+            _deletes[append] = keys;
+        }
+    }
+
     /// <summary>Gives each append its outcome. False if they have failed, or may have.</summary>
     /// <param name="early">Gets the stored entries.</param>
     public async Task<bool> TryStoreAsync(EarlyEntries early)
     {
+        DiscardDeleted();
         var appends = _appends.Values.ToList();
         var commit = _needsTransaction ? writer.CommitAsync(appends) : null;
         foreach (var (index, append) in appends.Index())
@@ -88,6 +100,23 @@ internal sealed class AtomicAppends(RedisSession session, TransactionWriter writ
         foreach (var append in _appends.Values)
         {
             append.Dispose();
+        }
+    }
+
+    /// <summary>A DEL that will be refused for one of its keys must trim none.</summary>
+    private void DiscardDeleted()
+    {
+        var broker = session.Gateway.Broker;
+        foreach (var delete in _deletes.GroupBy(static one => one.Value, static one => one.Key))
+        {
+            var mayTrim = broker.HasTransactionalTrims && delete.Key.All(
+                key => KeyCommands.IsOwn(session, key) && broker.DescribeReadOnly(key.Topic) is null);
+            foreach (var append in delete.Where(one => mayTrim && writer.MayRun(one.Key)))
+            {
+                writer.Authorize(append.Key);
+                _needsTransaction = true;
+                append.IsDiscarded = true;
+            }
         }
     }
 

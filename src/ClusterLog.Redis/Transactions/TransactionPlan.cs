@@ -21,6 +21,9 @@ internal sealed class TransactionPlan(RedisSession session, TransactionWriter wr
     private readonly Dictionary<string, QueuedCommand> _trims = [];
     private readonly HashSet<string> _deleted = [];
 
+    /// <summary>The keys of commands that an XADD may overtake, but that need the earlier entries.</summary>
+    private readonly HashSet<string> _overtaken = [];
+
     /// <summary>By key, the index of the DEL that is the last command to use it.</summary>
     private readonly Dictionary<string, int> _lastDeletes = [];
 
@@ -47,9 +50,11 @@ internal sealed class TransactionPlan(RedisSession session, TransactionWriter wr
             var key = StreamKey.Read(session, arguments, 1, AclOperation.Read);
             ConsumerGroup.Authorize(session, key, StreamNames.Read(arguments, 2), AclOperation.Read);
             _lastDeletes.Remove(key.Name);
+            _overtaken.Add(key.Name);
         }
         else if (command.Has(CommandTraits.Reads | CommandTraits.Writes))
         {
+            HideDeletedEntries(command, arguments);
             NoteUse(command, arguments);
         }
 
@@ -133,6 +138,23 @@ internal sealed class TransactionPlan(RedisSession session, TransactionWriter wr
         _trims[key.Name] = queued;
     }
 
+    /// <summary>No reader may get entries that the same transaction deletes, so their commit trims them.</summary>
+    private void HideDeletedEntries(Command command, Arguments arguments)
+    {
+        if (command.Name is not ("del" or "unlink") || Writes is not [.., var write])
+        {
+            return;
+        }
+
+        var keys = KeysOf(command, arguments)
+            .Select(at => StreamKey.Read(session, arguments, at, AclOperation.Delete))
+            .ToList();
+        foreach (var key in keys.Where(key => !_overtaken.Contains(key.Name) && BarrierOf(key.Name) < write.FirstAdd))
+        {
+            write.NoteDelete(key, keys);
+        }
+    }
+
     private void NoteUse(Command command, Arguments arguments)
     {
         if (command.Keys == default && !command.Has(CommandTraits.Blocks))
@@ -172,6 +194,10 @@ internal sealed class TransactionPlan(RedisSession session, TransactionWriter wr
             if (command.Name is not ("xdel" or "xlen" or "xtrim"))
             {
                 _barriers[name] = Commands.Count;
+            }
+            else
+            {
+                _overtaken.Add(name);
             }
         }
     }

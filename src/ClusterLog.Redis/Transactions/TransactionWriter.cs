@@ -99,6 +99,14 @@ internal sealed class TransactionWriter(RedisSession session) : IAsyncDisposable
             await DeleteGroupsAndExpiryAsync(append.Key);
         }
 
+        foreach (var (append, stored) in appends.Zip(reports))
+        {
+            if (append.IsDiscarded && stored is [.., var last])
+            {
+                await transaction.TrimBeforeAsync(last with { Offset = new(last.Offset.Value + 1) }, closing);
+            }
+        }
+
         await transaction.CommitAsync(closing);
         return reports;
     }

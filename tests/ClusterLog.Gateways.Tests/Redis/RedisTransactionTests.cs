@@ -59,6 +59,8 @@ public sealed partial class RedisTransactionTests(SecureCluster secure) : IAsync
     /// <summary>Stream A starts with the entries 1, 2 and 3.</summary>
     [Theory]
     [InlineData("DEL A,XADD A * n 4", ":1 ID", "4")]
+    [InlineData("XADD A * n 4,DEL A,XADD A * n 5", "ID :1 ID", "5")]
+    [InlineData("XLEN A,XADD A * n 4,XLEN A,DEL A,XADD A * n 5", ":3 ID :4 :1 ID", "5")]
     [InlineData("DEL A,DEL B,XADD A * n 4,XADD B * n 5,DEL B,XADD A * n 6", ":1 :0 ID ID :1 ID", "4 6")]
     [InlineData("XADD A * n 4,XTRIM A MAXLEN 2,XADD A * n 5,XTRIM A MAXLEN 2", "ID :2 ID :1", "4 5")]
     [InlineData("XTRIM A MAXLEN 0,XLEN A,XADD A * n 4,XLEN A,XADD A * n 5", ":3 :0 ID :1 ID", "4 5")]
@@ -118,6 +120,23 @@ public sealed partial class RedisTransactionTests(SecureCluster secure) : IAsync
 
         Assert.Equal("[[ID [n 4]]]", Id().Replace(await reader.RunAsync($"XRANGE {A} - +"), "ID"));
         Assert.Equal(["[]", ":-1"], await reader.PipeAsync([$"XINFO GROUPS {A}", $"TTL {A}"]));
+    }
+
+    [Fact]
+    public async Task Exec_OfAddAndDel_WakesNoReader()
+    {
+        await AllowTransactionsAsync();
+        using var reader = await RespClient.ConnectAsync(_user, broker: 2);
+        await _redis.PipeAsync(Parse("XADD A MAXLEN 0 * n 1"));
+        var reading = reader.RunAsync($"XREAD BLOCK 0 STREAMS {A} 0");
+
+        for (var round = 0; round < 3; round++)
+        {
+            Assert.Equal("[ID :1]", Id().Replace(await ExecAsync(Parse("XADD A * n old,DEL A")), "ID"));
+        }
+
+        await _redis.PipeAsync(Parse("XADD A * n new"));
+        Assert.EndsWith(" [[ID [n new]]]]]", Id().Replace(await reading, "ID"), StringComparison.Ordinal);
     }
 
     [Fact]
