@@ -38,6 +38,7 @@ internal sealed class TieringParts : IAsyncDisposable
             generation => HolderFile.Save(disk, generation));
         Quorum = new UploadQuorum(_store, parts.Options.BrokerId, holder, parts.Mesh, metadata);
         var ownership = new StoreOwnership(_store, guard, holder, Quorum, metadata);
+        guard.FindDoubtAsync = ownership.FindDoubtAfterClaimAsync;
         Collector = new OrphanCollector(_store, guard, ownership, parts.Shards, metadata);
         var survey = MasterKeySurvey.Of(parts.Options.BrokerId, parts.Storage, parts.Mesh, parts.Metadata, parts.Time);
         var uploader = new SegmentUploader(

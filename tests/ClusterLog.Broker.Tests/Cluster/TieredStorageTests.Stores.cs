@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Schemas.Formats.Protobuf;
 using ClusterLog.Storage.Objects;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -121,6 +122,9 @@ public sealed partial class TieredStorageTests
         await _cluster.StopBrokerAsync(1);
         var (abandoned, successor) = (NewGuard(former), NewGuard(recovered));
 
+        var copy = NewGuard(recovered with { ClusterId = 6 });
+        copy.FindDoubtAsync = static _ => Task.FromResult<string?>("it may be a copy");
+        Assert.False(await copy.TryCheckAsync(Token));
         Assert.True(await abandoned.TryCheckAsync(Token));
         Assert.True(await successor.TryCheckAsync(Token));
         await successor.RequireAsync(Token);
@@ -196,7 +200,7 @@ public sealed partial class TieredStorageTests
         var id = cluster.Recoveries.IsEmpty ? cluster.ClusterId : cluster.Recoveries[0].FormerClusterId;
         var counters = new TieringCounters((name, _, _) => _meter.CreateCounter<long>(name));
         var store = new RemoteStore(_mounts[1], () => id, counters, TimeProvider.System, NullLogger.Instance);
-        return new(store, 1, shards: null!, () => cluster with { ByGroup = cluster.ByGroup.Clear() });
+        return new(store, 1, shards: null!, () => cluster with { ByGroup = MetadataSnapshot.Empty.ByGroup });
     }
 
     private Task StartMountedAsync(int brokers) => StartAsync(

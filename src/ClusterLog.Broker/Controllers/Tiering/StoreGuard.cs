@@ -42,6 +42,10 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
     /// <summary>Records what <see cref="WasUsed"/> tells the next process. If it throws, the check fails.</summary>
     public Action RecordUse { get; init; } = static () => { };
 
+    /// <summary>Why a recovered cluster may be a copy, and must not take the store over; null if it may.</summary>
+    public Func<CancellationToken, Task<string?>> FindDoubtAsync { get; set; } =
+        static _ => Task.FromResult<string?>(null);
+
     public string Shared => store.Folder + "shared";
 
     private string Owner => store.Folder + "owner";
@@ -62,6 +66,11 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
         {
             var hasObjects = await RequireObjectsAsync(cancellationToken);
             var isOwned = await IsOwnedAsync(cancellationToken);
+            if (!isOwned && await FindDoubtAsync(cancellationToken) is { } doubt)
+            {
+                throw new IOException($"nothing is uploaded and {doubt}");
+            }
+
             await AnnounceAsync(hasObjects, cancellationToken);
             if (!isOwned)
             {

@@ -59,6 +59,13 @@ internal sealed class StoreOwnership(
         }
     }
 
+    /// <summary>For the guard of a recovered cluster. Until that passes, the rounds accept no claim.</summary>
+    public async Task<string?> FindDoubtAfterClaimAsync(CancellationToken cancellationToken)
+    {
+        await AcceptClaimAsync(cancellationToken);
+        return await FindDoubtAsync(cancellationToken);
+    }
+
     /// <summary>Why nothing may be deleted, and what to do about it; null for the owner. Thread safe.</summary>
     public async Task<string?> FindDoubtAsync(CancellationToken cancellationToken)
     {
