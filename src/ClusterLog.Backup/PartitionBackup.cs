@@ -19,6 +19,9 @@ internal sealed class PartitionBackup(
     private const int ReadBytes = 1 << 20;
 
     private readonly long[] _open = [.. source.End.Open];
+
+    // Changes after replicas have diverged, so that no earlier segment is reused. Otherwise 0.
+    private readonly uint _divergence = source.End.State.IsEmpty ? 0 : Crc32C.Compute(source.End.State.ToArray());
     private long _next = source.Progress.Position;
     private uint _fingerprint;
 
@@ -123,6 +126,6 @@ internal sealed class PartitionBackup(
     }
 
     // Only fields that compaction keeps.
-    private static uint FingerprintOf(in RecordBatchHeader header) => Crc32C.Compute(
+    private uint FingerprintOf(in RecordBatchHeader header) => _divergence ^ Crc32C.Compute(
         MemoryMarshal.AsBytes<long>([header.BaseOffset, header.NextOffset, (long)header.Term, header.MaxTimestamp, header.ProducerId, header.BaseSequence]));
 }

@@ -20,6 +20,7 @@ using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging;
@@ -103,6 +104,8 @@ internal sealed partial class BrokerParts
         Reports = new AssignmentReports(Metadata, MetadataService, Time, logger);
         Durability = new DurabilityReports(Metadata, MetadataService, Time, logger);
         Checks = new(Options.BrokerId, Metadata, Shards, Mesh, Time, logger);
+        Checks.Replicas.CommitAsync = (change, token) => MetadataService.CommitAsync(
+            new AlterCatalogCommand(SecurityChange.NewId(), [change]), ReplicaComparer.Timeout, token);
         Health.CheckProblems = Checks.DescribeProblems;
         Health.IsDiverting = () => Checks.Paths.IsDiverting;
         Moves = new MoveScheduler(

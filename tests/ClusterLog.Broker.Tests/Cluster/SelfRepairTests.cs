@@ -2,6 +2,7 @@ using ClusterLog.Broker.Controllers.Joining;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client.Testing.Brokers;
 
@@ -94,6 +95,7 @@ public sealed class SelfRepairTests
             2, static one => one.Identity.Incarnation > 0 && ReplicaChecksums.Of(one) is not null));
         Assert.Equal(await AskAsync(1, ChecksumOf), await AskAsync(2, ChecksumOf));
         Assert.NotEmpty(Directory.GetFiles(Path.Combine(folder, "damaged")));
+        await UntilAsync(() => cluster[1].Metadata.Snapshot.Catalog.List(DivergenceMark.Kind).Any());
         Assert.Equal(0, cluster[1].DamageFound + cluster[3].DamageFound);
         using var http = new HttpClient();
         var metrics = await http.GetStringAsync(new Uri($"http://{cluster[2].HttpEndPoint}/metrics"), Token);

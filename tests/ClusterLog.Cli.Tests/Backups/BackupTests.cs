@@ -1,6 +1,9 @@
 using System.Security.Cryptography;
 using ClusterLog.Backup;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+using ClusterLog.Schemas.Formats.Protobuf;
 
 namespace ClusterLog.Cli.Tests.Backups;
 
@@ -32,6 +35,19 @@ public sealed class BackupTests : BackupTestBase
         await BackupAsync("restore", "--topic", "t", "--as", "new");
         await BackupAsync("restore", "--topic", "t", "--as", "old", "--id", first.GetProperty("id").GetString()!);
         Assert.Equal(("0x 1y 2z", "0a"), (await ReadAsync("new"), await ReadAsync("old")));
+    }
+
+    [Fact]
+    public async Task Create_AfterADivergence_CopiesThePartitionInFullOnce()
+    {
+        await ProduceAsync(Record("a"));
+        var size = (await BackupAsync("create")).GetProperty("newBytes").GetInt64();
+
+        var key = new CatalogKey("clusterlog.divergence", AclResourceType.Cluster, SecurityNames.Any) { Name = "t/0" };
+        await Client.Admin.Catalog.ChangeAsync([CatalogChange.Put(new(key, default))], Token);
+
+        Assert.Equal(size, (await BackupAsync("create")).GetProperty("newBytes").GetInt64());
+        Assert.Equal(0, (await BackupAsync("create")).GetProperty("newBytes").GetInt64());
     }
 
     [Fact]

@@ -20,13 +20,14 @@ public sealed class CopiedKindTests
         // The state of one cluster's connections, jobs and brokers.
         "amqp.policy-version", "clusterlog.attachment", "clusterlog.backup-history", "clusterlog.broker-session",
         "clusterlog.push-failure", "clusterlog.redrive", "clusterlog.seal", "kafka.broker.throttle", "sqs.move",
-        "clusterlog.upgrade",
+        "clusterlog.divergence", "clusterlog.upgrade",
     ];
 
     private static readonly string[] NotRestored =
     [
-        "clusterlog.attachment", "clusterlog.backup-history", "clusterlog.broker-session", "clusterlog.push-failure",
-        "clusterlog.redrive", "clusterlog.seal", "clusterlog.upgrade", "kafka.broker.throttle", "sqs.move",
+        "clusterlog.attachment", "clusterlog.backup-history", "clusterlog.broker-session", "clusterlog.divergence",
+        "clusterlog.push-failure", "clusterlog.redrive", "clusterlog.seal", "clusterlog.upgrade",
+        "kafka.broker.throttle", "sqs.move",
     ];
 
     private static readonly string[] Restored =

@@ -41,6 +41,7 @@ internal static partial class RepairLog
 
     [LoggerMessage(5318, LogLevel.Error,
         "The replicas of {Partition} have diverged: before offset {Offset}, this broker has other records than "
-        + "{Brokers}. A replica that differs from a majority is set aside and rebuilt.")]
+        + "{Brokers}. A replica that differs from a majority is set aside and rebuilt. "
+        + "Without a majority, an operator must choose.")]
     public static partial void ReplicasDiverged(this ILogger logger, string partition, string brokers, long offset);
 }

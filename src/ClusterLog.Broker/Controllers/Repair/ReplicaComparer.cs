@@ -1,6 +1,9 @@
+using System.Collections.Concurrent;
+using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Damage;
 using ClusterLog.Storage.Foundation;
@@ -19,11 +22,17 @@ internal sealed class ReplicaComparer(
     /// <summary>Keeps each message and each turn of a shard short.</summary>
     private const int GroupsAtOnceMax = 500;
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    // The groups whose divergence has yet to get its DivergenceMark. Shards add to it.
+    private readonly ConcurrentDictionary<GroupId, bool> _unmarked = new();
 
     // Replaced whole, never changed.
     private volatile HashSet<GroupId> _diverged = [];
     private long _found;
+
+    /// <summary>Commits a catalog change, or throws a <see cref="BrokerException"/>.</summary>
+    public Func<CatalogChange, CancellationToken, Task> CommitAsync { get; set; } = static (_, _) => Task.CompletedTask;
 
     /// <summary>How many replicas differed from another in the last round, and were kept.</summary>
     public int Diverged => _diverged.Count;
@@ -46,6 +55,28 @@ internal sealed class ReplicaComparer(
         }
 
         _diverged = diverged;
+        await MarkEndedAsync(cancellationToken);
+    }
+
+    private async Task MarkEndedAsync(CancellationToken cancellationToken)
+    {
+        foreach (var group in _unmarked.Keys.Except(_diverged))
+        {
+            try
+            {
+                if (metadata().ByGroup.TryGetValue(group, out var partition))
+                {
+                    await CommitAsync(DivergenceMark.Renew(partition), cancellationToken);
+                }
+
+                _unmarked.TryRemove(group, out _);
+            }
+            catch (BrokerException)
+            {
+                // The next round tries again.
+                return;
+            }
+        }
     }
 
     private async Task<IEnumerable<(int Broker, ReplicaChecksums Checksums)>> AskAsync(
@@ -80,6 +111,7 @@ internal sealed class ReplicaComparer(
             if (!_diverged.Contains(replica.Group))
             {
                 Interlocked.Increment(ref _found);
+                _unmarked[replica.Group] = true;
                 logger.ReplicasDiverged(replica.Name, brokers, divergence.Own.Offset);
             }
 

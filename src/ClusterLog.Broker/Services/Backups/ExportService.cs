@@ -96,11 +96,13 @@ internal sealed class ExportService(ClientServices services)
         return new Exported(start, State: state);
     }
 
-    private static Exported ReadEnd(Partition partition) => new(
+    private Exported ReadEnd(Partition partition) => new(
         partition.HighWatermark,
         partition.Tombstones.Horizon.Pending,
         partition.DeliveriesFrom,
-        partition.Transactions?.Ledger.Open.SelectMany(static open => open.Work.Ranges).Order().SelectMany(static range => new[] { range.First, range.End }).ToArray());
+        partition.Transactions?.Ledger.Open.SelectMany(static open => open.Work.Ranges).Order()
+            .SelectMany(static range => new[] { range.First, range.End }).ToArray(),
+        DivergenceMark.Read(services.Metadata.Snapshot, partition.Address));
 
     private static Exported ReadOffsets(GroupCoordinator coordinator) => new(Offsets: coordinator.ExportOffsets());
 

@@ -24,6 +24,7 @@ internal static class RestoredEntries
 
         // Reports on the former cluster, the throttles of its reassignments, and the state of its upgrade.
         BackupHistory.Kind, PushFailure.Kind, BrokerThrottles.Kind, QueueSeal.Kind, UpgradeHold.Kind,
+        DivergenceMark.Kind,
     ];
 
     /// <summary>The definitions, in the order in which to write them.</summary>
