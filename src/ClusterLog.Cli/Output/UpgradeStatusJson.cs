@@ -39,8 +39,9 @@ internal sealed record UpgradeStatusJson(
 
     public string Describe()
     {
+        var held = State == Current ? "The next upgrade will wait for" : "The level rises only with";
         var next = IsHeld
-            ? "Hold: on. The level rises only with 'clusterlog cluster upgrade finalize'."
+            ? $"Hold: on. {held} 'clusterlog cluster upgrade finalize'."
             : "Hold: off. The level rises as soon as all brokers support a higher one, and that cannot be undone.";
         var state = State switch
         {

@@ -2,6 +2,7 @@ using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Tests.Cluster;
@@ -90,7 +91,9 @@ public sealed partial class TieredStorageTests
         await AlterAsync(Offload);
         await UntilAsync(static partition => partition.Address.Config.RemoteStorage);
 
-        await AssertRefusedAsync("feature level 33", () => AlterAsync(TurnOff));
+        var error = await Assert.ThrowsAnyAsync<ClusterLogException>(() => AlterAsync(TurnOff));
+        Assert.Equal(ErrorCode.FeatureLevelTooLow, error.Code);
+        Assert.Contains("feature level 33", error.Message, StringComparison.Ordinal);
         var change = TopicConfigText.ParseChange([.. Settings(TurnOff)]);
         Assert.False(TopicConfigRules.Alter(_cluster[1].Metadata.Snapshot, new("t", change)).Result.IsOk);
     }

@@ -24,6 +24,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     private readonly StorageSet _storage;
     private readonly KeyIndex _keys;
     private readonly TimeProvider _time;
+    private readonly long _startedAt;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _running;
     private readonly Settling _settling;
@@ -47,6 +48,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
         _storage = storage;
         _keys = keys;
         _time = time;
+        _startedAt = time.GetTimestamp();
         _settling = new Settling(time);
         _refills = new Refills(broker, shards);
         _readiness = new Readiness(time);
@@ -128,6 +130,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
             $"the only replica of {partition} was on this broker and is lost: the partition is unavailable"),
         .. _keys.Problem is { } problem ? [problem] : Array.Empty<string>(),
         .. CheckProblems(),
+        .. RecoveryWarning.Of(_metadata.Snapshot),
         .. IsSettled && Replicas.WithoutLeader > 0
             ? [$"{Replicas.WithoutLeader} of {Replicas.Groups} replicas have had no leader for "
                 + $"{WithoutLeaderFor.TotalSeconds:F0} s"]
@@ -168,6 +171,9 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
             reasons.AddRange(Warnings);
             Add(IsStopping, "the broker is stopping");
             Add(!IsRegistered, "the broker is not registered with the cluster yet");
+            Add(
+                !IsRegistered && _metadata.Leader.IsNone && _time.GetElapsedTime(_startedAt) > TimeSpan.FromMinutes(1),
+                "no controller is known: if most brokers have lost their data, see 'clusterlog-server recover --help'");
             Add(replicas.WithoutLeader > 0, $"{replicas.WithoutLeader} of {replicas.Groups} replicas have no leader");
             Add(replicas.CatchingUp > 0, $"{replicas.CatchingUp} of {replicas.Groups} replicas are catching up");
             Add(

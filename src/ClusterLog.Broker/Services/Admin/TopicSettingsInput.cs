@@ -2,6 +2,7 @@ using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.Services.Admin;
 
@@ -57,7 +58,10 @@ internal sealed class TopicSettingsInput(MetadataSnapshot snapshot, BrokerOption
         change = snapshot.FeatureLevel >= FeatureLevel.Schemas ? change : WithoutDefaults(change, FeatureLevel.Schemas);
         if (!FeatureGate.IsAboutToRise(FeatureLevel.TieringOff, snapshot) || snapshot.ClusterId == 0)
         {
-            TopicDescriptors.Table.ThrowIfInvalid(TopicConfigRules.RefuseTieringOff(snapshot, change.ApplyTo(before)));
+            if (TopicConfigRules.RefuseTieringOff(snapshot, change.ApplyTo(before)) is { } problem)
+            {
+                throw new BrokerException(ErrorCode.FeatureLevelTooLow, $"{problem}.");
+            }
         }
 
         TopicConfigText.RequireSupported(change.Values, options);
