@@ -82,11 +82,10 @@ internal sealed class BrokerGaugeReader(BrokerParts parts, MetricsSurvey survey,
     private TenantGauges[] GaugeTenants(MetadataSnapshot metadata)
     {
         var tenants = metadata.Security.Tenants;
-        var counts = tenants.IsEmpty ? [] : TenantCensus.Count(metadata, tenants.All);
         var gauges =
             from tenant in tenants.All
             let account = parts.Health.Sync.Tenants.Find(tenant)
-            let usage = counts[tenant.Name].Usage with { StoredBytes = account?.Measured }
+            let usage = metadata.Census.Of(tenant).Usage with { StoredBytes = account?.Measured }
             select new TenantGauges(tenant.Name, usage, tenant.Limits, account?.Rejections ?? 0);
         return [.. gauges.OrderByDescending(static one => one.Fullness).Take(BrokerMetrics.ShownMax)];
     }

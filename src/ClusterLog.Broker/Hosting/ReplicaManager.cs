@@ -29,6 +29,9 @@ internal sealed partial class ReplicaManager
     // What is to be started once storage has made a damaged log anew, or deleted what an earlier replica left.
     private readonly ConcurrentDictionary<GroupId, StartWork> _waiting = new();
 
+    // The last snapshot, if it left no replica waiting for current metadata. Only what has changed since needs a look.
+    private MetadataSnapshot? _settled;
+
     /// <param name="randomOf">Gives a group's core its source of randomness, which other groups of its shard may share.</param>
     public ReplicaManager(
         int broker, StorageSet storage, IShards shards, Func<GroupId, Random> randomOf, ILogger logger)
@@ -57,25 +60,31 @@ internal sealed partial class ReplicaManager
     {
         ForgetLost(snapshot);
         var isCurrent = IsCurrent();
-        FollowStarted(snapshot, isCurrent);
+        var changed = isCurrent && _settled is not null
+            ? snapshot.ByGroup.ChangesSince(_settled.ByGroup).Select(static change => change.Key).Order().ToArray()
+            : null;
+        _settled = null;
+        FollowStarted(snapshot, changed ?? [.. _started.Keys], isCurrent);
 
         // Until the cluster knows this directory, which is an early entry of every log that places something on it,
         // nobody can tell which replicas belong to it.
         if (snapshot.Brokers.TryGetValue(_broker, out var self) && self.DirectoryId == _storage.DirectoryId)
         {
-            StartPlaced(snapshot, self.DirectorySince, isCurrent);
+            StartPlaced(snapshot, changed ?? snapshot.ByGroup.Keys, self.DirectorySince, isCurrent);
             if (isCurrent)
             {
                 RemoveMoved(snapshot);
+                _settled = snapshot;
             }
         }
 
         RemoveLeftovers(snapshot);
     }
 
-    private void StartPlaced(MetadataSnapshot snapshot, LogIndex directorySince, bool isCurrent)
+    private void StartPlaced(
+        MetadataSnapshot snapshot, IEnumerable<GroupId> groups, LogIndex directorySince, bool isCurrent)
     {
-        foreach (var partition in snapshot.ByGroup.Values)
+        foreach (var partition in groups.Select(snapshot.ByGroup.GetValueOrDefault).OfType<PartitionInfo>())
         {
             // After a start the metadata is gone through again from its beginning: what the disk knows to be removed was
             // deleted further on. As of today, it was removed since it had come back in another directory.
@@ -132,10 +141,11 @@ internal sealed partial class ReplicaManager
         }
     }
 
-    private void FollowStarted(MetadataSnapshot snapshot, bool isCurrent)
+    private void FollowStarted(MetadataSnapshot snapshot, GroupId[] groups, bool isCurrent)
     {
-        foreach (var (group, held) in _started.ToArray())
+        foreach (var group in groups.Where(_started.ContainsKey))
         {
+            var held = _started[group];
             if (!snapshot.ByGroup.TryGetValue(group, out var partition))
             {
                 _started.Remove(group);

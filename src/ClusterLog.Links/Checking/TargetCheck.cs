@@ -144,7 +144,7 @@ internal sealed class TargetCheck
                 continue;
             }
 
-            var used = TenantCensus.Count(_snapshot, tenant);
+            var used = _snapshot.Census.Of(tenant);
             var added = topics.Count(topic => !_snapshot.Topics.ContainsKey(topic.Name));
             (string Unit, long Used, long Needed, long Limit)[] counts =
             [

@@ -11,12 +11,13 @@ internal sealed class CatalogSnapshot
 
     private static readonly Comparer<CatalogEntry> ByKey = Comparer<CatalogEntry>.Create(static (a, b) => CatalogKey.Compare(a.Key, b.Key));
 
-    private readonly ImmutableDictionary<CatalogKey, CatalogEntry> _byKey;
+    private readonly TrackedDictionary<CatalogKey, CatalogEntry> _byKey;
 
-    private CatalogSnapshot(ImmutableSortedSet<CatalogEntry> entries, ImmutableDictionary<CatalogKey, CatalogEntry> byKey, long sizeBytes) =>
+    private CatalogSnapshot(
+        ImmutableSortedSet<CatalogEntry> entries, TrackedDictionary<CatalogKey, CatalogEntry> byKey, long sizeBytes) =>
         (Entries, _byKey, SizeBytes) = (entries, byKey, sizeBytes);
 
-    public static CatalogSnapshot Empty { get; } = new(ImmutableSortedSet.Create<CatalogEntry>(ByKey), ImmutableDictionary<CatalogKey, CatalogEntry>.Empty, 0);
+    public static CatalogSnapshot Empty { get; } = Of([]);
 
     /// <summary>All entries, ordered by key.</summary>
     public ImmutableSortedSet<CatalogEntry> Entries { get; }
@@ -27,7 +28,7 @@ internal sealed class CatalogSnapshot
     /// <summary>Faster than adding many entries one by one. Their keys must differ.</summary>
     public static CatalogSnapshot Of(CatalogEntry[] entries) => new(
         ImmutableSortedSet.Create(ByKey, entries),
-        entries.ToImmutableDictionary(static entry => entry.Key),
+        new(entries.ToImmutableDictionary(static entry => entry.Key)),
         entries.Sum(static entry => (long)SizeOf(entry)));
 
     public static int SizeOf(CatalogKey key) => SizeOf(key.Kind) + SizeOf(key.Resource) + SizeOf(key.Name);
@@ -60,6 +61,10 @@ internal sealed class CatalogSnapshot
 
     /// <summary>The id of the attachment that owns a temporary queue; null for other queues.</summary>
     public long? OwnerOf(string queue) => AttachmentsOf(queue).FirstOrDefault(static attachment => attachment.Role == AttachmentRole.Owner)?.Id;
+
+    /// <summary>The entries that were added, replaced or removed.</summary>
+    public IEnumerable<(CatalogKey Key, CatalogEntry? Before, CatalogEntry? After)> ChangesSince(
+        CatalogSnapshot earlier) => _byKey.ChangesSince(earlier._byKey);
 
     public CatalogSnapshot With(CatalogEntry entry)
     {

@@ -47,10 +47,10 @@ internal static class RecoveredMetadata
     // A queue that lost entries repeats dead-letter numbers. Under the old producer ids, those letters would be dropped as duplicates.
     private static MetadataSnapshot WithSubscriptions(MetadataSnapshot metadata, Rewind rewind)
     {
-        var (subscriptions, nextProducerId) = (metadata.Subscriptions.ToBuilder(), metadata.NextProducerId + ProducerIdGap);
+        var (subscriptions, nextProducerId) = (metadata.Subscriptions, metadata.NextProducerId + ProducerIdGap);
         foreach (var (name, subscription) in metadata.Subscriptions)
         {
-            subscriptions[name] = subscription with
+            var recovered = subscription with
             {
                 ProducerIds = nextProducerId,
 
@@ -60,10 +60,11 @@ internal static class RecoveredMetadata
                 TopicStarts = subscription.TopicStarts.SetItems(subscription.TopicStarts.Where(topic => metadata.Topics.ContainsKey(topic.Key))
                     .Select(topic => KeyValuePair.Create(topic.Key, Limit(name, topic.Key, topic.Value)))),
             };
+            subscriptions = subscriptions.SetItem(name, recovered);
             nextProducerId += subscription.ProducerIdCount;
         }
 
-        return metadata.With(subscriptions.ToImmutable()) with { NextProducerId = nextProducerId };
+        return metadata.With(subscriptions) with { NextProducerId = nextProducerId };
 
         ImmutableArray<long> Limit(string name, string topic, ImmutableArray<long> starts) =>
             [.. starts.Select((start, partition) => rewind($"subscription {name}", topic, partition, start))];

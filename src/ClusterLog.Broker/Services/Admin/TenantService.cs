@@ -43,9 +43,8 @@ internal sealed class TenantService(ClientServices services)
             return [];
         }
 
-        var counts = TenantCensus.Count(snapshot, tenants);
         var stored = services.Health?.Sync.Tenants;
         return [.. tenants.Select(tenant => new TenantDescription(
-            tenant, counts[tenant.Name].Usage with { StoredBytes = stored?.Find(tenant)?.Measured }))];
+            tenant, snapshot.Census.Of(tenant).Usage with { StoredBytes = stored?.Find(tenant)?.Measured }))];
     }
 }

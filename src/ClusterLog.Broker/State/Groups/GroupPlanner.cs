@@ -128,12 +128,10 @@ internal sealed class GroupPlanner(GroupCoordinator coordinator, GroupServices s
 
     private static List<string> FindChanged(MetadataSnapshot before, MetadataSnapshot after) =>
     [
-        .. after.Topics.Values
-            .Where(topic => !before.Topics.TryGetValue(topic.Name, out var known)
-                || known.CreatedAt != topic.CreatedAt
-                || known.Partitions.Length != topic.Partitions.Length)
-            .Select(static topic => topic.Name),
-        .. before.Topics.Keys.Where(topic => !after.Topics.ContainsKey(topic)),
+        .. from change in after.Topics.ChangesSince(before.Topics)
+           where change.Before?.CreatedAt != change.After?.CreatedAt
+               || change.Before?.Partitions.Length != change.After?.Partitions.Length
+           select change.Key,
     ];
 
     private static bool IsAbout(ConsumerGroup group, string topic) =>

@@ -9,8 +9,8 @@ namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>
 /// The cluster's metadata after one entry of its log. Immutable: readers on any thread take the newest and keep it as
-/// long as they like. Two snapshots share what has not changed, so <see cref="ByGroup"/> of the one before tells cheaply
-/// which groups have come and gone.
+/// long as they like. Two snapshots share what has not changed, and <c>ChangesSince</c> on their collections
+/// lists the rest.
 /// </summary>
 internal sealed record MetadataSnapshot
 {
@@ -25,16 +25,41 @@ internal sealed record MetadataSnapshot
         ImmutableSortedDictionary<int, BrokerInfo>.Empty;
 
     /// <summary>The topics by name; names differ by case.</summary>
-    public ImmutableDictionary<string, TopicInfo> Topics { get; init; } =
-        ImmutableDictionary.Create<string, TopicInfo>(StringComparer.Ordinal);
+    public TrackedDictionary<string, TopicInfo> Topics
+    {
+        get;
+        init
+        {
+            var changes = value.ChangesSince(field).ToList();
+            field = value;
+            Indexes = Indexes.Follow(changes, this);
+            Census = Census.Follow(changes);
+        }
+    } = new(ImmutableDictionary.Create<string, TopicInfo>(StringComparer.Ordinal));
 
     /// <summary>Every partition of every topic by its group; the metadata group itself is not among them.</summary>
-    public ImmutableDictionary<GroupId, PartitionInfo> ByGroup { get; init; } =
-        ImmutableDictionary<GroupId, PartitionInfo>.Empty;
+    public TrackedDictionary<GroupId, PartitionInfo> ByGroup
+    {
+        get;
+        init
+        {
+            Indexes = Indexes.Follow(value.ChangesSince(field));
+            field = value;
+        }
+    } = new(ImmutableDictionary<GroupId, PartitionInfo>.Empty);
 
     /// <summary>The subscriptions by name, in order; names differ by case.</summary>
-    public ImmutableSortedDictionary<string, SubscriptionInfo> Subscriptions { get; init; } =
-        ImmutableSortedDictionary.Create<string, SubscriptionInfo>(StringComparer.Ordinal);
+    public TrackedDictionary<string, SubscriptionInfo> Subscriptions
+    {
+        get;
+        init
+        {
+            var changes = value.ChangesSince(field).ToList();
+            field = value;
+            Indexes = Indexes.Follow(changes, this);
+            Census = Census.Follow(changes);
+        }
+    } = new(ImmutableSortedDictionary.Create<string, SubscriptionInfo>(StringComparer.Ordinal));
 
     /// <summary>The id that the next partition's group gets. It only rises; 0 is the metadata group.</summary>
     public GroupId NextGroupId { get; init; } = new(1);
@@ -71,13 +96,39 @@ internal sealed record MetadataSnapshot
     public LogIndex FeatureLevelSince { get; init; }
 
     /// <summary>Users, ACLs and quotas.</summary>
-    public SecuritySnapshot Security { get; init; } = SecuritySnapshot.Empty;
+    public SecuritySnapshot Security
+    {
+        get;
+        init
+        {
+            field = value;
+            Census = Census.FollowSecurityAndSchemas(this);
+        }
+    } = SecuritySnapshot.Empty;
 
     /// <summary>The gateways' definitions and the attachments of queues.</summary>
-    public CatalogSnapshot Catalog { get; init; } = CatalogSnapshot.Empty;
+    public CatalogSnapshot Catalog
+    {
+        get;
+        init
+        {
+            var changes = value.ChangesSince(field).ToList();
+            field = value;
+            Indexes = Indexes.Follow(changes, this);
+            Census = Census.Follow(changes);
+        }
+    } = CatalogSnapshot.Empty;
 
     /// <summary>The schema registry.</summary>
-    public SchemaStore Schemas { get; init; } = SchemaStore.Empty;
+    public SchemaStore Schemas
+    {
+        get;
+        init
+        {
+            field = value;
+            Census = Census.FollowSecurityAndSchemas(this);
+        }
+    } = SchemaStore.Empty;
 
     /// <summary>The links to other clusters, by name.</summary>
     public ImmutableSortedDictionary<string, LinkInfo> Links { get; init; } =
@@ -85,6 +136,10 @@ internal sealed record MetadataSnapshot
 
     /// <summary>The latest catalog updates, oldest first, by which retries are recognized.</summary>
     public ImmutableList<(long Id, long Version)> CatalogUpdates { get; init; } = [];
+
+    public MetadataIndexes Indexes { get; private init; } = MetadataIndexes.Empty;
+
+    public TenantCensus Census { get; private init; } = TenantCensus.Empty;
 
     /// <summary>
     /// The brokers that are to hold the metadata, and so all of the cluster: its founders, and those that have joined;
@@ -102,19 +157,19 @@ internal sealed record MetadataSnapshot
     public ReplicaId MetadataReplicaOn(int broker) => new(broker, MetadataReplicas.GetValueOrDefault(broker).Incarnation);
 
     /// <summary>The same with other subscriptions; the partitions of topics that get others by that know them as of <see cref="Version"/>.</summary>
-    public MetadataSnapshot With(ImmutableSortedDictionary<string, SubscriptionInfo> subscriptions)
+    public MetadataSnapshot With(TrackedDictionary<string, SubscriptionInfo> subscriptions)
     {
         if (subscriptions == Subscriptions)
         {
             return this;
         }
 
-        var map = new SubscriptionMap(subscriptions.Values);
-        var topics = Topics.ToBuilder();
-        var byGroup = ByGroup.ToBuilder();
-        foreach (var topic in Topics.Values)
+        var after = this with { Subscriptions = subscriptions };
+        var topics = Topics;
+        var byGroup = ByGroup;
+        foreach (var topic in TopicsAffectedBy(subscriptions))
         {
-            var ofTopic = map.Of(topic.Name, topic.IsInternal || topic.Config.IsRetired);
+            var ofTopic = after.SubscriptionsTo(topic.Name, topic.IsInternal || topic.Config.IsRetired);
             if (ofTopic.SequenceEqual(topic.Subscriptions, ReferenceEquals))
             {
                 continue;
@@ -123,14 +178,24 @@ internal sealed record MetadataSnapshot
             var partitions = ImmutableArray.CreateRange(
                 topic.Partitions,
                 partition => partition with { Subscriptions = ofTopic, SubscriptionsAt = Version });
-            topics[topic.Name] = topic with { Partitions = partitions };
+            topics = topics.SetItem(topic.Name, topic with { Partitions = partitions });
             foreach (var partition in partitions)
             {
-                byGroup[partition.Group] = partition;
+                byGroup = byGroup.SetItem(partition.Group, partition);
             }
         }
 
-        return this with { Subscriptions = subscriptions, Topics = topics.ToImmutable(), ByGroup = byGroup.ToImmutable() };
+        return after with { Topics = topics, ByGroup = byGroup };
+    }
+
+    /// <summary>The subscriptions that a topic of this name has or would get, ordered by name.</summary>
+    /// <param name="isHidden">Whether the topic is internal or retired, so that no pattern matches it.</param>
+    public ImmutableArray<SubscriptionInfo> SubscriptionsTo(string topic, bool isHidden)
+    {
+        var byPattern = Indexes.SubscriptionsByTopic[MetadataIndexes.AnyPattern]
+            .Where(name => !isHidden && Subscriptions[name].Includes(topic));
+        var names = Indexes.SubscriptionsByTopic[topic].Concat(byPattern).Order(StringComparer.Ordinal);
+        return [.. names.Select(name => Subscriptions[name])];
     }
 
     /// <summary>The topics of which a subscription's workers get records now, by name.</summary>
@@ -156,4 +221,15 @@ internal sealed record MetadataSnapshot
 
     /// <summary>Whether the name belongs to a topic with another id. False for an empty id.</summary>
     public bool HasOtherTopic(string name, Guid id) => Topics.TryGetValue(name, out var topic) && !topic.Matches(id);
+
+    private IEnumerable<TopicInfo> TopicsAffectedBy(TrackedDictionary<string, SubscriptionInfo> subscriptions)
+    {
+        var changed = subscriptions.ChangesSince(Subscriptions)
+            .SelectMany(static change => new[] { change.Before, change.After })
+            .OfType<SubscriptionInfo>()
+            .ToList();
+        return changed.Exists(static one => one.Patterns is not null)
+            ? Topics.Values
+            : changed.Select(static one => one.Topic).Distinct().Select(Topics.GetValueOrDefault).OfType<TopicInfo>();
+    }
 }

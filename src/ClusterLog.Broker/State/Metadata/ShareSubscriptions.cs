@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -15,7 +16,7 @@ internal static class ShareSubscriptions
 
     // Snapshots share their subscriptions until one changes, and so share this index.
     private static readonly ConditionalWeakTable<
-        ImmutableSortedDictionary<string, SubscriptionInfo>, ILookup<string, SubscriptionInfo>> Owners = [];
+        TrackedDictionary<string, SubscriptionInfo>, ILookup<string, SubscriptionInfo>> Owners = [];
 
     /// <summary>The group's own subscription to the topic, or else a native one of the group's name.</summary>
     public static SubscriptionInfo? FindShared(this PartitionInfo partition, string group)

@@ -18,7 +18,6 @@ internal sealed class ChangeStamps
     // The topic that changed last stands last.
     private readonly LinkedList<TopicStamps> _inOrder = new();
     private readonly Queue<LinkedListNode<TopicStamps>> _deleted = new();
-    private int _living;
     private long _brokersChangedAt;
     private long _forgottenUpTo;
 
@@ -36,7 +35,7 @@ internal sealed class ChangeStamps
         Snapshot = snapshot;
         if (!ReferenceEquals(before.Topics, snapshot.Topics))
         {
-            FollowTopics(snapshot);
+            FollowTopics(before);
         }
 
         foreach (var group in led)
@@ -94,34 +93,23 @@ internal sealed class ChangeStamps
         }
     }
 
-    private void FollowTopics(MetadataSnapshot snapshot)
+    private void FollowTopics(MetadataSnapshot before)
     {
-        foreach (var topic in snapshot.Topics.Values)
+        foreach (var (name, _, topic) in Snapshot.Topics.ChangesSince(before.Topics))
         {
-            if (!_topics.TryGetValue(topic.Name, out var node))
+            if (!_topics.TryGetValue(name, out var node))
             {
-                _topics.Add(topic.Name, node = _inOrder.AddLast(new TopicStamps(topic.Name)));
+                _topics.Add(name, node = _inOrder.AddLast(new TopicStamps(name)));
             }
 
-            if (!ReferenceEquals(node.Value.Info, topic))
+            Follow(node, topic);
+            if (topic is null)
             {
-                _living += node.Value.Info is null ? 1 : 0;
-                Follow(node, topic);
-            }
-        }
-
-        if (_living > snapshot.Topics.Count)
-        {
-            foreach (var node in _topics.Values.Where(
-                node => node.Value.Info is { } topic && !snapshot.Topics.ContainsKey(topic.Name)).ToArray())
-            {
-                _living--;
-                Follow(node, null);
                 _deleted.Enqueue(node);
             }
-
-            ForgetDeleted();
         }
+
+        ForgetDeleted();
     }
 
     private void Follow(LinkedListNode<TopicStamps> node, TopicInfo? topic)

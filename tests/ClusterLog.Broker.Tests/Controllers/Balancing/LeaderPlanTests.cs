@@ -112,10 +112,10 @@ public sealed class LeaderPlanTests
 
     private static MetadataSnapshot Snapshot(IEnumerable<int[]> partitions) => new()
     {
-        ByGroup = partitions.Select(static (brokers, i) =>
+        ByGroup = new(partitions.Select(static (brokers, i) =>
         {
             ImmutableArray<ReplicaId> replicas = [.. brokers.Select(static broker => new ReplicaId(broker))];
             return new PartitionInfo("t", i, new GroupId((ulong)i + 1), new LogIndex(1), replicas, replicas);
-        }).ToImmutableDictionary(static partition => partition.Group),
+        }).ToImmutableDictionary(static partition => partition.Group)),
     };
 }

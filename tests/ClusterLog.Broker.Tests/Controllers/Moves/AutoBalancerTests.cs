@@ -123,7 +123,7 @@ public sealed class AutoBalancerTests
         {
             Brokers = Enumerable.Range(1, _brokers)
                 .ToImmutableSortedDictionary(static id => id, id => new BrokerInfo(id, "h", 1, "h:2", "", version, id)),
-            ByGroup = _partitions.ToImmutableDictionary(static one => one.Key, static one => one.Value.Info),
+            ByGroup = new(_partitions.ToImmutableDictionary(static one => one.Key, static one => one.Value.Info)),
         };
         HashSet<int> reachable = [.. snapshot.Brokers.Keys.Where(id => id != down)];
         return _balancer.PlanAsync(

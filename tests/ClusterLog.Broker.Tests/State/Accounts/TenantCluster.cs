@@ -34,7 +34,7 @@ internal sealed class TenantCluster
 
     public SecuritySnapshot Security => Snapshot.Security;
 
-    public TenantUsage Usage => TenantCensus.Of(Snapshot, Security.Tenants.Find("a")!);
+    public TenantUsage Usage => Snapshot.Census.Of(Security.Tenants.Find("a")!).Usage;
 
     public static TenantChange Create(string name, params string[] administrators) =>
         new(TenantAction.Create, name) { Settings = new() { Administrators = administrators } };

@@ -169,7 +169,7 @@ public sealed class MetadataSnapshotCodecTests
                 DirectorySince = new LogIndex(5),
             }),
             Topics = MetadataSnapshot.Empty.Topics.Add("b", lower).Add("A", upper),
-            ByGroup = lower.Partitions.Concat(upper.Partitions).ToImmutableDictionary(partition => partition.Group),
+            ByGroup = new(lower.Partitions.Concat(upper.Partitions).ToImmutableDictionary(one => one.Group)),
         };
     }
 

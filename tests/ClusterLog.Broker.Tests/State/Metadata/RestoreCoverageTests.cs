@@ -25,7 +25,7 @@ public sealed class RestoreCoverageTests
         "Topics Subscriptions Security Catalog Schemas Links",
         "Brokers",
         "Version ByGroup NextGroupId NextProducerId MetadataReplicas IsRebalancing ClusterId Founders MetadataVoters "
-        + "Removed Recoveries FeatureLevel FeatureLevelSince CatalogUpdates")]
+        + "Removed Recoveries FeatureLevel FeatureLevelSince CatalogUpdates Indexes Census")]
     [InlineData(
         typeof(SecuritySnapshot),
         "Users AccessKeys Acls DelegatedAcls CopiedAcls Quotas QuotaHints Tenants",

@@ -3,6 +3,7 @@ using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Raft;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -252,7 +253,7 @@ public sealed class SubscriptionsTests
         AssertNotRead(Snapshot.Subscriptions.Add("twice", mails), "'mails' to 'orders'");
         AssertNotRead(Snapshot.Subscriptions.SetItem("mails", mails with { Topic = "gone" }), "'mails' to 'gone'");
 
-        void AssertNotRead(ImmutableSortedDictionary<string, SubscriptionInfo> subscriptions, string expected)
+        void AssertNotRead(TrackedDictionary<string, SubscriptionInfo> subscriptions, string expected)
         {
             var bytes = MetadataSnapshotCodec.Encode(Snapshot with { Subscriptions = subscriptions });
             var error = Assert.Throws<InvalidDataException>(() => MetadataSnapshotCodec.Decode(bytes));

@@ -19,24 +19,19 @@ internal sealed partial class KeyIndex
             return;
         }
 
+        var changes = snapshot.ByGroup.ChangesSince((_seen ?? MetadataSnapshot.Empty).ByGroup);
         _seen = snapshot;
-        foreach (var partition in snapshot.ByGroup.Values)
+        foreach (var (group, _, partition) in changes)
         {
-            if (partition.Config.Cleanup.HasFlag(CleanupPolicy.Compact)
-                && !partition.RunningOn(_broker).IsNone
-                && _followed.TryAdd(partition.Group, 0))
-            {
-                _behind.TryAdd(partition.Group, 0);
-            }
-        }
-
-        foreach (var group in _followed.Keys)
-        {
-            if (!snapshot.ByGroup.TryGetValue(group, out var partition)
+            if (partition is null
                 || partition.RunningOn(_broker).IsNone
                 || !partition.Config.Cleanup.Has(CleanupPolicy.Compact))
             {
                 _followed.TryRemove(group, out _);
+            }
+            else if (_followed.TryAdd(group, 0))
+            {
+                _behind.TryAdd(group, 0);
             }
         }
     }

@@ -41,9 +41,9 @@ internal sealed class RecreatedTopicFence(GroupCoordinator coordinator, SessionT
             return;
         }
 
-        var deleted = before.Values
-            .Where(topic => _seen.Topics.GetValueOrDefault(topic.Name)?.CreatedAt != topic.CreatedAt)
-            .Select(static topic => topic.Name)
+        var deleted = _seen.Topics.ChangesSince(before)
+            .Where(static change => change.Before is not null && change.Before.CreatedAt != change.After?.CreatedAt)
+            .Select(static change => change.Key)
             .ToArray();
         if (deleted.Length > 0)
         {

@@ -18,14 +18,9 @@ internal static class Placement
     public static Dictionary<int, BrokerLoad> LoadOf(MetadataSnapshot snapshot)
     {
         var load = snapshot.Brokers.Keys.ToDictionary(static broker => broker, static _ => default(BrokerLoad));
-        foreach (var partition in snapshot.ByGroup.Values)
+        foreach (var (broker, held) in snapshot.Indexes.LoadByBroker.Where(static one => one.Value.Replicas > 0))
         {
-            for (var position = 0; position < partition.Replicas.Length; position++)
-            {
-                var broker = partition.Replicas[position].Value;
-                var held = load.GetValueOrDefault(broker);
-                load[broker] = new BrokerLoad(held.Replicas + 1, held.Leaders + (position == 0 ? 1 : 0));
-            }
+            load[broker] = held;
         }
 
         return load;

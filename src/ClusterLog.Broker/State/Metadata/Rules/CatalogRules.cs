@@ -65,8 +65,8 @@ internal static class CatalogRules
     public static Applied RemoveOrphans(Applied applied)
     {
         var after = applied.Snapshot;
-        var orphans = after.Catalog.Entries.Where(entry => RefuseOwners(after, entry) is not null);
-        return applied with { Snapshot = after with { Catalog = orphans.Aggregate(after.Catalog, static (rest, entry) => rest.Without(entry.Key)) } };
+        var catalog = after.Indexes.Orphans.Aggregate(after.Catalog, static (rest, key) => rest.Without(key));
+        return applied with { Snapshot = after with { Catalog = catalog } };
     }
 
     // A new SNS topic of the same name must not take its messages for duplicates.
@@ -85,7 +85,7 @@ internal static class CatalogRules
             : snapshot;
     }
 
-    private static Applied? RefuseOwners(MetadataSnapshot snapshot, CatalogEntry entry) =>
+    public static Applied? RefuseOwners(MetadataSnapshot snapshot, CatalogEntry entry) =>
         entry.OwnerTopic.Length > 0 && !snapshot.Topics.ContainsKey(entry.OwnerTopic) ? Applied.RefuseUnknownTopic(snapshot, entry.OwnerTopic)
         : entry.OwnerSubscription.Length > 0 && !snapshot.Subscriptions.ContainsKey(entry.OwnerSubscription)
             ? SubscriptionRules.RefuseUnknownSubscription(snapshot, entry.OwnerSubscription)

@@ -84,7 +84,7 @@ internal static class TenantLimitRules
             return null;
         }
 
-        var wanted = TenantCensus.Count(after, tenant);
+        var wanted = after.Census.Of(tenant);
         var workingBytesMax = limits.Definitions == 0
             ? 0
             : Math.Clamp(limits.Definitions, WorkingUnitsMin, int.MaxValue) * TenantCensus.DefinitionBytes;
@@ -101,7 +101,7 @@ internal static class TenantLimitRules
                 "Close consumers");
 
         string? Check(Func<TenantCensus.Counts, long> count, long limit, string unit, string remedy) =>
-            limit > 0 && count(wanted) > limit && count(TenantCensus.Count(before, tenant)) is var used
+            limit > 0 && count(wanted) > limit && count(before.Census.Of(tenant)) is var used
                 && count(wanted) > used
                 ? $"Tenant '{tenant.Name}' uses {used} of its {limit} {unit}, and this needs {count(wanted) - used} "
                     + $"more. {remedy}, or ask a cluster administrator to raise the limit."

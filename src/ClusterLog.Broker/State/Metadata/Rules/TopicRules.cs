@@ -35,7 +35,7 @@ internal static class TopicRules
             return Refuse(before, ErrorCode.InvalidArgument, $"Topic '{command.Name}' cannot be created: {problem}.");
         }
 
-        var subscriptions = new SubscriptionMap(before.Subscriptions.Values).Of(
+        var subscriptions = before.SubscriptionsTo(
             command.Name, command.CreationId == InternalTopics.CreationId || command.Config.IsRetired);
         return subscriptions.Length > MetadataLimits.SubscriptionsPerTopicAt(before.FeatureLevel)
             ? Refuse(
@@ -167,7 +167,7 @@ internal static class TopicRules
         MetadataSnapshot before, CreateTopicCommand command, ImmutableArray<SubscriptionInfo> subscriptions)
     {
         var partitions = ImmutableArray.CreateBuilder<PartitionInfo>(command.Placement.Length);
-        var byGroup = before.ByGroup.ToBuilder();
+        var byGroup = before.ByGroup;
         var group = before.NextGroupId.Value;
         foreach (var brokers in command.Placement)
         {
@@ -182,7 +182,7 @@ internal static class TopicRules
                 SubscriptionsAt = before.Version,
             };
             partitions.Add(info);
-            byGroup.Add(info.Group, info);
+            byGroup = byGroup.Add(info.Group, info);
         }
 
         var topic = new TopicInfo(
@@ -193,7 +193,7 @@ internal static class TopicRules
         return before with
         {
             Topics = before.Topics.Add(topic.Name, topic),
-            ByGroup = byGroup.ToImmutable(),
+            ByGroup = byGroup,
             NextGroupId = new GroupId(group),
         };
     }
@@ -201,7 +201,7 @@ internal static class TopicRules
     private static MetadataSnapshot WithMore(MetadataSnapshot before, TopicInfo topic, AddPartitionsCommand command)
     {
         var partitions = topic.Partitions.ToBuilder();
-        var byGroup = before.ByGroup.ToBuilder();
+        var byGroup = before.ByGroup;
         var group = before.NextGroupId.Value;
         foreach (var brokers in command.Placement)
         {
@@ -216,13 +216,13 @@ internal static class TopicRules
                 SubscriptionsAt = before.Version,
             };
             partitions.Add(info);
-            byGroup.Add(info.Group, info);
+            byGroup = byGroup.Add(info.Group, info);
         }
 
         return before with
         {
             Topics = before.Topics.SetItem(topic.Name, topic with { Partitions = partitions.ToImmutable() }),
-            ByGroup = byGroup.ToImmutable(),
+            ByGroup = byGroup,
             NextGroupId = new GroupId(group),
         };
     }

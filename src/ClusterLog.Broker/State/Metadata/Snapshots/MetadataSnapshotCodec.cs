@@ -210,8 +210,8 @@ internal static partial class MetadataSnapshotCodec
 
     private static MetadataSnapshot ReadTopics(ref WireReader reader, MetadataSnapshot snapshot)
     {
-        var topics = snapshot.Topics.ToBuilder();
-        var byGroup = snapshot.ByGroup.ToBuilder();
+        var topics = ImmutableDictionary.CreateBuilder<string, TopicInfo>(StringComparer.Ordinal);
+        var byGroup = ImmutableDictionary.CreateBuilder<GroupId, PartitionInfo>();
         var left = reader.ReadArrayHeader();
         for (; left > 0 && reader.Ok; left--)
         {
@@ -232,7 +232,7 @@ internal static partial class MetadataSnapshotCodec
             }
         }
 
-        return snapshot with { Topics = topics.ToImmutable(), ByGroup = byGroup.ToImmutable() };
+        return snapshot with { Topics = new(topics.ToImmutable()), ByGroup = new(byGroup.ToImmutable()) };
     }
 
     private static TopicInfo ReadTopic(ref WireReader reader, LogIndex version)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Filters;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
@@ -23,7 +24,7 @@ internal static class SubscriptionCodec
     private const int LongFieldCount = 8;
     private const int EpochFieldCount = 9;
 
-    public static void Write(ref WireWriter writer, ImmutableSortedDictionary<string, SubscriptionInfo> subscriptions)
+    public static void Write(ref WireWriter writer, TrackedDictionary<string, SubscriptionInfo> subscriptions)
     {
         writer.WriteArrayHeader(subscriptions.Count);
         foreach (var subscription in subscriptions.Values)
@@ -56,9 +57,9 @@ internal static class SubscriptionCodec
     }
 
     /// <summary>Reads the subscriptions of captured metadata, whose topics have been read before.</summary>
-    public static ImmutableSortedDictionary<string, SubscriptionInfo> Read(ref WireReader reader, MetadataSnapshot snapshot)
+    public static TrackedDictionary<string, SubscriptionInfo> Read(ref WireReader reader, MetadataSnapshot snapshot)
     {
-        var subscriptions = snapshot.Subscriptions.ToBuilder();
+        var subscriptions = ImmutableSortedDictionary.CreateBuilder<string, SubscriptionInfo>(StringComparer.Ordinal);
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
         {
             var count = reader.ReadArrayHeader();
@@ -94,7 +95,7 @@ internal static class SubscriptionCodec
             }
         }
 
-        return subscriptions.ToImmutable();
+        return new(subscriptions.ToImmutable());
     }
 
     public static void WriteStarts(ref WireWriter writer, ImmutableArray<long> starts)
