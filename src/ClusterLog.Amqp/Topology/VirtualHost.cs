@@ -72,11 +72,8 @@ internal sealed class VirtualHost(string name, ClientLease lease, ILocalBroker b
         : Client.RetryAsync(
             async token =>
             {
-                if (queue.Definition is not { Exclusive: false, AutoDelete: false, Expires: null })
-                {
-                    TemporaryTopics.Add(Client, broker, queue.Topic);
-                }
-
+                // Applications also use durable queues for a single job, and delete them themselves.
+                TemporaryTopics.Add(Client, broker, queue.Topic);
                 return broker.FindTopic(queue.Topic) is not var (id, _)
                     || await Client.TryFollowTopicAsync(queue.Topic, id, token)
                     ? true
