@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Schemas.Formats.Protobuf;
 using ClusterLog.Storage.Objects;
 using Microsoft.Extensions.Logging.Abstractions;
 

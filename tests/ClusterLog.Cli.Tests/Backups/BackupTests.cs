@@ -3,7 +3,6 @@ using ClusterLog.Backup;
 using ClusterLog.Client;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
-using ClusterLog.Schemas.Formats.Protobuf;
 
 namespace ClusterLog.Cli.Tests.Backups;
 

@@ -55,7 +55,17 @@ internal sealed partial class RunningProgram
     }
 
     /// <summary>As Ctrl+C does.</summary>
-    public void Interrupt() => _console.GetMethod("Interrupt")!.Invoke(null, null);
+    public void Interrupt()
+    {
+        try
+        {
+            _console.GetMethod("Interrupt")!.Invoke(null, null);
+        }
+        catch (TargetInvocationException error) when (error.InnerException is ObjectDisposedException)
+        {
+            // The program has ended by itself, and has disposed of what its handler cancels.
+        }
+    }
 
     private static void Run(Assembly program, ChannelWriter<string> written)
     {

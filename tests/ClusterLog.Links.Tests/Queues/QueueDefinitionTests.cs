@@ -7,7 +7,6 @@ using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
-using ClusterLog.Schemas.Formats.Protobuf;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
 using static ClusterLog.Links.Tests.Queues.QueueScene;
 

@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;

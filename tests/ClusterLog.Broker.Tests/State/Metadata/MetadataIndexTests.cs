@@ -57,7 +57,8 @@ public sealed class MetadataIndexTests
 
             if (command is not AlterCatalogCommand)
             {
-                Assert.Equal(snapshot.Catalog.Entries.Where(entry => HasOwners(after, entry)), after.Catalog.Entries);
+                var kept = snapshot.Catalog.Entries.Where(entry => HasOwners(after, entry));
+                Assert.Equal(kept, after.Catalog.Entries.ToList());
             }
 
             AssertIndexes(after);
