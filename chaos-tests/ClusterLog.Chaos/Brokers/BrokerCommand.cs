@@ -29,8 +29,9 @@ internal static class BrokerCommand
     // Acknowledged messages are deleted by the segment.
     private static readonly string[] LargeSizes = ["Storage.SegmentBytesMax=64 MiB"];
 
-    // Short enough for moves to begin during a storm.
-    private static readonly string[] Balancing = ["Replication.AutoBalance=true", "Replication.BalanceAfter=1 s"];
+    // Short enough for moves to begin during a storm. The brokers share the host's disk, however full that is.
+    private static readonly string[] Balancing =
+        ["Replication.AutoBalance=true", "Replication.BalanceAfter=1 s", "Replication.DiskPercentMax=99"];
 
     // Of what was not synced, this share reaches the disk all the same: nothing, or some of it, whole or torn.
     private static readonly string[] Reaching = ["0", "0.1", "0.5"];

@@ -8,6 +8,8 @@ internal static class MemberFaults
 {
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(300);
 
+    private static readonly TimeSpan BalancingTime = TimeSpan.FromSeconds(8);
+
     // How long a broker may take until it is ready before the next one is restarted all the same.
     private static readonly TimeSpan RestartMax = TimeSpan.FromSeconds(30);
 
@@ -47,13 +49,11 @@ internal static class MemberFaults
             await strike.WaitAsync(AskAgainAfter);
         }
 
-        while (!strike.IsOver)
+        // Starting can take all of the fault's time, which would leave none for the balancer.
+        await strike.WaitAsync(strike.Cluster.AutoBalances ? BalancingTime : TimeSpan.Zero);
+        while (!strike.IsOver && !strike.Cluster.AutoBalances)
         {
-            if (!strike.Cluster.AutoBalances)
-            {
-                await TryAsync(strike, static at => at.Cluster.Admin.RebalanceAsync(execute: true, at.Cancelled));
-            }
-
+            await TryAsync(strike, static at => at.Cluster.Admin.RebalanceAsync(execute: true, at.Cancelled));
             await strike.WaitAsync(strike.Between(200, 1_000));
         }
 
