@@ -61,6 +61,13 @@ public sealed class SourceHistoryTests(TwoSites sites)
         await Task.WhenAll(site.KillAsync(1), site.KillAsync(2));
         Directory.Delete(options.DataDirectory, recursive: true);
         Directory.Move($"{options.DataDirectory}.saved", options.DataDirectory);
+
+        // The saved directory stands for a replica that lagged. A renewed holder record would mark it as a copy.
+        foreach (var folder in Directory.GetDirectories(site.Folder, "holders", SearchOption.AllDirectories))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+
         var recovery = new OfflineRecovery(options, []);
         await recovery.ExecuteAsync(recovery.Plan([2])!, TimeProvider.System);
         await site.StartAsync(1);
