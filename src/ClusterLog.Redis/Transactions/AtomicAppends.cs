@@ -55,14 +55,8 @@ internal sealed class AtomicAppends(RedisSession session, TransactionWriter writ
         return true;
     }
 
-    /// <summary>Notes that the next command to use a key is a DEL of these keys.</summary>
-    public void NoteDelete(StreamKey key, List<StreamKey> keys)
-    {
-        if (Find(key.Name) is { } append)
-        {
-            _deletes[append] = keys;
-        }
-    }
+    /// <summary>Notes that the next command to use an append's stream is a DEL of these keys.</summary>
+    public void NoteDelete(StreamAppend append, List<StreamKey> keys) => _deletes[append] = keys;
 
     /// <summary>Gives each append its outcome. False if they have failed, or may have.</summary>
     /// <param name="early">Gets the stored entries.</param>

@@ -17,6 +17,9 @@ internal sealed record QueuedCommand(Command Command, Arguments Arguments)
     /// <summary>For how many XADDs it trims. 0 if it has no trim, or a later XADD has taken that over.</summary>
     public int Trims { get; set; }
 
+    /// <summary>For a DEL: the XADDs before it whose commit may do its work, by emptying their stream.</summary>
+    public List<StreamAppend> Discards { get; init; } = [];
+
     /// <summary>For a DEL: by key, the write that is the next to use the key, and creates it again.</summary>
     public Dictionary<string, AtomicAppends> Replacements => field ??= [];
 }

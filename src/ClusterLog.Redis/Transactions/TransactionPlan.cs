@@ -45,6 +45,7 @@ internal sealed class TransactionPlan(RedisSession session, TransactionWriter wr
             return;
         }
 
+        List<StreamAppend> discards = [];
         if (command.Name == "xack")
         {
             var key = StreamKey.Read(session, arguments, 1, AclOperation.Read);
@@ -54,11 +55,11 @@ internal sealed class TransactionPlan(RedisSession session, TransactionWriter wr
         }
         else if (command.Has(CommandTraits.Reads | CommandTraits.Writes))
         {
-            HideDeletedEntries(command, arguments);
+            discards = HideDeletedEntries(command, arguments);
             NoteUse(command, arguments);
         }
 
-        Commands.Add(new(command, arguments.Copy()));
+        Commands.Add(new(command, arguments.Copy()) { Discards = discards });
     }
 
     public void Dispose() => Writes.ForEach(static write => write.Dispose());
@@ -139,20 +140,22 @@ internal sealed class TransactionPlan(RedisSession session, TransactionWriter wr
     }
 
     /// <summary>No reader may get entries that the same transaction deletes, so their commit trims them.</summary>
-    private void HideDeletedEntries(Command command, Arguments arguments)
+    private List<StreamAppend> HideDeletedEntries(Command command, Arguments arguments)
     {
         if (command.Name is not ("del" or "unlink") || Writes is not [.., var write])
         {
-            return;
+            return [];
         }
 
         var keys = KeysOf(command, arguments)
             .Select(at => StreamKey.Read(session, arguments, at, AclOperation.Delete))
             .ToList();
-        foreach (var key in keys.Where(key => !_overtaken.Contains(key.Name) && BarrierOf(key.Name) < write.FirstAdd))
-        {
-            write.NoteDelete(key, keys);
-        }
+        var appends = keys.Where(key => !_overtaken.Contains(key.Name) && BarrierOf(key.Name) < write.FirstAdd)
+            .Select(key => write.Find(key.Name))
+            .OfType<StreamAppend>()
+            .ToList();
+        appends.ForEach(append => write.NoteDelete(append, keys));
+        return appends;
     }
 
     private void NoteUse(Command command, Arguments arguments)

@@ -80,14 +80,17 @@ internal sealed class TransactionRun(RedisSession session, TransactionPlan plan)
                 return;
             }
 
-            if (_hasFailed && writes)
+            // A DEL whose stream is already emptied must finish, and not report that it did not run.
+            var hasBegun = queued.Discards.Exists(
+                static one => one is { IsDiscarded: true, Outcome.IsCompletedSuccessfully: true });
+            if (_hasFailed && writes && !hasBegun)
             {
                 throw NotRun();
             }
 
             await FinishTrimsAsync();
             await (command.Has(CommandTraits.Deferred) ? default : session.Deferred.FinishAsync());
-            if (queued.Replacements.Count > 0)
+            if (queued.Replacements.Count > 0 && !_hasFailed)
             {
                 await KeyCommands.DeleteExceptAsync(
                     session,

@@ -123,6 +123,18 @@ public sealed partial class RedisTransactionTests(SecureCluster secure) : IAsync
     }
 
     [Fact]
+    public async Task Exec_ThatFailsBetweenAddAndDel_FinishesTheDel()
+    {
+        await AllowTransactionsAsync();
+        await _redis.PipeAsync(Parse("XADD A * n 1"));
+
+        var replies = await ExecAsync(Parse("XADD A * n 2,XGROUP CREATE other g $ MKSTREAM,DEL A,DEL B"));
+
+        Assert.Matches(@"^\[\d+-\d+ -NOPERM .* :1 -EXECABORT .*\]$", replies);
+        Assert.Equal(":0", await _redis.RunAsync($"EXISTS {A}"));
+    }
+
+    [Fact]
     public async Task Exec_OfAddAndDel_WakesNoReader()
     {
         await AllowTransactionsAsync();
