@@ -24,18 +24,21 @@ internal sealed class AwsEndpoint(
     ILogger<AwsEndpoint> logger)
 {
     /// <summary>Maximum bytes of the bodies of all requests in progress. Further requests are throttled.</summary>
-    private static readonly int TotalBytesMax = MemoryLimit.Process.Share(64 << 20, bytesMin: 32 << 20);
+    private static readonly MemoryShare Requests = new(64 << 20, BytesMin: 32 << 20);
+
+    private static readonly MemoryShare Responses = new(128 << 20, BytesMin: 8 << 20);
+    private static readonly MemoryShare KinesisResponses = new(256 << 20, BytesMin: 8 << 20);
     /// <summary>A larger body is parsed only after the login. An unsigned ConfirmSubscription is smaller.</summary>
     private const int UnverifiedBytesMax = 16 << 10;
 
     private const int ConflictsMax = 20;
     private const int TraceLengthMax = 512;
 
-    private readonly BodyBudget _memory = new(TotalBytesMax);
-    private readonly LargeResponses _responses = new();
+    private readonly BodyBudget _memory = new(Requests.Bytes);
+    private readonly LargeResponses _responses = new(Responses.Bytes);
 
     // One connection can have a hundred subscriptions, so all but very small responses are counted.
-    private readonly LargeResponses _kinesisResponses = new(bytesMax: 256 << 20, smallBytesMax: 64 << 10);
+    private readonly LargeResponses _kinesisResponses = new(KinesisResponses.Bytes, smallBytesMax: 64 << 10);
 
     public Task HandleAsync(HttpContext context) =>
         KinesisExchange.Matches(context.Request) ? HandleKinesisAsync(context) : HandleSqsOrSnsAsync(context);
@@ -134,7 +137,7 @@ internal sealed class AwsEndpoint(
         if (!_memory.TryReserve(context, bytes))
         {
             throw new ClusterLogException(
-                ErrorCode.TooManyRequests, $"Requests in progress hold {TotalBytesMax >> 20} MiB of bodies.");
+                ErrorCode.TooManyRequests, $"Requests in progress hold {Requests.Bytes >> 20} MiB of bodies.");
         }
     });
 

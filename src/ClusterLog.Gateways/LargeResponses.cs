@@ -13,12 +13,11 @@ namespace ClusterLog.Gateways;
 /// responses queue for it, so they would always come first. Thread safe.
 /// </summary>
 /// <param name="smallBytesMax">Responses up to this size are not counted.</param>
-internal sealed class LargeResponses(long bytesMax = 128 << 20, int smallBytesMax = LargeResponses.SmallBytesMax)
+internal sealed class LargeResponses(long bytesMax, int smallBytesMax = LargeResponses.SmallBytesMax)
 {
     /// <summary>A response of ordinary records is never larger, and is not counted.</summary>
     public const int SmallBytesMax = 4 << 20;
 
-    private readonly int _bytesMax = MemoryLimit.Process.Share(bytesMax, bytesMin: 8 << 20);
     private readonly int _smallBytesMax = smallBytesMax;
     private long _heldBytes;
 
@@ -28,7 +27,7 @@ internal sealed class LargeResponses(long bytesMax = 128 << 20, int smallBytesMa
     private bool TryTake(long bytes)
     {
         // The last one may exceed the limit, so that a response of any size can be sent.
-        if (Interlocked.Add(ref _heldBytes, bytes) - bytes < _bytesMax)
+        if (Interlocked.Add(ref _heldBytes, bytes) - bytes < bytesMax)
         {
             return true;
         }

@@ -15,7 +15,7 @@ namespace ClusterLog.SchemaRegistry;
 internal sealed class RegistryEndpoint(
     RegistryOptions options, Callers callers, ILocalBroker broker, ILogger<RegistryEndpoint> logger)
 {
-    private readonly BodyBudget _memory = new(RegistryOptions.BufferedBytesMax);
+    private readonly BodyBudget _memory = new(RegistryOptions.Buffered.Bytes);
 
     public async Task HandleAsync(HttpContext context)
     {
@@ -102,7 +102,7 @@ internal sealed class RegistryEndpoint(
             if (!_memory.TryReserve(context, bytes))
             {
                 throw new RegistryException(
-                    429, $"Requests in progress hold {RegistryOptions.BufferedBytesMax >> 20} MiB. Try again.");
+                    429, $"Requests in progress hold {RegistryOptions.Buffered.Bytes >> 20} MiB. Try again.");
             }
         }
     }

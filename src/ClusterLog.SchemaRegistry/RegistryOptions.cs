@@ -10,5 +10,5 @@ internal sealed record RegistryOptions(IReadOnlyList<string> AllowedHosts)
     public const int BodyBytesMax = 5 << 20;
 
     /// <summary>The bodies and large responses of all requests in progress. Further requests get 429.</summary>
-    public static readonly int BufferedBytesMax = MemoryLimit.Process.Share(64 << 20, bytesMin: 32 << 20);
+    public static readonly MemoryShare Buffered = new(64 << 20, BytesMin: 32 << 20);
 }

@@ -13,8 +13,10 @@ internal sealed record ManagementOptions(
     IReadOnlyList<(string Protocol, string Host, int Port)> Listeners,
     Func<IReadOnlyList<int>> FindFullDisks)
 {
+    private static readonly MemoryShare Buffered = new(128 << 20, BytesMin: 64 << 20);
+
     /// <summary>Request bodies and fetched messages of all requests in progress. Further requests get 503.</summary>
-    public int BufferedBytesMax { get; init; } = MemoryLimit.Process.Share(128 << 20, bytesMin: 64 << 20);
+    public int BufferedBytesMax { get; init; } = Buffered.Bytes;
 
     public string Node => NodeOf(BrokerId);
 

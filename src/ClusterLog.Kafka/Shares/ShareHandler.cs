@@ -15,7 +15,9 @@ internal sealed class ShareHandler(ClientServices services)
     private const int MemberLengthMax = 36;
     private const int GroupLengthMax = 512;
 
-    private readonly ShareSessions _sessions = new(MemoryLimit.Process.Share(ShareSessions.BytesMax, 8 << 20));
+    private static readonly MemoryShare Budget = new(ShareSessions.BytesMax, BytesMin: 8 << 20);
+
+    private readonly ShareSessions _sessions = new(Budget.Bytes);
     private readonly ShareSettler _settler = new(services);
     private readonly ReceiveService _receiver = new(services);
 
@@ -136,7 +138,7 @@ internal sealed class ShareHandler(ClientServices services)
             throw new KafkaErrorException(
                 KafkaError.ShareSessionLimitReached,
                 $"A share session can use {ShareSessions.SessionBytesMax} bytes of a broker's memory, and all of them "
-                + $"together {ShareSessions.BytesMax}.");
+                + $"together {Budget.Bytes}.");
         }
     }
 

@@ -20,19 +20,19 @@ internal sealed class CopyMemory(TimeProvider time)
     private const int BacklogBytesMax = 8 << 20;
 
     /// <summary>At this limit, fetches wait.</summary>
-    private static readonly long HeldBytesMax = MemoryLimit.Process.Share(24 << 20, bytesMin: 16 << 20);
+    private static readonly MemoryShare Budget = new(24 << 20, BytesMin: 16 << 20);
 
     private static readonly ConditionalWeakTable<ClientServices, CopyMemory> ByBroker = [];
 
     private int _backlogs;
 
-    public ByteGate Held { get; } = new(HeldBytesMax, time);
+    public ByteGate Held { get; } = new(Budget.Bytes, time);
 
     /// <summary>
     /// Whether a partition may fetch while its append is in progress. The rest of the budget is kept for the others,
     /// so that a slow partition does not hold them up.
     /// </summary>
-    public bool MayPrefetch => Held.Taken < HeldBytesMax / 2;
+    public bool MayPrefetch => Held.Taken < Budget.Bytes / 2;
 
     public int BacklogFetchBytes =>
         Math.Clamp(BacklogBytesMax / Math.Max(1, Volatile.Read(ref _backlogs)), FetchBytesMin, FetchBytesMax);

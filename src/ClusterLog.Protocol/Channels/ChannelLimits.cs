@@ -16,10 +16,10 @@ internal static class ChannelLimits
     public const int SubscriberBacklogBytesMax = 32 << 20;
 
     /// <summary>The messages that wait for all subscribers. Beyond this the slowest are dropped.</summary>
-    public static readonly int BacklogBytesMax = MemoryLimit.Process.Share(128 << 20, bytesMin: 32 << 20);
+    public static readonly MemoryShare Backlog = new(128 << 20, BytesMin: 32 << 20);
 
     /// <summary>All subscribers with their channels and patterns. One tenant may use a quarter.</summary>
-    public static readonly int SubscriptionBytesMax = MemoryLimit.Process.Share(128 << 20, bytesMin: 16 << 20);
+    public static readonly MemoryShare Subscriptions = new(128 << 20, BytesMin: 16 << 20);
 
     /// <summary>Why a name or message is too large; null if neither is.</summary>
     public static (ErrorCode Code, string Message)? Refuse(int nameBytes, int messageBytes = 0) =>

@@ -29,7 +29,7 @@ internal sealed class Receiving(TimeProvider time) : IDisposable
     private static readonly TimeSpan DeadlineMargin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MemoryPause = TimeSpan.FromMilliseconds(250);
 
-    private readonly ConcurrencyLimiter _memory = new(new() { PermitLimit = PubSubLimits.ResponseMemoryBytesMax });
+    private readonly ConcurrencyLimiter _memory = new(new() { PermitLimit = PubSubLimits.ResponseMemory.Bytes });
 
     public Task<PullResponse> PullAsync(PubSubCall call, PullRequest request, ServerCallContext context)
     {

@@ -25,10 +25,10 @@ internal static class PubSubLimits
     /// <summary>
     /// Publish requests in progress on one broker. Other unary requests have a quarter of this, and so do streams.
     /// </summary>
-    public static readonly int RequestMemoryBytesMax = MemoryLimit.Process.Share(128 << 20, bytesMin: 64 << 20);
+    public static readonly MemoryShare RequestMemory = new(128 << 20, BytesMin: 64 << 20);
 
     /// <summary>Large responses being sent by one broker. Beyond it, responses are small.</summary>
-    public static readonly int ResponseMemoryBytesMax = MemoryLimit.Process.Share(128 << 20, bytesMin: 24 << 20);
+    public static readonly MemoryShare ResponseMemory = new(128 << 20, BytesMin: 24 << 20);
 
     /// <summary>Open StreamingPull calls on one broker.</summary>
     public const int StreamsMax = 10_000;

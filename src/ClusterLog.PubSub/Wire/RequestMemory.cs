@@ -13,9 +13,9 @@ internal sealed class RequestMemory
     private const int StepBytes = 16 << 10;
 
     // Apart, so that publishers cannot keep acknowledgements out.
-    private readonly BodyBudget _publishes = new(PubSubLimits.RequestMemoryBytesMax);
-    private readonly BodyBudget _others = new(PubSubLimits.RequestMemoryBytesMax / 4);
-    private readonly BodyBudget _streams = new(PubSubLimits.RequestMemoryBytesMax / 4);
+    private readonly BodyBudget _publishes = new(PubSubLimits.RequestMemory.Bytes);
+    private readonly BodyBudget _others = new(PubSubLimits.RequestMemory.Bytes / 4);
+    private readonly BodyBudget _streams = new(PubSubLimits.RequestMemory.Bytes / 4);
 
     public static RpcException Exhausted() =>
         Statuses.Of(StatusCode.ResourceExhausted, "Too many requests are in progress on this broker.");

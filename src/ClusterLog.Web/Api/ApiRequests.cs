@@ -4,6 +4,7 @@ using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Protocol.Tracking;
 using ClusterLog.Web.Queues;
 using ClusterLog.Web.Sessions;
 using Microsoft.AspNetCore.Http.Features;
@@ -17,7 +18,9 @@ namespace ClusterLog.Web.Api;
 internal sealed class ApiRequests(
     RequestDelegate next, ClientPool pool, JsonBodies bodies, ILocalBroker broker, TimeProvider time)
 {
-    private readonly LargeResponses _responses = new();
+    private static readonly MemoryShare Responses = new(128 << 20, BytesMin: 8 << 20);
+
+    private readonly LargeResponses _responses = new(Responses.Bytes);
 
     public Task InvokeAsync(HttpContext context) =>
         context.Request.Path.StartsWithSegments(ApiSetup.Root) && context.GetEndpoint() is RouteEndpoint route ? ServeAsync(context, route) : next(context);

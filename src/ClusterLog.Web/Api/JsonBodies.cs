@@ -14,7 +14,7 @@ namespace ClusterLog.Web.Api;
 internal sealed class JsonBodies
 {
     /// <summary>Maximum bytes of the bodies of all requests in progress. Further requests get 429.</summary>
-    private static readonly int TotalBytesMax = MemoryLimit.Process.Share(64 << 20, bytesMin: 32 << 20);
+    private static readonly MemoryShare Total = new(64 << 20, BytesMin: 32 << 20);
 
     /// <summary>The default of Web.BodyBytesMax.</summary>
     private const int DefaultBodyBytesMax = 4 << 20;
@@ -22,10 +22,10 @@ internal sealed class JsonBodies
     /// <summary>Room for the JSON around a large record.</summary>
     private const int EnvelopeBytes = 64 << 10;
 
-    private readonly BodyBudget _memory = new(TotalBytesMax);
+    private readonly BodyBudget _memory = new(Total.Bytes);
 
     /// <summary>The same for the part of each body beyond the default size, so that small requests still fit.</summary>
-    private readonly BodyBudget _largeMemory = new(TotalBytesMax);
+    private readonly BodyBudget _largeMemory = new(Total.Bytes);
 
     /// <summary>Lets a body hold one record of this size in Base64, unless the operator has chosen a limit.</summary>
     public static void AllowRecord(HttpContext context, long recordBytes)
@@ -105,7 +105,7 @@ internal sealed class JsonBodies
         if (bytes > 0 && !memory.TryReserve(context, bytes))
         {
             throw new ClusterLogException(
-                ErrorCode.TooManyRequests, $"Requests in progress hold {TotalBytesMax >> 20} MiB of bodies.");
+                ErrorCode.TooManyRequests, $"Requests in progress hold {Total.Bytes >> 20} MiB of bodies.");
         }
     }
 }

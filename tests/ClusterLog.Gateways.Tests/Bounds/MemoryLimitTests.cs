@@ -1,4 +1,7 @@
+using System.Reflection;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Protocol.Tracking;
+using ClusterLog.PubSub.Wire;
 using ClusterLog.Server;
 using ClusterLog.Server.Configuration;
 using ClusterLog.Server.Tests;
@@ -23,6 +26,39 @@ public sealed class MemoryLimitTests
         MemoryDefaults.Apply(options, new(heapMiB * MiB, brokers), configured: []);
         Assert.Equal(bufferedMiB * MiB, options.Limits.BytesBufferedMax);
         Assert.Equal(tailMiB * MiB, options.Storage.TailBytesMax);
+    }
+
+    [Theory]
+    [InlineData(1536)]
+    [InlineData(3072)]
+    [InlineData(6144)]
+    public void Budgets_OfAllFrontEndsTogether_FitTheHeap(long heapMiB)
+    {
+        var limit = new MemoryLimit(heapMiB * MiB);
+        var options = new BrokerOptions();
+        MemoryDefaults.Apply(options, limit, configured: []);
+        var withoutSetting =
+            from name in typeof(MemoryDefaults).Assembly.GetReferencedAssemblies()
+            where name.Name!.StartsWith("ClusterLog.", StringComparison.Ordinal)
+            from type in Assembly.Load(name).GetTypes()
+            from member in type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
+            where member.FieldType == typeof(MemoryShare)
+            select (long)((MemoryShare)member.GetValue(null)!).Within(limit);
+        long[] others =
+        [
+            // AMQP, Redis, large frames and Pub/Sub's other requests derive further budgets from these three.
+            2 * options.Limits.BytesBufferedMax,
+            options.Limits.BytesWaitingMax * 11 / 8,
+            PubSubLimits.RequestMemory.Within(limit) / 2,
+            2 * options.Limits.PeerOutboundBytesMax,
+            options.Storage.TailBytesMax,
+            options.TieredStorage.CacheBytes,
+            options.Compaction.MapBytesMax,
+            options.Compaction.IndexMemoryBytes,
+        ];
+
+        Assert.NotEmpty(withoutSetting);
+        Assert.InRange((withoutSetting.Sum() + others.Sum()) / MiB, 0, heapMiB);
     }
 
     [Fact]

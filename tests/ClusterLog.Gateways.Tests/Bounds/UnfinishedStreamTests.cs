@@ -6,7 +6,7 @@ namespace ClusterLog.Gateways.Tests.Bounds;
 
 public sealed class UnfinishedStreamTests
 {
-    private static readonly int StreamsThatFit = PubSubLimits.RequestMemoryBytesMax / 4 / PubSubLimits.RequestBytesMax;
+    private static readonly int StreamsThatFit = PubSubLimits.RequestMemory.Bytes / 4 / PubSubLimits.RequestBytesMax;
     private const string ResourceExhausted = "8";
 
     [Fact(Timeout = 120_000)]

@@ -41,7 +41,7 @@ public sealed class ChannelHubTests : IDisposable
         foreach (var id in mebibytes.SelectMany((count, id) => Enumerable.Repeat(id, count)))
         {
             _hub.Publish(Key($"{id}"), Mebibyte);
-            Assert.InRange(_hub.Measure().BacklogBytes, 0, ChannelLimits.BacklogBytesMax);
+            Assert.InRange(_hub.Measure().BacklogBytes, 0, ChannelLimits.Backlog.Bytes);
         }
 
         Assert.Equal([false, true, false, false, false], subscribers.Select(static one => one.End is not null));

@@ -23,8 +23,9 @@ internal sealed class ColdFetches(IShards shards, ReadMemory pool) : IDisposable
     /// <summary>Each read may bring a record of this size before any budget counts it.</summary>
     private const int ReadBytes = ProtocolLimits.LargeFrameBytesMax;
 
-    private readonly SemaphoreSlim _places =
-        new(MemoryLimit.Process.Share(ReadsMax * ReadBytes, 2 * ReadBytes, MemoryLimit.ThroughputBytes) / ReadBytes);
+    private static readonly MemoryShare Budget = new(ReadsMax * ReadBytes, 2 * ReadBytes, MemoryLimit.ThroughputBytes);
+
+    private readonly SemaphoreSlim _places = new(Budget.Bytes / ReadBytes);
 
     /// <summary>Whether answers that are being made or sent hold much of what was read.</summary>
     public bool IsCrowded => pool.UsedBytes > CrowdedBytes;

@@ -17,7 +17,7 @@ internal sealed class ChannelHub(Action<Caller, long> onSlow)
 
     private readonly Lock _gate = new();
     private readonly Dictionary<(Caller, long), Subscriber> _subscribers = [];
-    private readonly SubscriptionTable _table = new(ChannelLimits.SubscriptionBytesMax);
+    private readonly SubscriptionTable _table = new(ChannelLimits.Subscriptions.Bytes);
     private long _backlogBytes;
 
     public (long Subscribers, long BacklogBytes) Measure()
@@ -196,7 +196,7 @@ internal sealed class ChannelHub(Action<Caller, long> onSlow)
         ErrorCode.SubscriberDropped,
         "The broker dropped the subscriber, because it read too slowly. It keeps at most "
         + $"{ChannelLimits.SubscriberBacklogBytesMax >> 20} MiB for one subscriber, and "
-        + $"{ChannelLimits.BacklogBytesMax >> 20} MiB for all.");
+        + $"{ChannelLimits.Backlog.Bytes >> 20} MiB for all.");
 
     /// <returns>Whether a limit is exceeded.</returns>
     private bool Enqueue(ChannelKey key, SharedMessage message)
@@ -229,7 +229,7 @@ internal sealed class ChannelHub(Action<Caller, long> onSlow)
 
     private bool IsSlow(Subscriber subscriber) =>
         subscriber.BacklogBytes > ChannelLimits.SubscriberBacklogBytesMax
-        || _backlogBytes > ChannelLimits.BacklogBytesMax;
+        || _backlogBytes > ChannelLimits.Backlog.Bytes;
 
     private void DropSlowest()
     {
