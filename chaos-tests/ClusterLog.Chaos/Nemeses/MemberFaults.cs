@@ -8,7 +8,7 @@ internal static class MemberFaults
 {
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(300);
 
-    private static readonly TimeSpan BalancingTime = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan BalancingMax = TimeSpan.FromMinutes(3);
 
     // How long a broker may take until it is ready before the next one is restarted all the same.
     private static readonly TimeSpan RestartMax = TimeSpan.FromSeconds(30);
@@ -49,8 +49,11 @@ internal static class MemberFaults
             await strike.WaitAsync(AskAgainAfter);
         }
 
-        // Starting can take all of the fault's time, which would leave none for the balancer.
-        await strike.WaitAsync(strike.Cluster.AutoBalances ? BalancingTime : TimeSpan.Zero);
+        if (strike.Cluster.AutoBalances)
+        {
+            await WaitForReplicaAsync(strike, newcomer);
+        }
+
         while (!strike.IsOver && !strike.Cluster.AutoBalances)
         {
             await TryAsync(strike, static at => at.Cluster.Admin.RebalanceAsync(execute: true, at.Cancelled));
@@ -64,6 +67,22 @@ internal static class MemberFaults
         }
 
         await strike.Cluster.ForgetAsync(newcomer.Value);
+    }
+
+    private static async Task WaitForReplicaAsync(Strike strike, BrokerId newcomer)
+    {
+        var deadline = strike.Elapsed + BalancingMax;
+        IReadOnlyList<BrokerDescription> brokers = [];
+        while (!brokers.Any(broker => broker.Id == newcomer && broker.Replicas > 0))
+        {
+            if (strike.Elapsed > deadline)
+            {
+                throw new TimeoutException($"The balancer gave broker {newcomer} no replica within {BalancingMax}.");
+            }
+
+            await strike.WaitAsync(AskAgainAfter);
+            await TryAsync(strike, async at => brokers = await at.Cluster.Admin.ListBrokersAsync(at.Cancelled));
+        }
     }
 
     private static async Task MoveOneAsync(Strike strike)

@@ -21,7 +21,7 @@ internal sealed record ListenAddress(string Host, int Port)
 
     public bool IsLoopback => IPAddress.TryParse(Host, out var ip)
         ? IPAddress.IsLoopback(ip)
-        : $".{Host}".EndsWith(".localhost", StringComparison.OrdinalIgnoreCase);
+        : Host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
 
     public static bool TryParse(string? text, [NotNullWhen(true)] out ListenAddress? address)
     {

@@ -137,8 +137,10 @@ public sealed class QueueDefinitionTests(TwoSites sites)
         Assert.Equal([true, false, false], names.Select(filter.Matches));
     }
 
-    [Fact]
-    public async Task DelayedMessages_AreCopiedWithTheirQueues_UnlessTheExchangeAlsoFeedsOthers()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task DelayedMessages_AreCopiedWithTheirQueues_UnlessTheExchangeAlsoFeedsOthers(bool wasUsed)
     {
         var (own, inner, shared, other) = ($"own-{Name}", $"inner-{Name}", $"shared-{Name}", $"other-{Name}");
         await Task.WhenAll(_scene.CreateQueueAsync(""), Source.Queues.CreateAsync(other, null, Token));
@@ -162,13 +164,16 @@ public sealed class QueueDefinitionTests(TwoSites sites)
         await Source.Queues.CreateAsync(waiting, null, Token);
         await _scene.ProduceAsync(new ProducerRecord(waiting, "a"u8.ToArray()) { DeliverAfter = TimeSpan.FromDays(1) });
 
+        await (wasUsed ? UseSharedAsync() : Task.CompletedTask);
         await _scene.LinkAsync();
         await _scene.UntilFindingAsync(RouteTopics.DelayedOf(shared), "delayed messages are not copied");
-        await Source.Queues.CreateAsync(RouteTopics.DelayedOf(shared), null, Token);
+        await (wasUsed ? Task.CompletedTask : UseSharedAsync());
         await _scene.PromoteAsync();
 
         await UntilAsync(async () => (await Target.Queues.CountAsync(waiting, Token)).Delayed == 1);
         Assert.False(_scene.Copy.Topics.ContainsKey(RouteTopics.DelayedOf(shared)));
+
+        Task UseSharedAsync() => Source.Queues.CreateAsync(RouteTopics.DelayedOf(shared), null, Token);
     }
 
     private bool Has(RouteDefinition route) => _scene.Copy.Catalog.Find(route.Key) is not null;

@@ -73,6 +73,10 @@ internal sealed class ClientPortProbe(
 
     /// <summary>A container may advertise a port on its host's loopback address, which is not this broker's.</summary>
     private static bool IsPortMapped(BrokerInfo broker) =>
-        new ListenAddress(broker.ClientHost, broker.ClientPort).IsLoopback
-        && ListenAddress.TryParse(broker.PeerAddress, out var peer) && !peer.IsLoopback;
+        IsLocal(new(broker.ClientHost, broker.ClientPort))
+        && ListenAddress.TryParse(broker.PeerAddress, out var peer) && !IsLocal(peer);
+
+    // Most resolvers map such a name to loopback. That is enough to skip a probe, but not to call a listener private.
+    private static bool IsLocal(ListenAddress address) =>
+        address.IsLoopback || address.Host.EndsWith(".localhost", StringComparison.OrdinalIgnoreCase);
 }
