@@ -50,8 +50,20 @@ internal sealed class ReplicaComparer(
             var asked = snapshot.Brokers.Values.Where(one => one.BrokerId != self && one.AnswersChecks);
             var answers = await Task.WhenAll(asked.Select(one => AskAsync(one.BrokerId, chunk, cancellationToken)));
             var byGroup = answers.SelectMany(static some => some).ToLookup(static one => one.Checksums.Group);
-            var kept = await shards.AskAllAsync(shard => Judge(shard, byGroup));
-            diverged.UnionWith(kept.SelectMany(static some => some));
+            var differing = await JudgeAsync(byGroup, setsAside: false);
+            if (differing.Count > 0)
+            {
+                // Also before the repair, because a crash after it would lose the mark.
+                foreach (var group in differing.Except(_diverged))
+                {
+                    if (!await TryMarkAsync(group, cancellationToken))
+                    {
+                        break;
+                    }
+                }
+
+                diverged.UnionWith(await JudgeAsync(byGroup, setsAside: true));
+            }
         }
 
         _diverged = diverged;
@@ -62,21 +74,38 @@ internal sealed class ReplicaComparer(
     {
         foreach (var group in _unmarked.Keys.Except(_diverged))
         {
-            try
-            {
-                if (metadata().ByGroup.TryGetValue(group, out var partition))
-                {
-                    await CommitAsync(DivergenceMark.Renew(partition), cancellationToken);
-                }
-
-                _unmarked.TryRemove(group, out _);
-            }
-            catch (BrokerException)
+            if (!await TryMarkAsync(group, cancellationToken))
             {
                 // The next round tries again.
                 return;
             }
+
+            _unmarked.TryRemove(group, out _);
         }
+    }
+
+    private async Task<bool> TryMarkAsync(GroupId group, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (metadata().ByGroup.TryGetValue(group, out var partition))
+            {
+                await CommitAsync(DivergenceMark.Renew(partition), cancellationToken);
+            }
+
+            return true;
+        }
+        catch (BrokerException)
+        {
+            return false;
+        }
+    }
+
+    private async Task<List<GroupId>> JudgeAsync(
+        ILookup<GroupId, (int Broker, ReplicaChecksums Checksums)> byGroup, bool setsAside)
+    {
+        var kept = await shards.AskAllAsync(shard => Judge(shard, byGroup, setsAside));
+        return [.. kept.SelectMany(static some => some)];
     }
 
     private async Task<IEnumerable<(int Broker, ReplicaChecksums Checksums)>> AskAsync(
@@ -93,8 +122,9 @@ internal sealed class ReplicaComparer(
         return answer?.Replicas.Select(one => (broker, one)) ?? [];
     }
 
-    /// <returns>The shard's replicas that differ from another, but not from a majority.</returns>
-    private List<GroupId> Judge(Shard shard, ILookup<GroupId, (int Broker, ReplicaChecksums Checksums)> byGroup)
+    /// <returns>The shard's replicas that differ from another, and were not set aside.</returns>
+    private List<GroupId> Judge(
+        Shard shard, ILookup<GroupId, (int Broker, ReplicaChecksums Checksums)> byGroup, bool setsAside)
     {
         List<GroupId> kept = [];
         foreach (var others in byGroup)
@@ -108,14 +138,14 @@ internal sealed class ReplicaComparer(
             var voters = replica.Configuration.Voters.ToArray();
             var isOutvoted = 2 * voters.Count(voter => divergence.Brokers.Contains(voter.Value)) > voters.Length;
             var brokers = ReplicaText.Brokers(divergence.Brokers);
-            if (!_diverged.Contains(replica.Group))
+            if (!setsAside && !_diverged.Contains(replica.Group))
             {
                 Interlocked.Increment(ref _found);
                 _unmarked[replica.Group] = true;
                 logger.ReplicasDiverged(replica.Name, brokers, divergence.Own.Offset);
             }
 
-            if (isOutvoted)
+            if (isOutvoted && setsAside)
             {
                 SetAside(replica, divergence, brokers);
             }
