@@ -57,7 +57,7 @@ internal sealed class LegacyLetterForwarder(
         VirtualHost host, Queue buffer, DeadLetterRoute route, CancellationToken cancellationToken)
     {
         await using var writer = new QueueWriter(host, options);
-        TemporaryTopics.Add(host.Client, broker, buffer.Topic);
+        WatchedTopics.Add(host.Client, broker, buffer.Topic);
         await host.ResolveAsync(buffer, cancellationToken);
         await using var source = new QueueSource(host, buffer);
         var (queues, receiver) = (host.Admin.Queues, source.Receiver);

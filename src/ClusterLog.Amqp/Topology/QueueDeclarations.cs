@@ -283,7 +283,7 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
             Entries = [new(DeadLetterRoute.KeyOf(buffer), Definitions.Encode(route)) { OwnerSubscription = buffer }],
         };
         await host.Admin.Queues.CreateAsync(buffer, options, cancellationToken);
-        TemporaryTopics.Add(host.Client, host.Broker, buffer);
+        WatchedTopics.Add(host.Client, host.Broker, buffer);
         return buffer;
     }
 }

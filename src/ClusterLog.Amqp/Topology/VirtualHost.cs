@@ -73,7 +73,7 @@ internal sealed class VirtualHost(string name, ClientLease lease, ILocalBroker b
             async token =>
             {
                 // Applications also use durable queues for a single job, and delete them themselves.
-                TemporaryTopics.Add(Client, broker, queue.Topic);
+                WatchedTopics.Add(Client, broker, queue.Topic);
                 return broker.FindTopic(queue.Topic) is not var (id, _)
                     || await Client.TryFollowTopicAsync(queue.Topic, id, token)
                     ? true

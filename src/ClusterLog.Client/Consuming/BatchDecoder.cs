@@ -18,6 +18,7 @@ internal sealed class BatchDecoder(string? group = null, bool countsRecords = tr
     private static readonly long TimestampMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
     private ConsumedRecord[] _records = new ConsumedRecord[64];
+    private int _filled;
 
     /// <summary>Whether uncompressed records refer to their batch, which the caller must then keep.</summary>
     public bool Borrows { get; init; }
@@ -37,6 +38,13 @@ internal sealed class BatchDecoder(string? group = null, bool countsRecords = tr
     /// <summary>A value for <see cref="Wants"/>.</summary>
     public static Predicate<long> AnyOf(IEnumerable<(long Offset, int Count)> ranges) =>
         ranges.SelectMany(range => Enumerable.Range(0, range.Count).Select(i => range.Offset + i)).ToHashSet().Contains;
+
+    /// <summary>Releases the last batch's records, which would otherwise stay in memory while a reader waits.</summary>
+    public void Clear()
+    {
+        Array.Clear(_records, 0, _filled);
+        _filled = 0;
+    }
 
     /// <summary>Takes a batch apart, which is then used up. Returns how many of its records are wanted.</summary>
     public int Decode(in FetchedBatch batch)
@@ -67,6 +75,7 @@ internal sealed class BatchDecoder(string? group = null, bool countsRecords = tr
         }
 
         var count = TakeRecords(batch, ref reader);
+        _filled = Math.Max(_filled, count);
         if (reader.Error is not null)
         {
             error = Unreadable(batch, ErrorCode.InvalidBatch, reader.Error);

@@ -66,6 +66,7 @@ internal sealed class GroupReader(FetchLoop fetching, GroupAssignment assignment
 
             if (++_batch == set.Batches.Count)
             {
+                _decoder.Clear();
                 _set = null;
                 return false;
             }

@@ -98,6 +98,7 @@ internal sealed class PartitionWorker
 
             await _commitAhead.CommitAsync([batch], ending).ConfigureAwait(false);
             await ProcessAsync(batch, ending).ConfigureAwait(false);
+            _decoder.Clear();
         }
     }
 

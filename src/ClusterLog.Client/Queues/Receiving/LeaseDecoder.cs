@@ -46,7 +46,7 @@ internal sealed class LeaseDecoder(FrameLoan? loan = null)
             }
 
             // A gateway has a decoder per consumer, and no budget counts the records that it would keep alive.
-            Array.Clear(_decoder.Records, 0, count);
+            _decoder.Clear();
         }
 
         if (answer.Batches.Count > 0 && loan is not null)

@@ -6,11 +6,11 @@ using ClusterLog.Gateways.Sessions;
 namespace ClusterLog.Amqp.Topology;
 
 /// <summary>A client watches a topic even after its deletion. This keeps reply queues from piling up in a pooled one. Thread safe.</summary>
-internal sealed class TemporaryTopics
+internal sealed class WatchedTopics
 {
     private const int SweepEvery = 64;
 
-    private static readonly ConditionalWeakTable<ClusterLogClient, TemporaryTopics> OfClient = [];
+    private static readonly ConditionalWeakTable<ClusterLogClient, WatchedTopics> OfClient = [];
 
     private readonly HashSet<string> _topics = [];
     private long _added;
