@@ -136,6 +136,7 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
         }
 
         name = name.Length > 0 ? name : isPassive ? _lastDeclared : QueueDeclarations.NewName("amq.gen-");
+        var isNew = !isPassive && host.Broker.FindTopic(host.ResourceOf(name)) is null && host.FindQueue(name) is null;
         if (!isPassive)
         {
             var definition = new QueueDefinition(isDurable, isExclusive, autoDelete)
@@ -146,8 +147,10 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
         }
 
         var queue = queues.Get(_lastDeclared = name);
-        var (messages, consumers) =
-            (await queues.CountAsync(queue, connection.Closing), queues.Streams.CountConsumers(queue));
+
+        // Counting would make the pooled client watch a queue that it may never use.
+        var messages = isNew ? 0 : await queues.CountAsync(queue, connection.Closing);
+        var consumers = queues.Streams.CountConsumers(queue);
         connection.Reply(noWait, channel, Method.QueueDeclareOk, writer => writer.Text(name).Long(messages).Long(consumers));
     }
 

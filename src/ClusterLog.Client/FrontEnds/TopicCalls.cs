@@ -62,12 +62,12 @@ internal static class TopicCalls
         this ClusterLogClient client, string topic, Guid id, CancellationToken cancellationToken)
     {
         var metadata = client.Access.Metadata;
+        metadata.Watch(topic);
         if (metadata.Current.FindTopicId(topic) == id)
         {
             return true;
         }
 
-        metadata.Watch(topic);
         var refreshed = await metadata.RefreshAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         return refreshed.FindTopic(topic)?.Error == ErrorCode.AccessDenied
             ? throw new ClusterLogException(ErrorCode.AccessDenied, $"The user needs Describe on topic '{topic}'.")

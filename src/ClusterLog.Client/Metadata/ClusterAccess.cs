@@ -191,7 +191,7 @@ internal sealed class ClusterAccess : IAsyncDisposable
     {
         try
         {
-            Metadata.Watch(topic);
+            Metadata.WatchChanged(topic);
             var connection = await Connections.GetAsync(broker).WaitAsync(cancellationToken).ConfigureAwait(false);
             await Metadata.AskAsync(connection, Metadata.Topics, wait: TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
         }

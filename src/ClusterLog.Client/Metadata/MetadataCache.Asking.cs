@@ -8,6 +8,11 @@ namespace ClusterLog.Client.Metadata;
 /// <content>What brokers are asked: each for what it has not told yet.</content>
 internal sealed partial class MetadataCache
 {
+    // Dropping a topic makes brokers send all others again, so half of these are dropped at a time.
+    private const int ChangedTopicsMax = 64;
+
+    // The topics that this client has changed, oldest first.
+    private readonly List<string> _changed = [];
     private readonly Dictionary<BrokerAddress, Told> _told = [];
     private readonly ClusterContinuity _continuity;
     private int _restarts;
@@ -113,6 +118,28 @@ internal sealed partial class MetadataCache
         }
 
         return hasNews;
+    }
+
+    /// <summary>
+    /// Watches a topic that this client has created or changed, so that a lagging broker cannot hide that change.
+    /// Unless the topic is used, later changes of other topics displace it.
+    /// </summary>
+    public void WatchChanged(string topic)
+    {
+        lock (_gate)
+        {
+            _changed.Remove(topic);
+            if (_changed.Count == ChangedTopicsMax)
+            {
+                _changed.GetRange(0, ChangedTopicsMax / 2).ForEach(Forget);
+                _changed.RemoveRange(0, ChangedTopicsMax / 2);
+            }
+
+            _changed.Add(topic);
+            _topics = _topics.Add(topic);
+        }
+
+        _watch.Follow(topic);
     }
 
     /// <summary>As <see cref="GetTopicAsync"/>, for callers that keep the topic's id: refreshes an entry that no watch keeps current.</summary>

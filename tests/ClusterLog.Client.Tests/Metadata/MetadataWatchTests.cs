@@ -37,6 +37,24 @@ public sealed class MetadataWatchTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task CreateTopic_ManyTimes_WatchesOnlyTheUsedAndTheLatestTopics()
+    {
+        await using var client = _cluster.CreateClient();
+        client.Access.Metadata.WatchChanged("t");
+        await using var reading = await ReadingAsync(client, "t");
+
+        for (var i = 0; i < 200; i++)
+        {
+            await client.Admin.CreateTopicAsync($"new-{i}", cancellationToken: Cancel);
+        }
+
+        Assert.InRange(client.Access.Metadata.Topics.Count, 2, 65);
+        Assert.Contains("new-199", client.Access.Metadata.Topics);
+        Move(_partition, from: 1, to: 2);
+        await reading.GetsAsync("a", _partition);
+    }
+
+    [Fact]
     public async Task Consume_OfAFurtherTopic_HearsOfItsLeadersToo()
     {
         var further = _cluster.AddTopic("u").Single();
