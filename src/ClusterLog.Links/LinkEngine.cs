@@ -58,17 +58,9 @@ internal sealed class LinkEngine : ILinkEngine
         }
     }
 
-    public ValueTask<ReadOnlyMemory<byte>> AnswerAsync(
-        ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
-    {
-        if (PeerMessage.Decode<LeaderRequest>(request, LinkHost.LeaderKind) is { } question)
-        {
-            return new LocalLeaders(_environment.Services).AnswerAsync(question);
-        }
-
-        var asked = PeerMessage.Decode<StatusRequest>(request, LinkHost.Kind);
-        return new(PeerMessage.Encode(asked is null ? StatusResponse.Empty : Answer(asked)));
-    }
+    public PeerRouter PeerCalls => field ??= new PeerRouter()
+        .Add(LocalLeaders.Call, new LocalLeaders(_environment.Services).AnswerAsync)
+        .Add(StatusCollector.Call, (_, request) => Answer(request));
 
     public async ValueTask DisposeAsync()
     {

@@ -57,7 +57,7 @@ internal sealed partial class BrokerParts
 
     public HorizonKeeper Horizons { get; private set; } = null!;
 
-    private ClockMonitor Clocks { get; set; } = null!;
+    public ClockMonitor Clocks { get; private set; } = null!;
 
     private ClusterMembership Membership { get; set; } = null!;
 
@@ -181,23 +181,7 @@ internal sealed partial class BrokerParts
             Shards,
             Mesh,
             Leaders,
-            new PeerQuestions(MetadataService, Admission, Horizons, Balancer, Metadata, Lags, Letters, Shards, Clients.Transactions.Link)
-            {
-                Clocks = Clocks,
-                Tickets = Clients.Tickets,
-                Catalog = Clients.CatalogPeers,
-                Silence = Sessions.Vote,
-                Redrives = Clients.LeasedLetters,
-                Sync = Health.Sync,
-                Uploads = Tiering?.Quorum,
-                Pauses = new(Clients),
-                OffsetCopies = new(Clients),
-                MasterKeys = Clients.MasterKeys,
-                Shares = new(Clients),
-                Gateways = Clients.GatewayQuestions,
-                Links = Clients.Links,
-                Checks = Checks,
-            },
+            PeerHandlers.Create(this),
             Balancer,
             new JoinDoor(peers, Options.JoinToken, Metadata, MetadataService, logger));
     }

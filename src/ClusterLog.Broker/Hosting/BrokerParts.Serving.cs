@@ -74,14 +74,14 @@ internal sealed partial class BrokerParts
 
     private QueueLimitRaiser LimitRaiser { get; set; } = null!;
 
-    private LetterBox Letters { get; set; } = null!;
+    public LetterBox Letters { get; private set; } = null!;
 
     private LetterParts Forwarding { get; set; } = null!;
 
     /// <summary>What metrics show and nobody counts all the time.</summary>
     private MetricsSurvey Survey { get; set; } = null!;
 
-    private LagReader Lags { get; set; } = null!;
+    public LagReader Lags { get; private set; } = null!;
 
     /// <summary>Clients that wait for changes of the metadata and of leaders.</summary>
     private MetadataWatches Watches =>

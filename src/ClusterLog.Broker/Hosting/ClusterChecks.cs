@@ -69,8 +69,7 @@ internal sealed class ClusterChecks : IAsyncDisposable
     {
         if (broker != _broker)
         {
-            var request = PeerMessage.EncodeNumbers(DiskUsage.Kind);
-            return await _peers.TryAskAsync<DiskUsage>(broker, request, MeasureTimeout, cancellationToken);
+            return await DiskUsage.Call.TryAskAsync(_peers, new(broker), new(), MeasureTimeout, cancellationToken);
         }
 
         try
@@ -83,13 +82,10 @@ internal sealed class ClusterChecks : IAsyncDisposable
         }
     }
 
-    public ValueTask<ReadOnlyMemory<byte>> AnswerAsync(int kind, ReplicaId peer, ReadOnlyMemory<byte> request) =>
-        kind switch
-        {
-            PathReport.Kind => ValueTask.FromResult(Paths.Answer(peer, request)),
-            ChecksumQuestion.Kind => ChecksumQuestion.AnswerAsync(_shards, request),
-            _ => DiskUsage.AnswerAsync(_shards),
-        };
+    public void AddHandlers(PeerRouter router) => router
+        .Add(PathReport.Call, Paths.Answer)
+        .Add(ChecksumQuestion.Call, question => question.AnswerAsync(_shards))
+        .Add(DiskUsage.Call, _ => DiskUsage.MeasureAsync(_shards));
 
     public async ValueTask DisposeAsync()
     {

@@ -12,7 +12,7 @@ internal sealed class PeerEvents : IPeerEvents
     private ShardSet _shards = null!;
     private PeerMesh _mesh = null!;
     private LeaderTable _leaders = null!;
-    private PeerQuestions _questions = null!;
+    private PeerRouter _questions = null!;
     private LeaderBalancer _balancer = null!;
     private JoinDoor _door = null!;
 
@@ -21,7 +21,7 @@ internal sealed class PeerEvents : IPeerEvents
         ShardSet shards,
         PeerMesh mesh,
         LeaderTable leaders,
-        PeerQuestions questions,
+        PeerRouter questions,
         LeaderBalancer balancer,
         JoinDoor door)
     {
@@ -84,9 +84,7 @@ internal sealed class PeerEvents : IPeerEvents
 
     public ValueTask<ReadOnlyMemory<byte>> OnRequestAsync(
         ReplicaId peer, ReadOnlyMemory<byte> request, CancellationToken cancellationToken) =>
-        DiskReport.IsKindOf(request)
-            ? _balancer.Disks.AnswerAsync(peer, request)
-            : _questions.OnRequestAsync(peer, request, cancellationToken);
+        _questions.AnswerAsync(peer, request, cancellationToken);
 
     /// <summary>A peer that has just come up hears of every group that this broker leads and serves, or has given up.</summary>
     private sealed class SendLeadersWork(PeerMesh mesh, ReplicaId peer) : IShardWork

@@ -216,4 +216,6 @@ internal sealed class ClientServices
         var most = (long)Options.Limits.ProduceTimeoutMax.TotalMilliseconds;
         return asked <= 0 ? Math.Min(QueueWork.CommitMilliseconds, most) : Math.Min(asked, most);
     }
+
+    public LeaderPaths LeaderPaths => field ??= new(Options.BrokerId, Leaders, Peers);
 }

@@ -11,7 +11,7 @@ namespace ClusterLog.Broker.Services;
 /// </summary>
 internal sealed class GatewayQuestions(ClientServices services)
 {
-    public const int Kind = 108;
+    public static readonly PeerCall<GatewayQuestion, GatewayAnswer> Call = new(108);
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
 
@@ -29,27 +29,13 @@ internal sealed class GatewayQuestions(ClientServices services)
     public async Task<ReadOnlyMemory<byte>> AskAsync(
         int broker, string subject, byte[] body, CancellationToken cancellationToken)
     {
-        try
-        {
-            var request = PeerMessage.Encode(new GatewayQuestion(subject, body), Kind);
-            var response = await services.Peers.RequestAsync(new(broker), request, AnswerTimeout, cancellationToken);
-            return PeerMessage.Decode<GatewayAnswer>(response)?.Body ?? default;
-        }
-        catch (PeerUnavailableException)
-        {
-            return default;
-        }
+        var question = new GatewayQuestion(subject, body);
+        var answer = await Call.TryAskAsync(services.Peers, new(broker), question, AnswerTimeout, cancellationToken);
+        return answer?.Body ?? default;
     }
 
-    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request)
-    {
-        var question = PeerMessage.Decode<GatewayQuestion>(request.ToArray(), Kind);
-
-        // A handler must not hold up the peer's Raft messages.
-        await Task.Yield();
-        var body = question is null ? null : _handlers.GetValueOrDefault(question.Subject)?.Invoke(question.Body);
-        return PeerMessage.Encode(new GatewayAnswer(body));
-    }
+    public GatewayAnswer Answer(GatewayQuestion question) =>
+        new(_handlers.GetValueOrDefault(question.Subject)?.Invoke(question.Body));
 }
 
 [WireRecord]

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Links;
 
@@ -18,5 +19,5 @@ internal interface ILinkEngine : IAsyncDisposable
         LinkDefinition definition, LinkSecrets secrets, LinkInfo? existing, CancellationToken cancellationToken);
 
     /// <summary>Answers the engine of another broker.</summary>
-    ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request, CancellationToken cancellationToken);
+    PeerRouter PeerCalls { get; }
 }

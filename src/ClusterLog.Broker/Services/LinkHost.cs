@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
@@ -14,7 +15,7 @@ namespace ClusterLog.Broker.Services;
 internal sealed class LinkHost(ClientServices services, ILoggerFactory loggers, Action<Exception> fail)
     : IAsyncDisposable
 {
-    /// <summary>The first field of a peer request for <see cref="ILinkEngine.AnswerAsync"/>.</summary>
+    /// <summary>The first field of a peer request for <see cref="ILinkEngine.PeerCalls"/>.</summary>
     public const int Kind = 104;
 
     /// <summary>The same for a request to the leader of one partition or coordinator.</summary>
@@ -55,6 +56,12 @@ internal sealed class LinkHost(ClientServices services, ILoggerFactory loggers, 
     /// <summary>Sets <see cref="BrokerOptions.CreateLinkEngine"/>.</summary>
     public static void AddTo(BrokerOptions options, Func<ClientServices, ILoggerFactory, ILinkEngine> create) =>
         options.CreateLinkEngine = create;
+
+    public void AddHandlers(PeerRouter router)
+    {
+        PeerHandler handler = (peer, request, token) => Engine.PeerCalls.AnswerAsync(peer, request, token);
+        router.Add(Kind, handler).Add(LeaderKind, handler);
+    }
 
     public void RequireAvailable()
     {

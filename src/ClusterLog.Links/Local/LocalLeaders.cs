@@ -19,6 +19,8 @@ namespace ClusterLog.Links.Local;
 /// </summary>
 internal sealed class LocalLeaders(ClientServices services)
 {
+    public static readonly PeerCall<LeaderRequest, LeaderResponse> Call = new(LinkHost.LeaderKind);
+
     private const int RequestsMax = 16;
     private const int GroupsPerRequest = 100;
 
@@ -61,15 +63,15 @@ internal sealed class LocalLeaders(ClientServices services)
     }
 
     /// <summary>Answers another broker.</summary>
-    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(LeaderRequest request)
+    public async Task<LeaderResponse> AnswerAsync(LeaderRequest request)
     {
         try
         {
-            return PeerMessage.Encode(await ServeAsync(request));
+            return await ServeAsync(request);
         }
         catch (BrokerException error)
         {
-            return PeerMessage.Encode(new LeaderResponse(error.Code, error.Message, []));
+            return new(error.Code, error.Message, []);
         }
     }
 
@@ -131,29 +133,16 @@ internal sealed class LocalLeaders(ClientServices services)
     private async Task<LeaderResponse> AskAsync(
         PartitionInfo partition, LeaderRequest request, CancellationToken cancellationToken)
     {
-        var leader = services.Leaders.LeaderOf(partition.Group).Leader;
-        if (leader.IsNone || leader.Value == services.Options.BrokerId)
-        {
-            return await ServeAsync(request).WaitAsync(cancellationToken);
-        }
-
         try
         {
-            var question = PeerMessage.Encode(request, LinkHost.LeaderKind);
-            var answer = await services.Peers.RequestAsync(leader, question, Timeout, cancellationToken);
-            return PeerMessage.Decode<LeaderResponse>(answer) switch
-            {
-                { Error: ErrorCode.None } response => response,
-                { } refusal => throw new BrokerException(refusal.Error, refusal.Message),
-                null => throw Unavailable(),
-            };
+            var call = services.LeaderPaths.For(Call, ServeAsync, Timeout);
+            var answer = await call.AskAsync(partition.Group, request, cancellationToken);
+            return answer.Error == ErrorCode.None ? answer : throw new BrokerException(answer.Error, answer.Message);
         }
         catch (PeerUnavailableException)
         {
-            throw Unavailable();
+            throw new BrokerException(ErrorCode.LeaderNotAvailable, $"The leader of {partition} is down.");
         }
-
-        BrokerException Unavailable() => new(ErrorCode.LeaderNotAvailable, $"The leader of {partition} is down.");
     }
 
     private async Task<LeaderResponse> ServeAsync(LeaderRequest request)

@@ -7,6 +7,8 @@ namespace ClusterLog.Links.Status;
 /// <param name="answerLocally">Answers for this broker.</param>
 internal sealed class StatusCollector(ClientServices services, Func<StatusRequest, StatusResponse> answerLocally)
 {
+    public static readonly PeerCall<StatusRequest, StatusResponse> Call = new(LinkHost.Kind);
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     /// <param name="requestFor">The request for a broker, by its id.</param>
@@ -24,7 +26,6 @@ internal sealed class StatusCollector(ClientServices services, Func<StatusReques
             return answerLocally(request);
         }
 
-        var question = PeerMessage.Encode(request, LinkHost.Kind);
-        return await services.Peers.TryAskAsync<StatusResponse>(broker, question, Timeout, cancellationToken);
+        return await Call.TryAskAsync(services.Peers, new(broker), request, Timeout, cancellationToken);
     }
 }

@@ -97,7 +97,8 @@ internal sealed class HandPost(HandCluster cluster, MetadataSnapshot metadata) :
                 throw new PeerUnavailableException("cut", outcomeUnknown: false);
             }
 
-            var answer = await post._boxes[to.Value].AnswerAsync(request);
+            var router = new PeerRouter().Add(LetterQuestion.Call, post._boxes[to.Value].AnswerAsync);
+            var answer = await router.AnswerAsync(new(from), request, cancellationToken);
             return post.LosesAnswers ? throw new PeerUnavailableException("lost", outcomeUnknown: true) : answer;
         }
     }

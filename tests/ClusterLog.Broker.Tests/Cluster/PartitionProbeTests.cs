@@ -89,7 +89,12 @@ public sealed class PartitionProbeTests(DefaultBroker broker) : IClassFixture<De
         public (ReplicaId Leader, Term Term) LeaderOf(GroupId group) => (new ReplicaId(1), default);
 
         public async Task<ReadOnlyMemory<byte>> RequestAsync(
-            ReplicaId to, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
-            onResponse((await PartitionProbe.AnswerAsync(shards, onRequest(request.ToArray()))).ToArray());
+            ReplicaId to, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken)
+        {
+            var asked = PartitionProbe.Call.DecodeRequest(onRequest(request.ToArray()))
+                ?? throw new PeerUnavailableException("Malformed.", outcomeUnknown: false);
+            var response = await PartitionProbe.AnswerAsync(shards, asked);
+            return onResponse(PartitionProbe.Call.EncodeResponse(response).ToArray());
+        }
     }
 }

@@ -43,13 +43,12 @@ public sealed class TicketRelayTests
 
     private sealed class Links(Dictionary<ReplicaId, LoginTickets> brokers, int[] links) : IPeerRequests
     {
-        public Task<ReadOnlyMemory<byte>> RequestAsync(
+        public async Task<ReadOnlyMemory<byte>> RequestAsync(
             ReplicaId to, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken)
         {
-            var reader = new WireReader(request);
-            Assert.Equal((2, LoginTickets.Kind), (reader.ReadArrayHeader(), reader.ReadInt32()));
+            var ticket = LoginTickets.Call.DecodeRequest(request)!;
             return links.Any(link => new ReplicaId(link) == to)
-                ? brokers[to].AnswerAsync(reader.ReadString(), cancellationToken).AsTask()
+                ? LoginTickets.Call.EncodeResponse(await brokers[to].AnswerAsync(ticket, cancellationToken))
                 : throw new PeerUnavailableException("Not connected.", outcomeUnknown: false);
         }
     }

@@ -1,6 +1,7 @@
 using System.Text;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
@@ -146,8 +147,7 @@ public sealed class LinkAdminTests(LinkAdminTests.IdleSite site) : IClassFixture
             Task.FromResult<IReadOnlyList<LinkFinding>>(
                 [new(FindingSeverity.Info, "source", "", $"{secrets.Password.Length} {existing is not null}")]);
 
-        public ValueTask<ReadOnlyMemory<byte>> AnswerAsync(
-            ReadOnlyMemory<byte> request, CancellationToken cancellationToken) => throw new NotSupportedException();
+        public PeerRouter PeerCalls { get; } = new();
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

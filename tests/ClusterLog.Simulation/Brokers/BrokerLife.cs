@@ -103,25 +103,12 @@ internal sealed partial class BrokerLife : IShardSet, IColdReads
         Transactions = new(new(broker.Id, this, Mesh, Leaders, () => Metadata.Snapshot, Time), this, Time);
         Services = new(this, broker, _pauses, loggers);
         _levels = new(this, broker, loggers.Logger);
-        Questions = new PeerQuestions(
-            MetadataService, Admission, keeper, letters: letters, shards: this, transactions: Transactions.Link)
-        {
-            Clocks = _clocks,
-            Checks = Checks,
-            Links = Services.Shared.Links,
-            Shares = new(Services.Shared),
-            OffsetCopies = new(Services.Shared),
-            Catalog = Sessions.Peers,
-            Silence = Sessions.Keeper.Vote,
-            Uploads = store is null ? null : new(store, broker.Id, HolderOf(store), Mesh, () => Metadata.Snapshot),
-            MasterKeys = store is null ? null
-                : new(broker.Id, () => _world.Tiered!.Keys.MasterKeyOf(broker.Id), Mesh, () => Metadata.Snapshot, Time),
-        };
+        Questions = NewRouter(keeper, letters);
         _rounds =
         [
             new Rounds(this, BrokerStream.Compaction, NewCompactor(loggers).RunOnceAsync),
             new Rounds(this, BrokerStream.Horizons, keeper.RunOnceAsync),
-            .. store is null ? [] : NewTiering(store, Questions.Uploads!, Questions.MasterKeys!),
+            .. store is null ? [] : NewTiering(store, ServeUploads(store), ServeMasterKeys()),
         ];
         var partitions = new PartitionServices { Horizons = _horizons, MessageIdArchive = new SimulatedArchive(), LargeBatchBytesMin = 1 << 10 };
         var evicting = new PartitionServices { Horizons = _horizons, ProducersMax = EvictionClients.ProducersMax };
@@ -179,7 +166,7 @@ internal sealed partial class BrokerLife : IShardSet, IColdReads
     public SimulatedSessions Sessions { get; }
 
     /// <summary>What peers ask this broker.</summary>
-    public PeerQuestions Questions { get; }
+    public PeerRouter Questions { get; }
 
     /// <summary>Clients' calls that have arrived and are not answered, oldest first.</summary>
     public List<ClientCall> OpenCalls { get; } = [];

@@ -192,9 +192,7 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
         ReadOnlyMemory<byte> answer;
         try
         {
-            answer = DiskReport.IsKindOf(body)
-                ? await _life.Disks.AnswerAsync(new ReplicaId(peer), body)
-                : await _life.Questions.OnRequestAsync(new ReplicaId(peer), body, CancellationToken.None);
+            answer = await _life.Questions.AnswerAsync(new ReplicaId(peer), body, CancellationToken.None);
         }
         catch (OperationCanceledException)
         {

@@ -19,8 +19,7 @@ namespace ClusterLog.Broker.Controllers.Accounts;
 /// </summary>
 internal sealed class LoginTickets(int brokerId, IPeerRequests peers, Func<IEnumerable<int>> brokers, TimeProvider time)
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 17;
+    public static readonly PeerCall<TicketRequest, TicketResponse> Call = new(17, ResponseLayout.AfterKind);
 
     public static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
 
@@ -71,10 +70,11 @@ internal sealed class LoginTickets(int brokerId, IPeerRequests peers, Func<IEnum
     }
 
     /// <summary>Answers a peer. A request is passed on only to the issuer, so it cannot circle.</summary>
-    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(string ticket, CancellationToken cancellationToken) =>
-        IssuerOf(ticket) is { } issuer && await AskIssuerAsync(issuer, ticket, cancellationToken) is { } holder
-            ? Encode(holder.User, holder.CredentialVersion, holder.IsRouting)
-            : Encode("", 0);
+    public async Task<TicketResponse> AnswerAsync(TicketRequest request, CancellationToken cancellationToken) =>
+        IssuerOf(request.Ticket) is { } issuer
+        && await AskIssuerAsync(issuer, request.Ticket, cancellationToken) is { } holder
+            ? new(holder.User, holder.CredentialVersion, holder.IsRouting)
+            : new("", 0);
 
     private static int? IssuerOf(string ticket) =>
         ticket.Split('.', 2) is [{ Length: <= 5 } id, { Length: RandomLength }]
@@ -83,10 +83,13 @@ internal sealed class LoginTickets(int brokerId, IPeerRequests peers, Func<IEnum
             : null;
 
     private async Task<Holder?> AskIssuerAsync(int issuer, string ticket, CancellationToken cancellationToken) =>
-        issuer == brokerId ? Take(ticket) : await AskAsync(issuer, ticket, cancellationToken);
+        issuer == brokerId
+            ? Take(ticket)
+            : HolderOf(await Call.AskAsync(peers, new(issuer), new(ticket), QuestionTimeout, cancellationToken));
 
-    private async Task<Holder?> AskAsync(int broker, string ticket, CancellationToken cancellationToken) => Decode(
-        await peers.RequestAsync(new ReplicaId(broker), Encode(ticket, null), QuestionTimeout, cancellationToken));
+    private static Holder? HolderOf(TicketResponse? response) => response is { User.Length: > 0 }
+        ? new(response.User, response.CredentialVersion) { IsRouting = response.IsRouting }
+        : null;
 
     // All at once, so that a silent broker delays nothing. The issuer gives the holder to only one of them.
     private async Task<Holder?> AskOthersAsync(int issuer, string ticket, CancellationToken cancellationToken)
@@ -102,17 +105,8 @@ internal sealed class LoginTickets(int brokerId, IPeerRequests peers, Func<IEnum
 
         return null;
 
-        async Task<Holder?> TryAskAsync(int broker)
-        {
-            try
-            {
-                return await AskAsync(broker, ticket, cancellationToken);
-            }
-            catch (PeerUnavailableException)
-            {
-                return null;
-            }
-        }
+        async Task<Holder?> TryAskAsync(int broker) =>
+            HolderOf(await Call.TryAskAsync(peers, new(broker), new(ticket), QuestionTimeout, cancellationToken));
     }
 
     private Holder? Take(string ticket)
@@ -121,35 +115,6 @@ internal sealed class LoginTickets(int brokerId, IPeerRequests peers, Func<IEnum
         {
             return _unused.Remove(ticket, out var found) && time.GetElapsedTime(found.IssuedAt) < Lifetime ? found.Holder : null;
         }
-    }
-
-    private static ReadOnlyMemory<byte> Encode(string text, long? version, bool isRouting = false)
-    {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(version is null ? 2 : isRouting ? 4 : 3);
-        writer.Write(Kind);
-        writer.Write(text);
-        if (version is { } value)
-        {
-            writer.Write(value);
-        }
-
-        if (isRouting)
-        {
-            writer.Write(isRouting);
-        }
-
-        writer.Flush();
-        return output.WrittenMemory;
-    }
-
-    private static Holder? Decode(ReadOnlyMemory<byte> response)
-    {
-        var reader = new WireReader(response);
-        var (count, kind, user, version) = (reader.ReadArrayHeader(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64());
-        var holder = new Holder(user, version) { IsRouting = count >= 4 && reader.ReadBoolean() };
-        return reader.Ok && count >= 3 && kind == Kind && user.Length > 0 ? holder : null;
     }
 
     internal sealed record Holder(string User, long CredentialVersion)
@@ -163,3 +128,10 @@ internal sealed class LoginTickets(int brokerId, IPeerRequests peers, Func<IEnum
         public bool IsRouting { get; init; }
     }
 }
+
+[WireRecord]
+internal sealed partial record TicketRequest(string Ticket) : IPeerMessage<TicketRequest>;
+
+[WireRecord]
+internal sealed partial record TicketResponse(
+    string User, long CredentialVersion, [WireOptional] bool IsRouting = false) : IPeerMessage<TicketResponse>;

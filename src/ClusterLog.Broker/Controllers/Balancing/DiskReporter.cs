@@ -45,18 +45,13 @@ internal sealed class DiskReporter(
 
         (_reported, _reportedAt) = (space, now);
         HashSet<GroupId> withSpace = space == DiskSpace.Ok ? [] : [.. services.Storage.GroupsWithSpace];
-        var report = new DiskReport(space, withSpace).Encode();
+        var report = new DiskReport(space, withSpace);
         await Task.WhenAll(receivers().Select(peer => SendAsync(peer, report, cancellationToken)));
     }
 
     /// <summary>Takes a peer's report. Any thread.</summary>
-    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReplicaId peer, ReadOnlyMemory<byte> request)
+    public async Task<LogStarts> AnswerAsync(ReplicaId peer, DiskReport report)
     {
-        if (DiskReport.Decode(request) is not { } report)
-        {
-            return DiskReport.EncodeResponse([]);
-        }
-
         services.PeerDisks.Update(peer, report, services.Time.GetMilliseconds() + LifetimeMilliseconds);
         var questions = groups()
             .Where(group => report.Space != DiskSpace.Ok && !report.GroupsWithSpace.Contains(group))
@@ -68,7 +63,7 @@ internal sealed class DiskReporter(
             starts.Add((group, await start));
         }
 
-        return DiskReport.EncodeResponse(starts.FindAll(static item => item.Start > LogIndex.Zero));
+        return LogStarts.Of(starts.FindAll(static item => item.Start > LogIndex.Zero));
     }
 
     /// <summary>The index after which a leader's log starts, if the peer's replica is behind; else zero.</summary>
@@ -79,19 +74,13 @@ internal sealed class DiskReporter(
             ? replica.Log.FirstIndex.Previous
             : LogIndex.Zero;
 
-    private async Task SendAsync(ReplicaId peer, ReadOnlyMemory<byte> report, CancellationToken cancellationToken)
+    // A lost report is repeated while the disk is full, and expires at the peer otherwise.
+    private async Task SendAsync(ReplicaId peer, DiskReport report, CancellationToken cancellationToken)
     {
-        try
+        var response = await DiskReport.Call.TryAskAsync(peers, peer, report, Timeout, cancellationToken);
+        foreach (var (group, start) in response?.ToPairs() ?? [])
         {
-            var response = await peers.RequestAsync(peer, report, Timeout, cancellationToken);
-            foreach (var (group, start) in DiskReport.DecodeResponse(response))
-            {
-                shards.Post(group, new CutLogWork(group, start));
-            }
-        }
-        catch (PeerUnavailableException)
-        {
-            // The report is repeated while the disk is full, and expires at the peer otherwise.
+            shards.Post(group, new CutLogWork(group, start));
         }
     }
 

@@ -77,12 +77,12 @@ internal sealed class LeaderBalancer : IAsyncDisposable
     public void OnPeerUp(ReplicaId peer) => _leaving.TryRemove(peer.Value, out _);
 
     /// <summary>A peer says that it is about to stop: from when this returns, nothing is handed over to it.</summary>
-    public ReadOnlyMemory<byte> OnLeaving(ReplicaId peer)
+    public NoFields OnLeaving(ReplicaId peer)
     {
         _leaving[peer.Value] = true;
         _isOvertaken = true;
         _shards.PostToAll(new PreferWork(PlanNow()));
-        return LeavingNotice.EncodeResponse();
+        return new();
     }
 
     /// <summary>Tells the peers that this broker is about to stop; answers who is to lead instead.</summary>
@@ -189,17 +189,9 @@ internal sealed class LeaderBalancer : IAsyncDisposable
             : _peers.IsConnected(new ReplicaId(broker.BrokerId))
                 && !_shards.Services.PeerDisks.IsFull(new ReplicaId(broker.BrokerId)));
 
-    private async Task TellAsync(ReplicaId peer, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await _peers.RequestAsync(peer, LeavingNotice.Encode(), NoticeTimeout, cancellationToken);
-        }
-        catch (PeerUnavailableException)
-        {
-            // It is stopping too, or does not know of such notices: it will see the connection end.
-        }
-    }
+    // A peer that does not answer will see the connection end.
+    private Task<NoFields?> TellAsync(ReplicaId peer, CancellationToken cancellationToken) =>
+        LeavingNotice.Call.TryAskAsync(_peers, peer, new(), NoticeTimeout, cancellationToken);
 
     /// <summary>What a plan follows from. Producers' ids and the like do not matter to it.</summary>
     private sealed record View(MetadataSnapshot Snapshot, ImmutableSortedSet<int> Able, bool IsDiverted)

@@ -13,14 +13,5 @@ namespace ClusterLog.Broker.Controllers.Balancing;
 /// </summary>
 internal static class LeavingNotice
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 5;
-
-    public static ReadOnlyMemory<byte> Encode() => PeerMessage.EncodeNumbers(Kind);
-
-    /// <summary>That it was heard.</summary>
-    public static ReadOnlyMemory<byte> EncodeResponse() => PeerMessage.Encode(new LeavingResponse());
+    public static readonly PeerCall<NoFields, NoFields> Call = new(5);
 }
-
-[WireRecord]
-internal sealed partial record LeavingResponse : IPeerMessage<LeavingResponse>;

@@ -40,8 +40,7 @@ internal sealed class ClockMonitor(
     public void OnPeerUp() => _wake?.TrySetResult();
 
     /// <summary>The response to a peer's <see cref="ClockQuestion"/>.</summary>
-    public ReadOnlyMemory<byte> Answer() =>
-        ClockQuestion.EncodeResponse(clock.LocalMs, clock.Trust == ClockTrust.Agreed ? clock.EarliestMs : 0);
+    public ClockResponse Answer() => new(clock.LocalMs, clock.Trust == ClockTrust.Agreed ? clock.EarliestMs : 0);
 
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
@@ -88,18 +87,10 @@ internal sealed class ClockMonitor(
     private async Task AskAsync(int peer, CancellationToken cancellationToken)
     {
         var askedAt = clock.GetMilliseconds();
-        ReadOnlyMemory<byte> response;
-        try
-        {
-            response = await peers.RequestAsync(new(peer), ClockQuestion.Request, AnswerTimeout, cancellationToken);
-        }
-        catch (PeerUnavailableException)
-        {
-            // Its last sample counts until it is too old.
-            return;
-        }
+        var response = await ClockQuestion.Call.TryAskAsync(peers, new(peer), new(), AnswerTimeout, cancellationToken);
 
-        if (ClockQuestion.DecodeResponse(response) is var (wall, agreed))
+        // Without a response, the peer's last sample counts until it is too old.
+        if (response is var (wall, agreed))
         {
             var now = clock.GetMilliseconds();
             lock (_gate)

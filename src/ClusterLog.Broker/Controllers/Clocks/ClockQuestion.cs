@@ -12,24 +12,14 @@ namespace ClusterLog.Broker.Controllers.Clocks;
 /// </summary>
 internal static class ClockQuestion
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 22;
+    public static readonly PeerCall<NoFields, ClockResponse> Call = new(22, ResponseLayout.AfterKind)
+    {
+        AcceptsResponse = static response => response is (>= 0 and <= TimeMax, >= 0 and <= TimeMax),
+    };
 
     /// <summary>The year 6429. A later time could overflow a date.</summary>
     public const long TimeMax = 1L << 47;
-
-    public static ReadOnlyMemory<byte> Request { get; } = PeerMessage.EncodeNumbers(Kind);
-
-    public static ReadOnlyMemory<byte> EncodeResponse(long wallMs, long agreedMs) =>
-        PeerMessage.EncodeNumbers(Kind, wallMs, agreedMs);
-
-    /// <summary>Null if the response is malformed or a time is out of range.</summary>
-    public static (long WallMs, long AgreedMs)? DecodeResponse(ReadOnlyMemory<byte> response)
-    {
-        var reader = new WireReader(response);
-        var (count, kind) = (reader.ReadArrayHeader(), reader.ReadInt32());
-        var (wall, agreed) = (reader.ReadInt64(), reader.ReadInt64());
-        var isInRange = wall is >= 0 and <= TimeMax && agreed is >= 0 and <= TimeMax;
-        return reader.Ok && count >= 3 && kind == Kind && isInRange ? (wall, agreed) : null;
-    }
 }
+
+[WireRecord]
+internal sealed partial record ClockResponse(long WallMs, long AgreedMs) : IPeerMessage<ClockResponse>;

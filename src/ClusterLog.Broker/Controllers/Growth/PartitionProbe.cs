@@ -18,8 +18,7 @@ namespace ClusterLog.Broker.Controllers.Growth;
 /// </summary>
 internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup leaders, IPeerRequests peers, int featureLevel)
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 11;
+    public static readonly PeerCall<ProbeRequest, ProbeResponse> Call = new(11);
 
     private const int PartitionsPerRequest = 100;
 
@@ -36,44 +35,29 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
             .ToDictionary(static pair => new TopicPartition(pair.First.Topic, pair.First.Partition), static pair => pair.Second);
     }
 
-    /// <summary>Answers a request. A malformed one gets an empty answer.</summary>
-    public static async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(IShards shards, ReadOnlyMemory<byte> request)
+    public static async Task<ProbeResponse> AnswerAsync(IShards shards, ProbeRequest request)
     {
-        var groups = PeerMessage.Decode<ProbeRequest>(request, Kind)?.Groups ?? [];
-        var facts = await Task.WhenAll(groups.Select(group => shards.AskAsync(group, shard =>
+        var facts = await Task.WhenAll(request.Groups.Select(group => shards.AskAsync(group, shard =>
             shard.Find(group) is { IsReadyToServe: true, Machine: Partition partition }
                 ? new PartitionFacts(partition.FirstOffset, partition.HighWatermark, ResizeRules.FindObstacle(partition) ?? string.Empty)
                 {
                     DiskBytes = partition.Replica.Log.DiskBytes,
                 }
                 : new PartitionFacts(-1, -1, string.Empty))));
-        return PeerMessage.Encode(new ProbeResponse(
+        return new ProbeResponse(
             Array.ConvertAll(facts, static one => one.FirstOffset),
             Array.ConvertAll(facts, static one => one.EndOffset),
             Array.ConvertAll(facts, static one => one.ResizeObstacle))
         {
             DiskBytes = Array.ConvertAll(facts, static one => one.DiskBytes),
-        });
+        };
     }
 
     private async Task<PartitionFacts[]> AskAsync(ReplicaId leader, PartitionInfo[] partitions, CancellationToken cancellationToken)
     {
-        var request = PeerMessage.Encode(new ProbeRequest([.. partitions.Select(static one => one.Group)]), Kind);
-        try
-        {
-            return DecodeResponse(leader.Value == brokerId
-                ? await AnswerAsync(shards, request)
-                : await peers.RequestAsync(leader, request, Timeout, cancellationToken));
-        }
-        catch (PeerUnavailableException)
-        {
-            return [];
-        }
-    }
-
-    private static PartitionFacts[] DecodeResponse(ReadOnlyMemory<byte> bytes)
-    {
-        if (PeerMessage.Decode<ProbeResponse>(bytes) is not { } response)
+        var call = new LeaderPaths(brokerId, leaders, peers).For(Call, one => AnswerAsync(shards, one), Timeout);
+        var request = new ProbeRequest([.. partitions.Select(static one => one.Group)]);
+        if (await call.TryAskAsync(leader, request, cancellationToken) is not { } response)
         {
             return [];
         }

@@ -66,9 +66,9 @@ internal sealed class MemberFinder(
         var answers = await Task.WhenAll(asked.Select(peer => AskAsync(peer, cancellationToken)));
         foreach (var (peer, answer) in asked.Zip(answers))
         {
-            if (answer is { } bytes)
+            if (answer.HasAnswered)
             {
-                Take(peer, bytes);
+                Take(peer, answer.Told);
             }
         }
     }
@@ -78,23 +78,24 @@ internal sealed class MemberFinder(
         && peers.IsConnected(new ReplicaId(peer))
         && !(_unknownTo.TryGetValue(peer, out var since) && time.GetElapsedTime(since) < UnknownRetry);
 
-    private async Task<ReadOnlyMemory<byte>?> AskAsync(int peer, CancellationToken cancellationToken)
+    private async Task<(bool HasAnswered, KnownMembers? Told)> AskAsync(int peer, CancellationToken cancellationToken)
     {
         try
         {
-            return await peers.RequestAsync(
-                new ReplicaId(peer), MembersQuestion.EncodeRequest(), AnswerTimeout, cancellationToken);
+            var response = await MembersQuestion.Call.AskAsync(
+                peers, new(peer), new(), AnswerTimeout, cancellationToken);
+            return (true, response?.ToKnown());
         }
         catch (PeerUnavailableException)
         {
             // It is asked again, if this goes on.
-            return null;
+            return (false, null);
         }
     }
 
-    private void Take(int peer, ReadOnlyMemory<byte> answer)
+    private void Take(int peer, KnownMembers? told)
     {
-        if (MembersQuestion.DecodeResponse(answer) is not { } told)
+        if (told is null)
         {
             _unknownTo[peer] = time.GetTimestamp();
             return;

@@ -14,24 +14,15 @@ namespace ClusterLog.Broker.Controllers.Joining;
 /// </summary>
 internal static class MembersQuestion
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 6;
-
-    public static ReadOnlyMemory<byte> EncodeRequest() => PeerMessage.EncodeNumbers(Kind);
-
-    public static ReadOnlyMemory<byte> EncodeResponse(KnownMembers known) =>
-        PeerMessage.Encode(new MembersResponse(known.Version, known.ClusterId, string.Join(',', known.Members)));
-
-    /// <summary>
-    /// What was answered; null where it cannot be read. A broker of a version that does not know the question answers as to
-    /// a change of the metadata that it cannot read: with words in the place of the cluster's id.
-    /// </summary>
-    public static KnownMembers? DecodeResponse(ReadOnlyMemory<byte> bytes) =>
-        PeerMessage.Decode<MembersResponse>(bytes) is { } response
-            ? new KnownMembers(response.Version, response.ClusterId, KnownMembers.Read(response.Members))
-            : null;
+    public static readonly PeerCall<NoFields, MembersResponse> Call = new(6);
 }
 
 [WireRecord]
 internal sealed partial record MembersResponse(LogIndex Version, long ClusterId, string Members)
-    : IPeerMessage<MembersResponse>;
+    : IPeerMessage<MembersResponse>
+{
+    public static MembersResponse Of(KnownMembers known) =>
+        new(known.Version, known.ClusterId, string.Join(',', known.Members));
+
+    public KnownMembers ToKnown() => new(Version, ClusterId, KnownMembers.Read(Members));
+}

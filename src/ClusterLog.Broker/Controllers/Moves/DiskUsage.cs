@@ -19,14 +19,10 @@ namespace ClusterLog.Broker.Controllers.Moves;
 internal sealed partial record DiskUsage(long UsedBytes, long SizeBytes, IReadOnlyList<ReplicaSize> Replicas)
     : IPeerMessage<DiskUsage>
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 112;
+    public static readonly PeerCall<NoFields, DiskUsage> Call = new(112);
 
     /// <summary>Moving a smaller replica frees no space worth having.</summary>
     public const long ListedBytesMin = 1 << 20;
-
-    public static async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(IShardSet shards) =>
-        PeerMessage.Encode(await MeasureAsync(shards));
 
     public static async Task<DiskUsage> MeasureAsync(IShardSet shards)
     {

@@ -52,7 +52,7 @@ internal sealed class PathMonitor(
         var others = metadata().Brokers.Values.Where(one => one.BrokerId != self).ToLookup(IsConnected);
         if (others[false].Any() || _broken.Length > 0)
         {
-            var request = PeerMessage.Encode(Describe(), PathReport.Kind);
+            var request = Describe();
             var asked = others[true].Where(static one => one.AnswersChecks);
             await Task.WhenAll(asked.Select(one => ExchangeAsync(one.BrokerId, request, cancellationToken)));
         }
@@ -60,10 +60,10 @@ internal sealed class PathMonitor(
         Update([.. others[false].Select(static one => one.BrokerId)]);
     }
 
-    public ReadOnlyMemory<byte> Answer(ReplicaId peer, ReadOnlyMemory<byte> request)
+    public PathReport Answer(ReplicaId peer, PathReport request)
     {
-        Note(peer.Value, PeerMessage.Decode<PathReport>(request, PathReport.Kind));
-        return PeerMessage.Encode(Describe());
+        Note(peer.Value, request);
+        return Describe();
     }
 
     private void Update(int[] missing)
@@ -104,8 +104,8 @@ internal sealed class PathMonitor(
     private PathReport Describe() =>
         new([.. metadata().Brokers.Values.Where(IsConnected).Select(static one => one.BrokerId)], _passedOn);
 
-    private async Task ExchangeAsync(int peer, ReadOnlyMemory<byte> request, CancellationToken cancellationToken) =>
-        Note(peer, await peers.TryAskAsync<PathReport>(peer, request, Interval, cancellationToken));
+    private async Task ExchangeAsync(int peer, PathReport request, CancellationToken cancellationToken) =>
+        Note(peer, await PathReport.Call.TryAskAsync(peers, new(peer), request, Interval, cancellationToken));
 
     private void Note(int peer, PathReport? report)
     {

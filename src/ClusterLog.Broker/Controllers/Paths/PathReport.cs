@@ -16,6 +16,5 @@ namespace ClusterLog.Broker.Controllers.Paths;
 internal sealed partial record PathReport(IReadOnlyList<int> Connected, IReadOnlyList<BrokenPath> Broken)
     : IPeerMessage<PathReport>
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 110;
+    public static readonly PeerCall<PathReport, PathReport> Call = new(110);
 }

@@ -17,9 +17,7 @@ namespace ClusterLog.Broker.Controllers.Queues;
 /// </summary>
 internal sealed class CatalogPeers(IMetadataGroup metadata, IPeerRequests peers, IShards shards, TimeProvider time)
 {
-    public const int Kind = 16;
-
-    private const int FieldCount = 4;
+    public static readonly PeerCall<CatalogPeerRequest, ActivityResponse> Call = new(16, ResponseLayout.Bare);
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
 
@@ -35,25 +33,15 @@ internal sealed class CatalogPeers(IMetadataGroup metadata, IPeerRequests peers,
     /// <summary>Merges the other brokers' activity into this one's. False if a connected broker did not answer.</summary>
     public Task<bool> CollectAsync(CancellationToken cancellationToken) => AskAllAsync(LogIndex.Zero, wantsActivity: true, "", cancellationToken);
 
-    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    public async Task<ActivityResponse> AnswerAsync(CatalogPeerRequest request, CancellationToken cancellationToken)
     {
-        var reader = new WireReader(request);
-        WireArray.ReadHeader(ref reader, FieldCount);
-        var (_, version, wantsActivity, newTopic) = (reader.ReadInt32(), new LogIndex(reader.ReadUInt64()), reader.ReadBoolean(), reader.ReadString());
-        if (!reader.Ok)
-        {
-            throw new InvalidDataException($"Cannot decode another broker's catalog request. {reader.Error}");
-        }
-
         using var timeout = new CancellationTokenSource(AnswerTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        await metadata.WaitForVersionAsync(version, either.Token);
-        await CampaignAsync(newTopic);
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        WireList.WriteLongs(ref writer, wantsActivity ? [.. Activity.Ages.SelectMany(static seen => new[] { seen.Id, seen.AgeMs })] : []);
-        writer.Flush();
-        return output.WrittenMemory;
+        await metadata.WaitForVersionAsync(request.Version, either.Token);
+        await CampaignAsync(request.NewTopic);
+        return request.WantsActivity
+            ? new([.. Activity.Ages.SelectMany(static seen => new[] { seen.Id, seen.AgeMs })])
+            : new([]);
     }
 
     private Task<bool[]> CampaignAsync(string topic) => Task.WhenAll(
@@ -65,34 +53,28 @@ internal sealed class CatalogPeers(IMetadataGroup metadata, IPeerRequests peers,
 
     private async Task<bool> AskAllAsync(LogIndex version, bool wantsActivity, string newTopic, CancellationToken cancellationToken)
     {
-        var request = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(request);
-        writer.WriteArrayHeader(FieldCount);
-        writer.Write(Kind);
-        writer.Write(version.Value);
-        writer.Write(wantsActivity);
-        writer.Write(newTopic);
-        writer.Flush();
+        var request = new CatalogPeerRequest(version, wantsActivity, newTopic);
         var connected = metadata.Snapshot.Brokers.Keys.Select(static broker => new ReplicaId(broker)).Where(peers.IsConnected);
-        return !(await Task.WhenAll(connected.Select(peer => AskAsync(peer, request.WrittenMemory, cancellationToken)))).Contains(false);
+        var answered = await Task.WhenAll(connected.Select(peer => AskAsync(peer, request, cancellationToken)));
+        return !answered.Contains(false);
     }
 
-    private async Task<bool> AskAsync(ReplicaId peer, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    private async Task<bool> AskAsync(ReplicaId peer, CatalogPeerRequest request, CancellationToken cancellationToken)
     {
-        try
+        var response = await Call.TryAskAsync(peers, peer, request, AnswerTimeout, cancellationToken);
+        var ages = response?.IdsAndAges ?? [];
+        for (var i = 0; i + 1 < ages.Count; i += 2)
         {
-            var reader = new WireReader(await peers.RequestAsync(peer, request, AnswerTimeout, cancellationToken));
-            var ages = WireList.ReadLongs(ref reader);
-            for (var i = 0; reader.Ok && i + 1 < ages.Count; i += 2)
-            {
-                Activity.Add(ages[i], ages[i + 1]);
-            }
+            Activity.Add(ages[i], ages[i + 1]);
+        }
 
-            return reader.Ok;
-        }
-        catch (PeerUnavailableException)
-        {
-            return false;
-        }
+        return response is not null;
     }
 }
+
+[WireRecord]
+internal sealed partial record CatalogPeerRequest(LogIndex Version, bool WantsActivity, string NewTopic)
+    : IPeerMessage<CatalogPeerRequest>;
+
+[WireRecord]
+internal sealed partial record ActivityResponse(IReadOnlyList<long> IdsAndAges) : IPeerMessage<ActivityResponse>;

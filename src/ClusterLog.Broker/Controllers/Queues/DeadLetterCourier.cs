@@ -68,10 +68,14 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
     public async Task<(ErrorCode Error, string Message)> AppendAsync(GroupId group, Memory<byte> batch, CancellationToken cancellationToken)
     {
         var leader = _leaders.LeaderOf(group).Leader;
-        return leader.Value == _broker
-            ? await _box.AppendAsync(group, batch).WaitAsync(cancellationToken)
-            : LetterQuestion.DecodeResponse(await _peers.RequestAsync(
-                leader, LetterQuestion.EncodeRequest(group, batch), AnswerTimeout, cancellationToken));
+        if (leader.Value == _broker)
+        {
+            return await _box.AppendAsync(group, batch).WaitAsync(cancellationToken);
+        }
+
+        var response = await LetterQuestion.Call.AskAsync(
+            _peers, leader, new(group, new(batch)), AnswerTimeout, cancellationToken);
+        return (response?.Error ?? ErrorCode.Internal, response?.Message ?? "the response cannot be decoded");
     }
 
     /// <summary>Ends what is under way: whoever leads the partitions next goes on with it.</summary>

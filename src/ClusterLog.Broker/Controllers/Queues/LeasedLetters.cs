@@ -29,9 +29,7 @@ internal sealed class LeasedLetters(
     IPeerRequests peers,
     TimeProvider time)
 {
-    public const int Kind = 26;
-
-    private const int FieldCount = 6;
+    public static readonly PeerCall<FingerprintRequest, FingerprintResponse> Call = new(26, ResponseLayout.Bare);
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
 
@@ -47,8 +45,10 @@ internal sealed class LeasedLetters(
         {
             try
             {
-                var request = Encode(letters.Group, subscription.Name, source, offsets);
-                pairs = await AskAsync(letters.Group, request, cancellationToken);
+                var call = new LeaderPaths(broker, leaders, peers).For(Call, AnswerAsync, AnswerTimeout);
+                var request = new FingerprintRequest(
+                    letters.Group, subscription.Name, source.Topic, source.Partition, offsets);
+                pairs = (await call.AskAsync(letters.Group, request, cancellationToken)).OffsetsAndFingerprints;
             }
             catch (Exception error) when (error is BrokerException or PeerUnavailableException)
             {
@@ -61,55 +61,12 @@ internal sealed class LeasedLetters(
         return pairs.Chunk(2).ToLookup(static pair => pair[0], static pair => pair[^1]);
     }
 
-    /// <exception cref="InvalidDataException">The request is malformed.</exception>
     /// <exception cref="BrokerException">This broker does not lead the dead-letter topic.</exception>
-    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request)
+    public async Task<FingerprintResponse> AnswerAsync(FingerprintRequest request)
     {
-        var reader = new WireReader(request);
-        WireArray.ReadHeader(ref reader, FieldCount);
-        var (_, group, subscription) = (reader.ReadInt32(), new GroupId(reader.ReadUInt64()), reader.ReadString());
-        var source = new TopicPartition(reader.ReadString(), reader.ReadInt32());
-        var offsets = WireList.ReadLongs(ref reader);
-        if (!reader.Ok)
-        {
-            throw new InvalidDataException($"Cannot decode another broker's dead-letter request. {reader.Error}");
-        }
-
-        var found = await ReadAsync(group, subscription, source, [.. offsets]);
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        WireList.WriteLongs(ref writer, [.. found.SelectMany(static one => new[] { one.Offset, one.Fingerprint })]);
-        writer.Flush();
-        return output.WrittenMemory;
-    }
-
-    private static ReadOnlyMemory<byte> Encode(
-        GroupId letters, string subscription, PartitionInfo source, long[] offsets)
-    {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(FieldCount);
-        writer.Write(Kind);
-        writer.Write(letters.Value);
-        writer.Write(subscription);
-        writer.Write(source.Topic);
-        writer.Write(source.Partition);
-        WireList.WriteLongs(ref writer, offsets);
-        writer.Flush();
-        return output.WrittenMemory;
-    }
-
-    private async Task<IReadOnlyList<long>> AskAsync(
-        GroupId letters, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
-    {
-        var leader = leaders.LeaderOf(letters).Leader;
-        var response = leader.IsNone || leader.Value == broker
-            ? await AnswerAsync(request)
-            : await peers.RequestAsync(leader, request, AnswerTimeout, cancellationToken);
-        var reader = new WireReader(response);
-        var pairs = WireList.ReadLongs(ref reader);
-        return reader.Ok ? pairs : throw new BrokerException(
-            ErrorCode.Internal, $"Cannot decode another broker's dead-letter response. {reader.Error}");
+        var source = new TopicPartition(request.Topic, request.Partition);
+        var found = await ReadAsync(request.Letters, request.Subscription, source, [.. request.Offsets]);
+        return new([.. found.SelectMany(static one => new[] { one.Offset, one.Fingerprint })]);
     }
 
     private async Task<HashSet<(long Offset, long Fingerprint)>> ReadAsync(
@@ -151,3 +108,12 @@ internal sealed class LeasedLetters(
         return found;
     }
 }
+
+[WireRecord]
+internal sealed partial record FingerprintRequest(
+    GroupId Letters, string Subscription, string Topic, int Partition, IReadOnlyList<long> Offsets)
+    : IPeerMessage<FingerprintRequest>;
+
+[WireRecord]
+internal sealed partial record FingerprintResponse(IReadOnlyList<long> OffsetsAndFingerprints)
+    : IPeerMessage<FingerprintResponse>;

@@ -1,3 +1,4 @@
+using System.Buffers;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Replication.Shards;
@@ -79,14 +80,10 @@ internal sealed class LetterBox(
     }
 
     /// <summary>Does so for a peer.</summary>
-    /// <exception cref="InvalidDataException">The question cannot be read.</exception>
-    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request)
+    public async Task<LetterResponse> AnswerAsync(LetterRequest request)
     {
-        var (group, letter) = LetterQuestion.DecodeRequest(request)
-            ?? throw new InvalidDataException(
-                $"Cannot decode a dead letter of {request.Length} bytes from another broker.");
-        var (error, message) = await AppendAsync(group, letter);
-        return LetterQuestion.EncodeResponse(error, message);
+        var (error, message) = await AppendAsync(request.Group, request.Batch.ToArray());
+        return new(error, message);
     }
 
     private sealed class LetterReply : IProduceReply

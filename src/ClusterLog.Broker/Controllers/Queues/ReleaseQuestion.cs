@@ -19,17 +19,16 @@ namespace ClusterLog.Broker.Controllers.Queues;
 /// </summary>
 internal static class ReleaseQuestion
 {
-    public const int Kind = 79;
+    public static readonly PeerCall<ReleaseRequest, ReleaseResponse> Call = new(79);
 
-    public static async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(
-        MetadataSnapshot snapshot, IShards shards, ReadOnlyMemory<byte> bytes)
+    public static async Task<ReleaseResponse> AnswerAsync(
+        MetadataSnapshot snapshot, IShards shards, ReleaseRequest request)
     {
-        if (PeerMessage.Decode<ReleaseRequest>(bytes, Kind) is not { } request
-            || snapshot.FindPartition(request.Topic, request.Partition) is not { } partition
+        if (snapshot.FindPartition(request.Topic, request.Partition) is not { } partition
             || partition.Group != request.Group
             || partition.FindSubscription(request.Subscription) is not { } subscription)
         {
-            return PeerMessage.Encode(new ReleaseResponse(ErrorCode.UnknownSubscription));
+            return new(ErrorCode.UnknownSubscription);
         }
 
         try
@@ -44,11 +43,11 @@ internal static class ReleaseQuestion
                 work.Run(shard);
                 return work.Answer;
             });
-            return PeerMessage.Encode(new ReleaseResponse(ErrorCode.None));
+            return new(ErrorCode.None);
         }
         catch (BrokerException error)
         {
-            return PeerMessage.Encode(new ReleaseResponse(error.Code));
+            return new(error.Code);
         }
     }
 }

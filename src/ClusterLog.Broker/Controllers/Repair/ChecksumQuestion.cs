@@ -15,16 +15,14 @@ namespace ClusterLog.Broker.Controllers.Repair;
 [WireRecord]
 internal sealed partial record ChecksumQuestion(IReadOnlyList<GroupId> Groups) : IPeerMessage<ChecksumQuestion>
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 111;
+    public static readonly PeerCall<ChecksumQuestion, ChecksumAnswer> Call = new(111);
 
-    public static async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(IShardSet shards, ReadOnlyMemory<byte> request)
+    public async Task<ChecksumAnswer> AnswerAsync(IShardSet shards)
     {
-        var groups = PeerMessage.Decode<ChecksumQuestion>(request, Kind)?.Groups ?? [];
         var found = await shards.AskAllAsync(
-            shard => groups.Select(group => ReplicaChecksums.Of(shard.Find(group))).ToArray());
+            shard => Groups.Select(group => ReplicaChecksums.Of(shard.Find(group))).ToArray());
         var replicas = found.SelectMany(static some => some).OfType<ReplicaChecksums>();
-        return PeerMessage.Encode(new ChecksumAnswer([.. replicas]));
+        return new([.. replicas]);
     }
 }
 

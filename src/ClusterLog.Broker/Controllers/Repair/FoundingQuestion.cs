@@ -13,22 +13,7 @@ namespace ClusterLog.Broker.Controllers.Repair;
 /// </summary>
 internal static class FoundingQuestion
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 2;
-
-    public static ReadOnlyMemory<byte> EncodeRequest(long directoryId) =>
-        PeerMessage.Encode(new FoundingRequest(directoryId), Kind);
-
-    /// <summary>The asking broker's directory; null where there is none to read.</summary>
-    public static long? DecodeRequest(ReadOnlyMemory<byte> bytes) =>
-        PeerMessage.Decode<FoundingRequest>(bytes, Kind)?.DirectoryId;
-
-    public static ReadOnlyMemory<byte> EncodeResponse(FoundingAnswer answer, long directoryId) =>
-        PeerMessage.Encode(new FoundingResponse(answer, directoryId));
-
-    /// <summary>What was answered, and by which directory; null where it cannot be read.</summary>
-    public static (FoundingAnswer Answer, long DirectoryId)? DecodeResponse(ReadOnlyMemory<byte> bytes) =>
-        PeerMessage.Decode<FoundingResponse>(bytes) is { } response ? (response.Answer, response.DirectoryId) : null;
+    public static readonly PeerCall<FoundingRequest, FoundingResponse> Call = new(2);
 }
 
 [WireRecord]

@@ -112,23 +112,22 @@ internal sealed partial class MetadataAdmission
     }
 
     /// <summary>Answers a broker that holds no metadata. Any thread.</summary>
-    public ReadOnlyMemory<byte> Answer(ReplicaId peer, ReadOnlyMemory<byte> request)
+    public FoundingResponse Answer(ReplicaId peer, FoundingRequest request)
     {
-        var directory = FoundingQuestion.DecodeRequest(request)
-            ?? throw new InvalidDataException($"Cannot decode the cluster discovery request from broker {peer.Value}.");
+        var directory = request.DirectoryId;
         var founders = _storage.Founders;
         var answer = founders is not null && founders.TryGetValue(peer.Value, out var noted) && noted == directory
                 ? FoundingAnswer.FoundedWithYou
             : _isFounder && founders is null && _isBlank && _storage.HoldsNothing && !_hasLostIdentity && !_hasSaidRejoining ? FoundingAnswer.Blank
             : FoundingAnswer.Exists;
-        return FoundingQuestion.EncodeResponse(answer, _storage.DirectoryId);
+        return new(answer, _storage.DirectoryId);
     }
 
-    private async Task<Dictionary<int, (FoundingAnswer Answer, long DirectoryId)>> AskAllAsync(
+    private async Task<Dictionary<int, FoundingResponse>> AskAllAsync(
         CancellationToken cancellationToken)
     {
         var asked = _others.Select(other => AskAsync(other, cancellationToken)).ToArray();
-        var answers = new Dictionary<int, (FoundingAnswer Answer, long DirectoryId)>();
+        var answers = new Dictionary<int, FoundingResponse>();
         for (var i = 0; i < asked.Length; i++)
         {
             if (await asked[i] is { } answer)
@@ -140,22 +139,11 @@ internal sealed partial class MetadataAdmission
         return answers;
     }
 
-    private async Task<(FoundingAnswer Answer, long DirectoryId)?> AskAsync(int other, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return FoundingQuestion.DecodeResponse(await _peers.RequestAsync(
-                new ReplicaId(other), FoundingQuestion.EncodeRequest(_storage.DirectoryId), AskTimeout, cancellationToken));
-        }
-        catch (PeerUnavailableException)
-        {
-            // It does not answer yet, and is asked again.
-            return null;
-        }
-    }
+    private Task<FoundingResponse?> AskAsync(int other, CancellationToken cancellationToken) =>
+        FoundingQuestion.Call.TryAskAsync(_peers, new(other), new(_storage.DirectoryId), AskTimeout, cancellationToken);
 
     /// <summary>All others are new too, or know this directory as a founder's.</summary>
-    private void Found(Dictionary<int, (FoundingAnswer Answer, long DirectoryId)> answers)
+    private void Found(Dictionary<int, FoundingResponse> answers)
     {
         var founders = answers.ToDictionary(static given => given.Key, static given => given.Value.DirectoryId);
         founders.Add(_broker, _storage.DirectoryId);

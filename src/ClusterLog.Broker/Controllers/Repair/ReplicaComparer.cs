@@ -117,8 +117,8 @@ internal sealed class ReplicaComparer(
             return [];
         }
 
-        var request = PeerMessage.Encode(new ChecksumQuestion(shared), ChecksumQuestion.Kind);
-        var answer = await peers.TryAskAsync<ChecksumAnswer>(broker, request, Timeout, cancellationToken);
+        var answer = await ChecksumQuestion.Call.TryAskAsync(
+            peers, new(broker), new(shared), Timeout, cancellationToken);
         return answer?.Replicas.Select(one => (broker, one)) ?? [];
     }
 

@@ -16,9 +16,7 @@ namespace ClusterLog.Broker.Controllers.Sessions;
 /// </summary>
 internal sealed class SilenceVote(int self, IMetadataGroup metadata, IPeerRequests peers)
 {
-    public const int Kind = 65;
-
-    private const int FieldCount = 2;
+    public static readonly PeerCall<SilenceRequest, SilenceResponse> Call = new(65, ResponseLayout.Bare);
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
 
@@ -50,20 +48,13 @@ internal sealed class SilenceVote(int self, IMetadataGroup metadata, IPeerReques
         }
 
         var asked = metadata.Snapshot.Brokers.Keys.Where(IsConnected).ToList();
-        var answers = await Task.WhenAll(asked.Select(peer => AskAsync(peer, broker, cancellationToken)));
+        var answers = await Task.WhenAll(asked.Select(async peer =>
+            (await Call.TryAskAsync(peers, new(peer), new(broker), AnswerTimeout, cancellationToken))?.IsSilent));
         var agreeing = asked.Where((_, i) => answers[i] is true).Append(self).ToList();
         return Array.IndexOf(answers, false) < 0 && IsMajority(agreeing.Contains) && IsSilent(broker);
     }
 
-    /// <summary>Answers another broker's question about this one.</summary>
-    public ReadOnlyMemory<byte> Answer(int broker)
-    {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        writer.Write(IsSilent(broker));
-        writer.Flush();
-        return output.WrittenMemory;
-    }
+    public SilenceResponse Answer(SilenceRequest request) => new(IsSilent(request.Broker));
 
     private bool IsConnected(int broker) => peers.IsConnected(new ReplicaId(broker));
 
@@ -74,26 +65,10 @@ internal sealed class SilenceVote(int self, IMetadataGroup metadata, IPeerReques
         var voters = metadata.Snapshot.Brokers.Keys.Where(metadata.Votes).ToList();
         return 2 * voters.Count(counts) > voters.Count;
     }
-
-    /// <returns>Null without an answer.</returns>
-    private async Task<bool?> AskAsync(int peer, int broker, CancellationToken cancellationToken)
-    {
-        var request = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(request);
-        writer.WriteArrayHeader(FieldCount);
-        writer.Write(Kind);
-        writer.Write(broker);
-        writer.Flush();
-        try
-        {
-            var answer = await peers.RequestAsync(new(peer), request.WrittenMemory, AnswerTimeout, cancellationToken);
-            var reader = new WireReader(answer);
-            var isSilent = reader.ReadBoolean();
-            return reader.Ok ? isSilent : null;
-        }
-        catch (PeerUnavailableException)
-        {
-            return null;
-        }
-    }
 }
+
+[WireRecord]
+internal sealed partial record SilenceRequest(int Broker) : IPeerMessage<SilenceRequest>;
+
+[WireRecord]
+internal sealed partial record SilenceResponse(bool IsSilent) : IPeerMessage<SilenceResponse>;

@@ -67,23 +67,8 @@ internal sealed class GroupLagSurvey(
         ReplicaId leader, GroupPosition[] positions, CancellationToken cancellationToken)
     {
         var asked = Array.ConvertAll(positions, static at => new AskedOffset(at.Partition, Math.Max(0, at.Offset)));
-        return positions.Zip(leader.Value == broker
-            ? await reader.ReadAsync(asked)
-            : await AskPeerAsync(leader, asked, cancellationToken));
-    }
-
-    private async Task<IReadOnlyList<OffsetLag>> AskPeerAsync(
-        ReplicaId leader, AskedOffset[] asked, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var request = LagQuestion.EncodeRequest(asked);
-            return LagQuestion.DecodeResponse(await peers.RequestAsync(leader, request, AskTimeout, cancellationToken)) ?? [];
-        }
-        catch (PeerUnavailableException)
-        {
-            // What it leads is missing in this look.
-            return [];
-        }
+        var call = new LeaderPaths(broker, leaders, peers).For(LagQuestion.Call, reader.AnswerAsync, AskTimeout);
+        var response = await call.TryAskAsync(leader, new(asked), cancellationToken);
+        return positions.Zip(response?.Lags ?? []);
     }
 }

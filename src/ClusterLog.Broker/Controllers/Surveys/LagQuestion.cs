@@ -14,25 +14,14 @@ namespace ClusterLog.Broker.Controllers.Surveys;
 /// </summary>
 internal static class LagQuestion
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 7;
+    public static readonly PeerCall<LagRequest, LagResponse> Call = new(7)
+    {
+        AcceptsRequest = static request => request.Offsets.Count <= CountMax,
+        AcceptsResponse = static response => response.Lags.Count <= CountMax,
+    };
 
     /// <summary>The most offsets in one request.</summary>
     public const int CountMax = 5_000;
-
-    public static ReadOnlyMemory<byte> EncodeRequest(IReadOnlyList<AskedOffset> asked) =>
-        PeerMessage.Encode(new LagRequest(asked), Kind);
-
-    /// <summary>What is asked; null where that cannot be read.</summary>
-    public static IReadOnlyList<AskedOffset>? DecodeRequest(ReadOnlyMemory<byte> bytes) =>
-        PeerMessage.Decode<LagRequest>(bytes, Kind)?.Offsets is { Count: <= CountMax } asked ? asked : null;
-
-    public static ReadOnlyMemory<byte> EncodeResponse(IReadOnlyList<OffsetLag> lags) =>
-        PeerMessage.Encode(new LagResponse(lags));
-
-    /// <summary>The answers; null where they cannot be read, as those of an older version, which knows no such question.</summary>
-    public static IReadOnlyList<OffsetLag>? DecodeResponse(ReadOnlyMemory<byte> bytes) =>
-        PeerMessage.Decode<LagResponse>(bytes)?.Lags is { Count: <= CountMax } lags ? lags : null;
 }
 
 [WireRecord]

@@ -49,9 +49,7 @@ internal sealed class LagReader(IShardSet shards, ColdFetches coldFetches, Func<
         return lags;
     }
 
-    /// <summary>Answers another broker; what it asks is its own affair, so that nothing is logged of what cannot be read.</summary>
-    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request) =>
-        LagQuestion.EncodeResponse(await ReadAsync(LagQuestion.DecodeRequest(request) ?? []));
+    public async Task<LagResponse> AnswerAsync(LagRequest request) => new(await ReadAsync(request.Offsets));
 
     private static List<(int Position, OffsetLag Lag, ColdOffset? Cold)> Look(Shard shard, IReadOnlyList<AskedOffset> asked)
     {

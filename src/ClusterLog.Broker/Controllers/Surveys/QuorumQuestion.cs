@@ -8,11 +8,7 @@ namespace ClusterLog.Broker.Controllers.Surveys;
 /// <summary>Asks the controller how far the members of the metadata group are. The request has no fields.</summary>
 internal static class QuorumQuestion
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 77;
-
-    public static async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(IShards shards) =>
-        PeerMessage.Encode(await DescribeAsync(shards));
+    public static readonly PeerCall<NoFields, QuorumState> Call = new(77);
 
     /// <summary>Has no members unless this broker is the controller.</summary>
     public static Task<QuorumState> DescribeAsync(IShards shards) => shards.AskAsync(

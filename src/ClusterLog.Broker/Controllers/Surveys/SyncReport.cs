@@ -18,17 +18,11 @@ namespace ClusterLog.Broker.Controllers.Surveys;
 internal sealed partial record SyncReport(
     [WireField(Defined = true)] BrokerFitness Fitness, IReadOnlyList<SyncEntry> Replicas) : IPeerMessage<SyncReport>
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 24;
+    public static readonly PeerCall<SyncReport, NoFields> Call = new(24, ResponseLayout.Bare);
 
     /// <summary>The tenants' stored bytes. Null, and left out, while the sender knows of no tenant.</summary>
     [WireOptional]
     public IReadOnlyList<TenantBytes>? Tenants { get; init; }
-
-    /// <summary>Null if the bytes are not a report.</summary>
-    public static SyncReport? Decode(ReadOnlyMemory<byte> bytes) => PeerMessage.Decode<SyncReport>(bytes, Kind);
-
-    public ReadOnlyMemory<byte> Encode() => PeerMessage.Encode(this, Kind);
 }
 
 /// <summary>A replica that is not in sync.</summary>

@@ -66,17 +66,15 @@ internal sealed class SyncReporter : IAsyncDisposable
     }
 
     /// <summary>Takes a peer's report. Any thread.</summary>
-    public ReadOnlyMemory<byte> OnReport(ReplicaId peer, ReadOnlyMemory<byte> request)
+    public NoFields OnReport(ReplicaId peer, SyncReport report)
     {
-        var report = SyncReport.Decode(request)
-            ?? throw new InvalidDataException($"Cannot decode the replica report from broker {peer.Value}.");
         Table.Update(peer.Value, report);
         if (report.Tenants is { } rows)
         {
             Tenants.Update(peer.Value, rows);
         }
 
-        return ReadOnlyMemory<byte>.Empty;
+        return new();
     }
 
     public ValueTask DisposeAsync() => _rounds.DisposeAsync();
@@ -116,8 +114,9 @@ internal sealed class SyncReporter : IAsyncDisposable
         _surveyed = (tenants, silent.Count);
         if (snapshot.FeatureLevel >= FeatureLevel.Resilience)
         {
-            var request = report.Encode();
-            await Task.WhenAll(connected.Select(peer => SendAsync(peer, request, cancellationToken)));
+            // If one is lost, the next report replaces it.
+            await Task.WhenAll(connected.Select(
+                peer => SyncReport.Call.TryAskAsync(_peers, new(peer), report, SendTimeout, cancellationToken)));
         }
     }
 
@@ -134,17 +133,5 @@ internal sealed class SyncReporter : IAsyncDisposable
         }
 
         return _leaders.ByTenant;
-    }
-
-    private async Task SendAsync(int peer, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await _peers.RequestAsync(new ReplicaId(peer), request, SendTimeout, cancellationToken);
-        }
-        catch (PeerUnavailableException)
-        {
-            // The next report replaces this one.
-        }
     }
 }

@@ -20,8 +20,7 @@ namespace ClusterLog.Broker.Controllers.Tiering;
 internal sealed class MasterKeySurvey(
     int brokerId, Func<long> ownKey, IPeerRequests peers, Func<MetadataSnapshot> metadata, TimeProvider time)
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 59;
+    public static readonly PeerCall<NoFields, MasterKeyResponse> Call = new(59, ResponseLayout.AfterKind);
 
     private const long CacheMilliseconds = 1_000;
 
@@ -38,7 +37,7 @@ internal sealed class MasterKeySurvey(
         return new(brokerId, () => ownKey, peers, () => metadata.Snapshot, time);
     }
 
-    public ReadOnlyMemory<byte> Answer() => PeerMessage.EncodeNumbers(Kind, ownKey());
+    public MasterKeyResponse Answer() => new(ownKey());
 
     /// <summary>A result that is at most about a second old.</summary>
     public async Task<MasterKeys> GetAsync(CancellationToken cancellationToken)
@@ -64,25 +63,8 @@ internal sealed class MasterKeySurvey(
         return new([.. answers.OfType<long>().Distinct().Order()], IsComplete: !answers.Contains(null));
     }
 
-    private async Task<long?> AskAsync(int broker, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var request = PeerMessage.EncodeNumbers(Kind);
-            return Decode(await peers.RequestAsync(new(broker), request, Timeout, cancellationToken));
-        }
-        catch (PeerUnavailableException)
-        {
-            return null;
-        }
-    }
-
-    private static long? Decode(ReadOnlyMemory<byte> response)
-    {
-        var reader = new WireReader(response);
-        var (count, kind, id) = (reader.ReadArrayHeader(), reader.ReadInt32(), reader.ReadInt64());
-        return reader.Ok && count > 1 && kind == Kind ? id : null;
-    }
+    private async Task<long?> AskAsync(int broker, CancellationToken cancellationToken) =>
+        (await Call.TryAskAsync(peers, new(broker), new(), Timeout, cancellationToken))?.KeyId;
 
     private sealed record Cached(MasterKeys Keys, long Until);
 }
@@ -101,3 +83,6 @@ internal sealed record MasterKeys(ImmutableArray<long> Ids, bool IsComplete)
     public bool Exposes(DataKeyHistory? history) =>
         history is not { IsProtected: true } || history.MasterKeys.Except(Ids).Any();
 }
+
+[WireRecord]
+internal sealed partial record MasterKeyResponse(long KeyId) : IPeerMessage<MasterKeyResponse>;

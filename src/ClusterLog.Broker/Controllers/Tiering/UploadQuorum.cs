@@ -20,8 +20,7 @@ namespace ClusterLog.Broker.Controllers.Tiering;
 internal sealed class UploadQuorum(
     RemoteStore store, int brokerId, HolderRecord holder, IPeerRequests peers, Func<MetadataSnapshot> metadata)
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 28;
+    public static readonly PeerCall<UploadRequest, UploadResponse> Call = new(28, ResponseLayout.AfterKind);
 
     // Brokers without a replica are asked too, so that they can outvote the leader of a single replica.
     private const int VotersMin = 3;
@@ -33,7 +32,7 @@ internal sealed class UploadQuorum(
 
     private int _answering;
 
-    private enum Vote
+    internal enum Vote
     {
         Unknown,
         Found,
@@ -50,7 +49,7 @@ internal sealed class UploadQuorum(
         var replicas = partition.Replicas.Select(static replica => replica.Value).ToList();
         var voters = replicas.Prepend(brokerId).Union(metadata().Brokers.Keys)
             .Take(Math.Max(VotersMin, replicas.Union([brokerId]).Count()));
-        var request = EncodeRequest(partition.Group, segment);
+        var request = new UploadRequest(partition.Group, segment.Id, segment.Info.SizeBytes, segment.Info.Checksum);
         List<int> found = [], missing = [];
         foreach (var broker in voters.TakeWhile(_ => found.Count <= VotersMin / 2 || !HasMajority()))
         {
@@ -81,20 +80,18 @@ internal sealed class UploadQuorum(
             return false;
         }
 
-        var request = PeerMessage.Encode(new UploadRequest(GroupId.Metadata, default, 0, 0), Kind);
+        var request = new UploadRequest(GroupId.Metadata, default, 0, 0);
         return await AskAsync(broker, request, cancellationToken) == Vote.Found;
     }
 
-    /// <summary>Answers a request. A malformed one gets the answer "unknown".</summary>
-    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(
-        ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    public async Task<UploadResponse> AnswerAsync(UploadRequest request, CancellationToken cancellationToken)
     {
         try
         {
             var vote = Interlocked.Increment(ref _answering) <= AnswersMax
                 ? await LookAsync(request, cancellationToken)
                 : Vote.Unknown;
-            return PeerMessage.EncodeNumbers(Kind, (long)vote);
+            return new(vote);
         }
         finally
         {
@@ -102,32 +99,27 @@ internal sealed class UploadQuorum(
         }
     }
 
-    private async Task<Vote> AskAsync(int broker, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    private async Task<Vote> AskAsync(int broker, UploadRequest request, CancellationToken cancellationToken)
     {
         if (broker == brokerId)
         {
             return await LookAsync(request, cancellationToken);
         }
 
-        try
-        {
-            return DecodeResponse(await peers.RequestAsync(new(broker), request, Timeout, cancellationToken));
-        }
-        catch (PeerUnavailableException)
-        {
-            return Vote.Unknown;
-        }
+        return (await Call.TryAskAsync(peers, new(broker), request, Timeout, cancellationToken))?.Vote ?? Vote.Unknown;
     }
 
-    private async Task<Vote> LookAsync(ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    private async Task<Vote> LookAsync(UploadRequest request, CancellationToken cancellationToken)
     {
-        if (!store.IsReady || DecodeRequest(request) is not var (group, segment))
+        if (!store.IsReady)
         {
             return Vote.Unknown;
         }
 
         try
         {
+            var (group, id, sizeBytes, checksum) = request;
+            var segment = new RemoteSegment(id, new(0, 0, 0, SizeBytes: sizeBytes, Checksum: checksum));
             var isFound = group == GroupId.Metadata
                 ? await holder.MatchesAsync(cancellationToken)
                 : await store.HasAsync(group, segment, cancellationToken);
@@ -139,24 +131,11 @@ internal sealed class UploadQuorum(
             return Vote.Unknown;
         }
     }
-
-    private static ReadOnlyMemory<byte> EncodeRequest(GroupId group, RemoteSegment segment) =>
-        PeerMessage.Encode(new UploadRequest(group, segment.Id, segment.Info.SizeBytes, segment.Info.Checksum), Kind);
-
-    private static (GroupId Group, RemoteSegment Segment)? DecodeRequest(ReadOnlyMemory<byte> bytes) =>
-        PeerMessage.Decode<UploadRequest>(bytes, Kind) is var (group, id, sizeBytes, checksum)
-            ? (group, new RemoteSegment(id, new(0, 0, 0, SizeBytes: sizeBytes, Checksum: checksum)))
-            : null;
-
-    // A broker without a store answers with an error in another format.
-    private static Vote DecodeResponse(ReadOnlyMemory<byte> bytes)
-    {
-        var reader = new WireReader(bytes);
-        var vote = reader.ReadArrayHeader() > 1 && reader.ReadInt32() == Kind ? (Vote)reader.ReadInt32() : Vote.Unknown;
-        return reader.Ok ? vote : Vote.Unknown;
-    }
 }
 
 [WireRecord]
 internal sealed partial record UploadRequest(
     GroupId Group, [WireField(Inline = true)] UploadId Id, long SizeBytes, uint Checksum) : IPeerMessage<UploadRequest>;
+
+[WireRecord]
+internal sealed partial record UploadResponse(UploadQuorum.Vote Vote) : IPeerMessage<UploadResponse>;

@@ -12,7 +12,4 @@ internal sealed partial record AddQuestion(GroupId Coordinator, TransactionComma
 
 /// <param name="Number">Of the open transaction.</param>
 [WireRecord]
-internal sealed partial record AddAnswer(ErrorCode Error, string Message, long Number) : IPeerMessage<AddAnswer>
-{
-    public static AddAnswer Malformed { get; } = new(ErrorCode.MalformedRequest, "A peer's message is malformed.", 0);
-}
+internal sealed partial record AddAnswer(ErrorCode Error, string Message, long Number) : IPeerMessage<AddAnswer>;

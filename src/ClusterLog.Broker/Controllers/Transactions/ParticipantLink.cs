@@ -21,10 +21,14 @@ namespace ClusterLog.Broker.Controllers.Transactions;
 /// </summary>
 internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests peers, ILeaderLookup leaders, Func<MetadataSnapshot> metadata, TimeProvider time)
 {
-    public const int Kind = 12;
-    public const int AddKind = 107;
+    public static readonly PeerCall<ParticipantRequest, LetterResponse> Call = new(12);
+    public static readonly PeerCall<AddQuestion, AddAnswer> AddCall = new(107);
 
     private const int AttemptMs = 3_000;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(AttemptMs);
+
+    private readonly LeaderPaths _paths = new(broker, leaders, peers);
 
     /// <summary>Tries once. UnknownPartition means that the participant is deleted.</summary>
     public async Task<TransactionResult> SendAsync(GroupId group, ParticipantCommand command, CancellationToken cancellationToken)
@@ -37,14 +41,8 @@ internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests 
 
         try
         {
-            var leader = leaders.LeaderOf(group).Leader;
-            if (leader.IsNone || leader.Value == broker)
-            {
-                return await ApplyAsync(group, command).WaitAsync(cancellationToken);
-            }
-
-            var response = await peers.RequestAsync(leader, Encode(group, command), TimeSpan.FromMilliseconds(AttemptMs), cancellationToken);
-            var (error, message) = LetterQuestion.DecodeResponse(response);
+            var call = _paths.For(Call, ApplyAsync, Timeout);
+            var (error, message) = await call.AskAsync(group, new(group, command), cancellationToken);
             return new(error, message);
         }
         catch (Exception error) when (error is not OperationCanceledException)
@@ -55,29 +53,15 @@ internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests 
         }
     }
 
-    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> request)
-    {
-        var reader = new WireReader(request);
-        var (_, _, group, fields, _) = (reader.ReadArrayHeader(), reader.ReadInt32(), reader.ReadUInt64(), reader.ReadArrayHeader(), reader.ReadInt32());
-        var command = ParticipantCommand.ReadFields(ref reader, fields - 1);
-        var result = reader.Ok ? await ApplyAsync(new(group), command) : new(ErrorCode.MalformedRequest, reader.Error);
-        return LetterQuestion.EncodeResponse(result.Error, result.Message ?? string.Empty);
-    }
+    public void AddHandlers(PeerRouter router) => router.Add(Call, ApplyAsync).Add(AddCall, LogAsync);
 
     /// <summary>Tries once to log participants at the coordinator's leader. Needs feature level 32.</summary>
     public async Task<AddAnswer> AddAsync(AddQuestion question, CancellationToken cancellationToken)
     {
-        var leader = leaders.LeaderOf(question.Coordinator).Leader;
-        if (leader.IsNone || leader.Value == broker)
-        {
-            return await ApplyAsync(question);
-        }
-
         try
         {
-            var response = await peers.RequestAsync(
-                leader, PeerMessage.Encode(question, AddKind), TimeSpan.FromMilliseconds(AttemptMs), cancellationToken);
-            return PeerMessage.Decode<AddAnswer>(response) ?? AddAnswer.Malformed;
+            var call = _paths.For(AddCall, LogAsync, Timeout);
+            return await call.AskAsync(question.Coordinator, question, cancellationToken);
         }
         catch (PeerUnavailableException error)
         {
@@ -85,31 +69,35 @@ internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests 
         }
     }
 
-    public async ValueTask<ReadOnlyMemory<byte>> AnswerAddAsync(ReadOnlyMemory<byte> request)
-    {
-        var question = PeerMessage.Decode<AddQuestion>(request, AddKind);
-        return PeerMessage.Encode(question is null ? AddAnswer.Malformed : await ApplyAsync(question));
-    }
-
-    private async Task<AddAnswer> ApplyAsync(AddQuestion question)
+    private async Task<AddAnswer> LogAsync(AddQuestion question)
     {
         var work = new TransactionWork<TransactionCommand>(question.Coordinator, question.Command);
         var result = await work.PostAsync(shards, time.GetMilliseconds() + AttemptMs);
         return new(result.Error, result.Message ?? string.Empty, result.State?.Active?.Number ?? 0);
     }
 
-    private Task<TransactionResult> ApplyAsync(GroupId group, ParticipantCommand command) =>
-        new TransactionWork<ParticipantCommand>(group, command).PostAsync(shards, time.GetMilliseconds() + AttemptMs);
-
-    private static ReadOnlyMemory<byte> Encode(GroupId group, ParticipantCommand command)
+    private async Task<LetterResponse> ApplyAsync(ParticipantRequest request)
     {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(3);
-        writer.Write(Kind);
-        writer.Write(group.Value);
-        PartitionCommandCodec.Write(ref writer, command);
-        writer.Flush();
-        return output.WrittenMemory;
+        var work = new TransactionWork<ParticipantCommand>(request.Group, request.Command);
+        var result = await work.PostAsync(shards, time.GetMilliseconds() + AttemptMs);
+        return new(result.Error, result.Message ?? string.Empty);
     }
+}
+
+[WireRecord]
+internal sealed partial record ParticipantRequest(
+    GroupId Group,
+    [WireCodec(typeof(ParticipantRequest), Read = "ReadCommand", Write = "WriteCommand")] ParticipantCommand Command)
+    : IPeerMessage<ParticipantRequest>
+{
+    // As in the log, the command starts with its number.
+    public static ParticipantCommand ReadCommand(ref WireReader reader)
+    {
+        var count = reader.ReadArrayHeader();
+        reader.ReadInt32();
+        return ParticipantCommand.ReadFields(ref reader, count - 1);
+    }
+
+    public static void WriteCommand(ref WireWriter writer, ParticipantCommand command) =>
+        PartitionCommandCodec.Write(ref writer, command);
 }

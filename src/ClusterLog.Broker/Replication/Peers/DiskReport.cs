@@ -1,4 +1,5 @@
 using System.Buffers;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Foundation;
@@ -15,83 +16,36 @@ namespace ClusterLog.Broker.Replication.Peers;
 /// </summary>
 /// <param name="Space">The state of the sender's fullest data directory.</param>
 /// <param name="GroupsWithSpace">The groups in its other directories, if those are not full.</param>
-internal sealed record DiskReport(DiskSpace Space, IReadOnlySet<GroupId> GroupsWithSpace)
+[WireRecord]
+internal sealed partial record DiskReport(
+    [WireCodec(typeof(DiskReport), Read = "ReadSpace", Write = "WriteSpace")] DiskSpace Space,
+    [WireCodec(typeof(DiskReport), Read = "ReadGroups", Write = "WriteGroups")] IReadOnlySet<GroupId> GroupsWithSpace)
+    : IPeerMessage<DiskReport>
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 20;
-
-    private const int FieldCount = 3;
-
-    public static bool IsKindOf(ReadOnlyMemory<byte> request)
+    public static readonly PeerCall<DiskReport, LogStarts> Call = new(20)
     {
-        var reader = new WireReader(request);
-        reader.ReadArrayHeader();
-        return reader.ReadInt32() == Kind && reader.Ok;
-    }
+        AcceptsResponse = static response => response.GroupsAndIndexes.Count % 2 == 0,
+    };
 
-    public ReadOnlyMemory<byte> Encode()
-    {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(FieldCount);
-        writer.Write(Kind);
-        writer.Write((int)Space);
-        writer.WriteArrayHeader(GroupsWithSpace.Count);
-        foreach (var group in GroupsWithSpace)
-        {
-            writer.Write(group.Value);
-        }
+    // A later release may know worse states.
+    public static DiskSpace ReadSpace(ref WireReader reader) =>
+        (DiskSpace)Math.Min(reader.ReadUInt64(), (ulong)DiskSpace.Exhausted);
 
-        writer.Flush();
-        return output.WrittenMemory;
-    }
+    public static void WriteSpace(ref WireWriter writer, DiskSpace space) => writer.Write((int)space);
 
-    /// <summary>Null if the bytes are malformed.</summary>
-    public static DiskReport? Decode(ReadOnlyMemory<byte> bytes)
-    {
-        var reader = new WireReader(bytes);
-        var fields = reader.ReadArrayHeader();
-        var kind = reader.ReadInt32();
-        var space = reader.ReadInt32();
-        var groups = new HashSet<GroupId>();
-        for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
-        {
-            groups.Add(new GroupId(reader.ReadUInt64()));
-        }
+    public static IReadOnlySet<GroupId> ReadGroups(ref WireReader reader) =>
+        WireList.ReadLongs(ref reader).Select(static id => new GroupId((ulong)id)).ToHashSet();
 
-        return reader.Ok && fields >= FieldCount && kind == Kind && space >= 0
-            ? new DiskReport((DiskSpace)Math.Min(space, (int)DiskSpace.Exhausted), groups)
-            : null;
-    }
+    public static void WriteGroups(ref WireWriter writer, IReadOnlySet<GroupId> groups) =>
+        WireList.WriteLongs(ref writer, [.. groups.Select(static group => (long)group.Value)]);
+}
 
-    public static ReadOnlyMemory<byte> EncodeResponse(IReadOnlyCollection<(GroupId Group, LogIndex Start)> starts)
-    {
-        var output = new ArrayBufferWriter<byte>();
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(1);
-        writer.WriteArrayHeader(2 * starts.Count);
-        foreach (var (group, start) in starts)
-        {
-            writer.Write(group.Value);
-            writer.Write(start.Value);
-        }
+[WireRecord]
+internal sealed partial record LogStarts(IReadOnlyList<ulong> GroupsAndIndexes) : IPeerMessage<LogStarts>
+{
+    public static LogStarts Of(IEnumerable<(GroupId Group, LogIndex Start)> starts) =>
+        new([.. starts.SelectMany(static one => new[] { one.Group.Value, one.Start.Value })]);
 
-        writer.Flush();
-        return output.WrittenMemory;
-    }
-
-    /// <summary>Empty if the bytes are malformed.</summary>
-    public static IReadOnlyList<(GroupId Group, LogIndex Start)> DecodeResponse(ReadOnlyMemory<byte> bytes)
-    {
-        var reader = new WireReader(bytes);
-        var fields = reader.ReadArrayHeader();
-        var numbers = reader.ReadArrayHeader();
-        var starts = new List<(GroupId, LogIndex)>();
-        for (var left = numbers / 2; left > 0 && reader.Ok; left--)
-        {
-            starts.Add((new GroupId(reader.ReadUInt64()), new LogIndex(reader.ReadUInt64())));
-        }
-
-        return reader.Ok && fields >= 1 && numbers % 2 == 0 ? starts : [];
-    }
+    public IEnumerable<(GroupId Group, LogIndex Start)> ToPairs() =>
+        GroupsAndIndexes.Chunk(2).Select(static pair => (new GroupId(pair[0]), new LogIndex(pair[1])));
 }

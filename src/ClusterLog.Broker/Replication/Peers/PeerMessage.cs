@@ -32,22 +32,6 @@ internal static class PeerMessage
         return output.WrittenMemory;
     }
 
-    /// <summary>Encodes a message whose fields are all numbers.</summary>
-    public static ReadOnlyMemory<byte> EncodeNumbers(int kind, params ReadOnlySpan<long> fields)
-    {
-        var output = new ArrayBufferWriter<byte>(initialCapacity: 24);
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(1 + fields.Length);
-        writer.Write(kind);
-        foreach (var field in fields)
-        {
-            writer.Write(field);
-        }
-
-        writer.Flush();
-        return output.WrittenMemory;
-    }
-
     /// <summary>Returns null if the bytes are malformed or of another kind.</summary>
     public static T? Decode<T>(ReadOnlyMemory<byte> bytes, int? kind = null)
         where T : class, IPeerMessage<T>

@@ -43,8 +43,8 @@ internal sealed class ClusterStateService(ClientServices services)
         {
             var quorum = controller.IsNone || controller.Value == services.Options.BrokerId
                 ? await QuorumQuestion.DescribeAsync(services.Shards)
-                : PeerMessage.Decode<QuorumState>(await services.Peers.RequestAsync(
-                    controller, PeerMessage.EncodeNumbers(QuorumQuestion.Kind), QuorumTimeout, request.Caller.Closed));
+                : await QuorumQuestion.Call.AskAsync(
+                    services.Peers, controller, new(), QuorumTimeout, request.Caller.Closed);
             return quorum is { Members.Count: > 0 }
                 ? quorum
                 : throw new BrokerException(

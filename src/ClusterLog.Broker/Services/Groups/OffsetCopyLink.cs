@@ -11,8 +11,7 @@ namespace ClusterLog.Broker.Services.Groups;
 /// <summary>Takes a link's offsets to the brokers that lead their groups' coordinators. Thread safe.</summary>
 internal sealed class OffsetCopyLink(ClientServices services)
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 105;
+    public static readonly PeerCall<CopyQuestion, CopyAnswer> Call = new(105);
 
     /// <summary>Keeps requests small, because they share a connection with Raft.</summary>
     private const int RequestBytes = 256 << 10;
@@ -30,38 +29,26 @@ internal sealed class OffsetCopyLink(ClientServices services)
         long linkId, IReadOnlyList<CopiedGroup> groups, CancellationToken cancellationToken)
     {
         var coordinators = services.Metadata.Snapshot.Coordinators() ?? await CreateAsync(cancellationToken);
-        var outcomes = new CopyOutcome[groups.Count];
-        Array.Fill(outcomes, Unavailable);
-        var byLeader = groups.Index()
-            .GroupBy(one => services.Leaders.LeaderOf(coordinators.CoordinatorOf(one.Item.Name).Group).Leader)
-            .Where(static led => !led.Key.IsNone);
-        await Task.WhenAll(byLeader.Select(async led =>
+        return await services.LeaderPaths.For(Call, AnswerAsync, TimeSpan.FromMilliseconds(TimeoutMs)).AskEachAsync(
+            groups,
+            group => coordinators.CoordinatorOf(group.Name).Group,
+            Split,
+            static answer => answer.Outcomes,
+            Unavailable,
+            cancellationToken);
+
+        IEnumerable<(CopyQuestion, int)> Split(IEnumerable<CopiedGroup> led)
         {
             var bytes = 0L;
-            foreach (var part in led.ToLookup(one => (bytes += SizeOf(one.Item)) / RequestBytes))
-            {
-                var question = new CopyQuestion(linkId, [.. part.Select(static one => one.Item)]);
-                var answers = await SendAsync(led.Key, question, cancellationToken);
-                if (answers.Count != question.Groups.Count)
-                {
-                    return;
-                }
-
-                foreach (var (one, answer) in part.Zip(answers))
-                {
-                    outcomes[one.Index] = answer;
-                }
-            }
-        }));
-        return outcomes;
+            return led.ToLookup(group => (bytes += SizeOf(group)) / RequestBytes)
+                .Select(part => (new CopyQuestion(linkId, [.. part]), part.Count()));
+        }
     }
 
-    /// <summary>Answers another broker. A malformed request gets an empty answer.</summary>
-    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> bytes)
-    {
-        var question = PeerMessage.Decode<CopyQuestion>(bytes, Kind);
-        return PeerMessage.Encode(new CopyAnswer(question is null ? [] : await ServeAsync(question)));
-    }
+    // After the barrier this broker knows every promotion from before the offsets were chosen.
+    public async Task<CopyAnswer> AnswerAsync(CopyQuestion question) => await services.MetadataBarrier.TryPassAsync()
+        ? new(await Task.WhenAll(question.Groups.Select(group => ServeAsync(question.LinkId, group))))
+        : new([]);
 
     private static long SizeOf(CopiedGroup group) => GroupSizes.Group + GroupSizes.Of(group.Name) + group.Offsets.Sum(
         static offset => GroupSizes.Partition + GroupSizes.Of(offset.Topic) + GroupSizes.Of(offset.Note));
@@ -73,31 +60,6 @@ internal sealed class OffsetCopyLink(ClientServices services)
         return await services.MetadataService.WaitForLeadersAsync(
             InternalTopics.Groups, services.AdminTimeout(0), cancellationToken);
     }
-
-    private async Task<IReadOnlyList<CopyOutcome>> SendAsync(
-        ReplicaId leader, CopyQuestion question, CancellationToken cancellationToken)
-    {
-        if (leader.Value == services.Options.BrokerId)
-        {
-            return await ServeAsync(question);
-        }
-
-        try
-        {
-            var response = await services.Peers.RequestAsync(
-                leader, PeerMessage.Encode(question, Kind), TimeSpan.FromMilliseconds(TimeoutMs), cancellationToken);
-            return PeerMessage.Decode<CopyAnswer>(response)?.Outcomes ?? [];
-        }
-        catch (PeerUnavailableException)
-        {
-            return [];
-        }
-    }
-
-    // After the barrier this broker knows every promotion from before the offsets were chosen.
-    private async Task<CopyOutcome[]> ServeAsync(CopyQuestion question) => await services.MetadataBarrier.TryPassAsync()
-        ? await Task.WhenAll(question.Groups.Select(group => ServeAsync(question.LinkId, group)))
-        : [];
 
     private async Task<CopyOutcome> ServeAsync(long linkId, CopiedGroup group)
     {

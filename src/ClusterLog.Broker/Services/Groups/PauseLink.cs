@@ -20,8 +20,7 @@ namespace ClusterLog.Broker.Services.Groups;
 /// </summary>
 internal sealed class PauseLink(ClientServices services)
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 47;
+    public static readonly PeerCall<PauseQuestion, PauseAnswer> Call = new(47);
 
     /// <summary>Keeps the command small. Further partitions get no start offset.</summary>
     private const int StartsMax = 2_000;
@@ -49,60 +48,20 @@ internal sealed class PauseLink(ClientServices services)
     {
         var coordinator = services.Metadata.Snapshot.Coordinators()?.CoordinatorOf(question.Group)
             ?? throw GroupTable.Unknown(question.Group).ToException();
-        var deadline = _router.Deadline(question.TimeoutMs);
-        while (true)
-        {
-            var leader = services.Leaders.LeaderOf(coordinator.Group).Leader;
-            var answer = await SendAsync(leader, question, cancellationToken);
-            if (answer.Error == ErrorCode.None)
-            {
-                return answer;
-            }
-
-            if (!ErrorCodes.IsTransient(answer.Error) || services.Time.GetMilliseconds() >= deadline)
-            {
-                throw new BrokerException(answer.Error, answer.Message);
-            }
-
-            await Task.Delay(LeaderPoll, services.Time, cancellationToken);
-        }
+        var call = services.LeaderPaths.For(
+            Call, one => AnswerAsync(one, cancellationToken), services.AdminTimeout(question.TimeoutMs));
+        var answer = await call.RetryAsync(
+            coordinator.Group,
+            question,
+            static one => !ErrorCodes.IsTransient(one.Error),
+            (services.Time, LeaderPoll, _router.Deadline(question.TimeoutMs)),
+            cancellationToken)
+            ?? throw new BrokerException(
+                ErrorCode.LeaderNotAvailable, $"The coordinator of group '{question.Group}' is unavailable.");
+        return answer.Error == ErrorCode.None ? answer : throw new BrokerException(answer.Error, answer.Message);
     }
 
-    /// <summary>Answers another broker.</summary>
-    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(
-        ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) => PeerMessage.Encode(
-            PeerMessage.Decode<PauseQuestion>(bytes, Kind) is { } question && Enum.IsDefined(question.Action)
-                ? await ServeAsync(question, cancellationToken)
-                : new PauseAnswer(ErrorCode.InvalidArgument, "The pause request is malformed.", IsPaused: false));
-
-    private async Task<PauseAnswer> SendAsync(
-        ReplicaId leader, PauseQuestion question, CancellationToken cancellationToken)
-    {
-        if (leader.Value == services.Options.BrokerId)
-        {
-            return await ServeAsync(question, cancellationToken);
-        }
-
-        var unavailable = new PauseAnswer(
-            ErrorCode.LeaderNotAvailable, $"The coordinator of group '{question.Group}' is unavailable.", false);
-        if (leader.IsNone)
-        {
-            return unavailable;
-        }
-
-        try
-        {
-            var (request, timeout) = (PeerMessage.Encode(question, Kind), services.AdminTimeout(question.TimeoutMs));
-            var response = await services.Peers.RequestAsync(leader, request, timeout, cancellationToken);
-            return PeerMessage.Decode<PauseAnswer>(response) ?? unavailable;
-        }
-        catch (PeerUnavailableException)
-        {
-            return unavailable;
-        }
-    }
-
-    private async Task<PauseAnswer> ServeAsync(PauseQuestion question, CancellationToken cancellationToken)
+    public async Task<PauseAnswer> AnswerAsync(PauseQuestion question, CancellationToken cancellationToken)
     {
         var (name, isPaused) = (question.Group, question.Action == PauseAction.Pause);
         try
@@ -168,7 +127,8 @@ internal enum PauseAction : byte
 }
 
 [WireRecord]
-internal sealed partial record PauseQuestion(string Group, PauseAction Action, int TimeoutMs)
+internal sealed partial record PauseQuestion(
+    string Group, [WireField(Defined = true)] PauseAction Action, int TimeoutMs)
     : IPeerMessage<PauseQuestion>;
 
 [WireRecord]

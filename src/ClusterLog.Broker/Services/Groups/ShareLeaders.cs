@@ -21,8 +21,7 @@ namespace ClusterLog.Broker.Services.Groups;
 /// </summary>
 internal sealed class ShareLeaders(ClientServices services)
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 81;
+    public static readonly PeerCall<ShareLeaderRequest, ShareLeaderResponse> Call = new(81);
 
     /// <summary>The timestamp that stands for the end of a partition.</summary>
     public const long End = -1;
@@ -52,63 +51,22 @@ internal sealed class ShareLeaders(ClientServices services)
         AskAsync(
             ShareOperation.CountSealed, subscription, [.. partitions.Select(one => (one, seal))], cancellationToken);
 
-    /// <summary>Answers a request. A malformed one gets an empty answer.</summary>
-    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> bytes)
-    {
-        var request = PeerMessage.Decode<ShareLeaderRequest>(bytes, Kind);
-        return PeerMessage.Encode(new ShareLeaderResponse(request is null ? [] : await ServeAsync(request)));
-    }
+    public async Task<ShareLeaderResponse> AnswerAsync(ShareLeaderRequest request) => new(await ServeAsync(request));
 
-    private async Task<ShareOffset[]> AskAsync(
+    private Task<ShareOffset[]> AskAsync(
         ShareOperation operation,
         LogIndex subscription,
         (PartitionInfo Info, long Value)[] asked,
         CancellationToken cancellationToken)
     {
-        var answers = new ShareOffset[asked.Length];
-        Array.Fill(answers, ShareOffset.Failed(ErrorCode.LeaderNotAvailable));
-        var byLeader = Enumerable.Range(0, asked.Length)
-            .GroupBy(i => services.Leaders.LeaderOf(asked[i].Info.Group).Leader)
-            .Where(static led => !led.Key.IsNone);
-        await Task.WhenAll(byLeader.Select(async led =>
-        {
-            foreach (var positions in led.Chunk(PartitionsPerRequest))
-            {
-                var partitions = Array.ConvertAll(
-                    positions, i => new SharePartition(asked[i].Info.Group, asked[i].Value));
-                var found = await SendAsync(led.Key, new(operation, subscription, partitions), cancellationToken);
-                if (found.Count != positions.Length)
-                {
-                    return;
-                }
-
-                foreach (var (position, answer) in positions.Zip(found))
-                {
-                    answers[position] = answer;
-                }
-            }
-        }));
-        return answers;
-    }
-
-    private async Task<IReadOnlyList<ShareOffset>> SendAsync(
-        ReplicaId leader, ShareLeaderRequest request, CancellationToken cancellationToken)
-    {
-        if (leader.Value == services.Options.BrokerId)
-        {
-            return await ServeAsync(request);
-        }
-
-        try
-        {
-            var response = await services.Peers.RequestAsync(
-                leader, PeerMessage.Encode(request, Kind), TimeSpan.FromMilliseconds(TimeoutMs), cancellationToken);
-            return PeerMessage.Decode<ShareLeaderResponse>(response)?.Offsets ?? [];
-        }
-        catch (PeerUnavailableException)
-        {
-            return [];
-        }
+        return services.LeaderPaths.For(Call, AnswerAsync, TimeSpan.FromMilliseconds(TimeoutMs)).AskEachAsync(
+            Array.ConvertAll(asked, static one => new SharePartition(one.Info.Group, one.Value)),
+            static partition => partition.Group,
+            led => led.Chunk(PartitionsPerRequest)
+                .Select(some => (new ShareLeaderRequest(operation, subscription, some), some.Length)),
+            static response => response.Offsets,
+            ShareOffset.Failed(ErrorCode.LeaderNotAvailable),
+            cancellationToken);
     }
 
     private Task<ShareOffset[]> ServeAsync(ShareLeaderRequest request) =>

@@ -84,19 +84,9 @@ internal sealed class SettleService(ClientServices services)
         var (partition, subscription) = found;
         var question = new ReleaseRequest(
             partition.Topic, partition.Partition, partition.Group, subscription.Id, found.FromClient(items));
-        try
-        {
-            var response = await services.Peers.RequestAsync(
-                new(leader),
-                PeerMessage.Encode(question, ReleaseQuestion.Kind),
-                TimeSpan.FromMilliseconds(timeoutMs),
-                CancellationToken.None);
-            return PeerMessage.Decode<ReleaseResponse>(response) is { Error: ErrorCode.None };
-        }
-        catch (PeerUnavailableException)
-        {
-            return false;
-        }
+        var response = await ReleaseQuestion.Call.TryAskAsync(
+            services.Peers, new(leader), question, TimeSpan.FromMilliseconds(timeoutMs), CancellationToken.None);
+        return response?.Error == ErrorCode.None;
     }
 
     /// <summary>An original that has been replaced gets the same answer as a deleted one.</summary>

@@ -79,14 +79,14 @@ public sealed class ClockMonitorTests : IPeerRequests, IAsyncDisposable
     [Fact]
     public void DecodeResponse_AnyBytes_GivesATimeInRangeOrNothing()
     {
-        Assert.Equal((Now, 7), ClockQuestion.DecodeResponse(ClockQuestion.EncodeResponse(Now, 7)));
-        Assert.Null(ClockQuestion.DecodeResponse(ClockQuestion.EncodeResponse(long.MaxValue, 0)));
-        Assert.Null(ClockQuestion.DecodeResponse(ClockQuestion.EncodeResponse(Now, -1)));
+        Assert.Equal(new(Now, 7), ClockQuestion.Call.DecodeResponse(Encode(Now, 7)));
+        Assert.Null(ClockQuestion.Call.DecodeResponse(Encode(long.MaxValue, 0)));
+        Assert.Null(ClockQuestion.Call.DecodeResponse(Encode(Now, -1)));
         for (var seed = 0; seed < 2_000; seed++)
         {
-            var (random, bytes) = (new Random(seed), ClockQuestion.EncodeResponse(Now, Now).ToArray());
+            var (random, bytes) = (new Random(seed), Encode(Now, Now).ToArray());
             bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
-            var decoded = ClockQuestion.DecodeResponse(bytes.AsMemory(0, bytes.Length - random.Next(2)));
+            var decoded = ClockQuestion.Call.DecodeResponse(bytes.AsMemory(0, bytes.Length - random.Next(2)));
             var isValid = decoded is null or (>= 0 and <= ClockQuestion.TimeMax, >= 0 and <= ClockQuestion.TimeMax);
             Assert.True(isValid, $"Seed {seed}: {decoded}");
         }
@@ -97,8 +97,11 @@ public sealed class ClockMonitorTests : IPeerRequests, IAsyncDisposable
     Task<ReadOnlyMemory<byte>> IPeerRequests.RequestAsync(
         ReplicaId to, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
         _arePeersUp
-            ? Task.FromResult(ClockQuestion.EncodeResponse(Now, 0))
+            ? Task.FromResult(Encode(Now, 0))
             : throw new PeerUnavailableException("It is down.", outcomeUnknown: false);
 
     private Task RoundAsync() => _monitor.RunOnceAsync(TestContext.Current.CancellationToken);
+
+    private static ReadOnlyMemory<byte> Encode(long wallMs, long agreedMs) =>
+        ClockQuestion.Call.EncodeResponse(new(wallMs, agreedMs));
 }

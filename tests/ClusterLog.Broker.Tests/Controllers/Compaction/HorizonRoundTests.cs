@@ -51,13 +51,13 @@ public sealed class HorizonRoundTests
     public void Question_EncodedAndDecoded_IsTheSame()
     {
         GroupId[] groups = [new(1), new(ulong.MaxValue)];
-        var request = CleanQuestion.EncodeRequest(groups);
+        var request = CleanQuestion.Call.EncodeRequest(new(groups));
         Assert.Equal("920492" + "01" + "cfffffffffffffffff", Convert.ToHexStringLower(request.Span));
-        Assert.Equal(groups, CleanQuestion.DecodeRequest(request));
+        Assert.Equal(groups, CleanQuestion.Call.DecodeRequest(request)!.Groups);
         CleanAnswer[] answers = [new(new GroupId(5), new ReplicaId(2, 7), 300), new(new GroupId(6), new ReplicaId(2), 0)];
-        var response = CleanQuestion.EncodeResponse(answers);
+        var response = CleanQuestion.Call.EncodeResponse(new(answers));
         Assert.Equal("9192" + "94050207cd012c" + "9406020000", Convert.ToHexStringLower(response.Span));
-        Assert.Equal(answers, CleanQuestion.DecodeResponse(response));
+        Assert.Equal(answers, CleanQuestion.Call.DecodeResponse(response)!.ValidAnswers());
     }
 
     [Theory]
@@ -67,7 +67,7 @@ public sealed class HorizonRoundTests
     [InlineData("9204" + "9201")]
     [InlineData("9204" + "dc01f5")]
     public void DecodeRequest_OfAnythingElse_GivesNull(string hex) =>
-        Assert.Null(CleanQuestion.DecodeRequest(Convert.FromHexString(hex)));
+        Assert.Null(CleanQuestion.Call.DecodeRequest(Convert.FromHexString(hex)));
 
     [Theory]
     [InlineData("")]
@@ -76,7 +76,7 @@ public sealed class HorizonRoundTests
     [InlineData("9191" + "940502")]
     [InlineData("9191" + "94050207ff")]
     public void DecodeResponse_OfAnythingElse_GivesNone(string hex) =>
-        Assert.Empty(CleanQuestion.DecodeResponse(Convert.FromHexString(hex)));
+        Assert.Empty(CleanQuestion.Call.DecodeResponse(Convert.FromHexString(hex))?.ValidAnswers() ?? []);
 
     private static HorizonSurvey SurveyOf(ulong group) => new(
         new PartitionInfo("t", 0, new GroupId(group), new LogIndex(1), [.. Members], [.. Members]),

@@ -79,7 +79,8 @@ public sealed class FoundMembersTests
     [Fact]
     public void Question_Response_ReadsBack()
     {
-        var read = MembersQuestion.DecodeResponse(MembersQuestion.EncodeResponse(KnownMembers.Of(Own)));
+        var bytes = MembersQuestion.Call.EncodeResponse(MembersResponse.Of(KnownMembers.Of(Own)));
+        var read = MembersQuestion.Call.DecodeResponse(bytes)?.ToKnown();
         Assert.NotNull(read);
         Assert.Equal((new LogIndex(50), Cluster), (read.Version, read.ClusterId));
         Assert.Equal(["1=a:1", "2=b:1", "3=c:1", "6=f:1"], read.Members.Select(static member => member.ToString()));

@@ -24,8 +24,7 @@ public sealed class MemberFinderTests : IAsyncDisposable
         _peers.OnRequest = (to, _, _) =>
         {
             _asked.Add(to.Value);
-            return ValueTask.FromResult(MembersQuestion.EncodeResponse(
-                new KnownMembers(new LogIndex(9), 7, [PeerAddress.Parse("4=d:1")])));
+            return ValueTask.FromResult(MembersQuestion.Call.EncodeResponse(new(new LogIndex(9), 7, "4=d:1")));
         };
         _finder = new MemberFinder(
             1,

@@ -109,7 +109,7 @@ public sealed class SilenceVoteTests
         public Task<ReadOnlyMemory<byte>> RequestAsync(
             ReplicaId to, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
             Task.FromResult(test._answers && test._votes.TryGetValue(to.Value, out var vote)
-                ? vote.Answer(Suspect)
+                ? SilenceVote.Call.EncodeResponse(vote.Answer(SilenceVote.Call.DecodeRequest(request)!))
                 : default);
 
         public Task<MetadataResult> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>

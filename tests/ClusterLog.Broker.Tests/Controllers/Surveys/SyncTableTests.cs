@@ -60,15 +60,17 @@ public sealed class SyncTableTests
         var entries = Enumerable.Range(0, random.Next(5)).Select(
             _ => new SyncEntry(new((ulong)random.NextInt64()), random.Next(), (ReplicaHealth)random.Next(3)));
         var report = new SyncReport((BrokerFitness)random.Next(3), [.. entries]);
-        var bytes = report.Encode().ToArray();
+        var bytes = SyncReport.Call.EncodeRequest(report).ToArray();
 
-        var read = SyncReport.Decode(bytes)!;
+        var read = SyncReport.Call.DecodeRequest(bytes)!;
         Assert.Equal(report.Fitness, read.Fitness);
         Assert.Equal(report.Replicas, read.Replicas);
-        Assert.Null(SyncReport.Decode(bytes.AsMemory(0, random.Next(bytes.Length))));
+        Assert.Null(SyncReport.Call.DecodeRequest(bytes.AsMemory(0, random.Next(bytes.Length))));
 
         bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
-        Assert.All(SyncReport.Decode(bytes)?.Replicas ?? [], entry => Assert.True(Enum.IsDefined(entry.Health)));
+        Assert.All(
+                SyncReport.Call.DecodeRequest(bytes)?.Replicas ?? [],
+                entry => Assert.True(Enum.IsDefined(entry.Health)));
     });
 
     private static MetadataSnapshot SnapshotOf(PartitionInfo partition) =>

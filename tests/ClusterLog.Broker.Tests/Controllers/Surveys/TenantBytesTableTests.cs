@@ -128,13 +128,15 @@ public sealed class TenantBytesTableTests
         var rows = Enumerable.Range(0, random.Next(5))
             .Select(i => new TenantBytes($"t{i}", random.Next(), random.Next(2) == 0, random.NextInt64(), i));
         var report = new SyncReport(BrokerFitness.Healthy, []) { Tenants = seed % 5 == 0 ? null : [.. rows] };
-        var bytes = report.Encode().ToArray();
+        var bytes = SyncReport.Call.EncodeRequest(report).ToArray();
 
-        Assert.Equal(report.Tenants, SyncReport.Decode(bytes)!.Tenants);
-        Assert.Null(SyncReport.Decode(bytes.AsMemory(0, random.Next(bytes.Length))));
+        Assert.Equal(report.Tenants, SyncReport.Call.DecodeRequest(bytes)!.Tenants);
+        Assert.Null(SyncReport.Call.DecodeRequest(bytes.AsMemory(0, random.Next(bytes.Length))));
 
         bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
-        Assert.All(SyncReport.Decode(bytes)?.Tenants ?? [], row => Assert.True(row.Bytes >= 0));
+        Assert.All(
+                SyncReport.Call.DecodeRequest(bytes)?.Tenants ?? [],
+                row => Assert.True(row.Bytes >= 0));
     });
 
     private static TenantBytes Row(int broker, long bytes) => new("a", broker, IsOnlyCopy: false, bytes);

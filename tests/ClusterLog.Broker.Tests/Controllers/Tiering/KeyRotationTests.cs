@@ -122,6 +122,6 @@ public sealed class KeyRotationTests
     {
         public Task<ReadOnlyMemory<byte>> RequestAsync(
             ReplicaId to, ReadOnlyMemory<byte> request, TimeSpan timeout, CancellationToken cancellationToken) =>
-            Task.FromResult(key is { } id ? PeerMessage.EncodeNumbers(MasterKeySurvey.Kind, id) : default);
+            Task.FromResult(key is { } id ? MasterKeySurvey.Call.EncodeResponse(new(id)) : default);
     }
 }

@@ -18,15 +18,17 @@ public sealed class DiskReportTests
                 .ToHashSet();
             var report = new DiskReport((DiskSpace)random.Next(4), groups);
             var starts = groups.Select(group => (group, new LogIndex((ulong)random.NextInt64()))).ToArray();
-            var (request, response) = (report.Encode(), DiskReport.EncodeResponse(starts));
+            var request = DiskReport.Call.EncodeRequest(report);
+            var response = DiskReport.Call.EncodeResponse(LogStarts.Of(starts));
 
-            var decoded = DiskReport.Decode(request)!;
+            var decoded = DiskReport.Call.DecodeRequest(request)!;
             Assert.True(decoded.Space == report.Space && groups.SetEquals(decoded.GroupsWithSpace), $"seed {seed}");
-            Assert.Equal(starts, DiskReport.DecodeResponse(response));
+            Assert.Equal(starts, DiskReport.Call.DecodeResponse(response)!.ToPairs());
             Assert.All(
-                Enumerable.Range(0, request.Length), length => Assert.Null(DiskReport.Decode(request[..length])));
+                Enumerable.Range(0, request.Length),
+                length => Assert.Null(DiskReport.Call.DecodeRequest(request[..length])));
             Assert.All(Enumerable.Range(0, response.Length),
-                length => Assert.Empty(DiskReport.DecodeResponse(response[..length])));
+                length => Assert.Null(DiskReport.Call.DecodeResponse(response[..length])));
         }
     }
 

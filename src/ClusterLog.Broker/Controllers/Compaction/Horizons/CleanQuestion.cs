@@ -14,31 +14,21 @@ namespace ClusterLog.Broker.Controllers.Compaction.Horizons;
 /// </summary>
 internal static class CleanQuestion
 {
-    /// <summary>The kind of request between brokers.</summary>
-    public const int Kind = 4;
+    public static readonly PeerCall<CleanRequest, CleanResponse> Call = new(4)
+    {
+        AcceptsRequest = static request => request.Groups.Count <= GroupsMax,
+        AcceptsResponse = static response => response.Answers.Count <= GroupsMax,
+    };
 
     /// <summary>The most groups in one request.</summary>
     public const int GroupsMax = 500;
-
-    public static ReadOnlyMemory<byte> EncodeRequest(IReadOnlyList<GroupId> groups) =>
-        PeerMessage.Encode(new CleanRequest(groups), Kind);
-
-    /// <summary>The groups that are asked about; null where that cannot be read.</summary>
-    public static IReadOnlyList<GroupId>? DecodeRequest(ReadOnlyMemory<byte> bytes) =>
-        PeerMessage.Decode<CleanRequest>(bytes, Kind)?.Groups is { Count: <= GroupsMax } groups ? groups : null;
-
-    public static ReadOnlyMemory<byte> EncodeResponse(IReadOnlyList<CleanAnswer> answers) =>
-        PeerMessage.Encode(new CleanResponse(answers));
-
-    /// <summary>The answers; none where they cannot be read, as those of an older version, which knows no such question.</summary>
-    public static IReadOnlyList<CleanAnswer> DecodeResponse(ReadOnlyMemory<byte> bytes) =>
-        PeerMessage.Decode<CleanResponse>(bytes)?.Answers is { Count: <= GroupsMax } answers
-            ? [.. answers.Where(static answer => answer.CleanTo >= 0)]
-            : [];
 }
 
 [WireRecord]
 internal sealed partial record CleanRequest(IReadOnlyList<GroupId> Groups) : IPeerMessage<CleanRequest>;
 
 [WireRecord]
-internal sealed partial record CleanResponse(IReadOnlyList<CleanAnswer> Answers) : IPeerMessage<CleanResponse>;
+internal sealed partial record CleanResponse(IReadOnlyList<CleanAnswer> Answers) : IPeerMessage<CleanResponse>
+{
+    public IReadOnlyList<CleanAnswer> ValidAnswers() => [.. Answers.Where(static answer => answer.CleanTo >= 0)];
+}

@@ -50,14 +50,11 @@ internal sealed class HorizonKeeper : IAsyncDisposable
     public void Start() => _rounds.Start();
 
     /// <summary>Answers a peer that leads some groups. Any thread.</summary>
-    public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(ReplicaId peer, ReadOnlyMemory<byte> request)
+    public async Task<CleanResponse> AnswerAsync(CleanRequest request)
     {
-        var groups = CleanQuestion.DecodeRequest(request)
-            ?? throw new InvalidDataException(
-                $"Cannot decode the compaction progress request from broker {peer.Value}.");
-        var answers = await Task.WhenAll(groups.Select(group => LookAsync<CleanAnswer?>(
+        var answers = await Task.WhenAll(request.Groups.Select(group => LookAsync<CleanAnswer?>(
             group, partition => new CleanAnswer(group, partition.Replica.Identity, partition.Tombstones.CleanTo))));
-        return CleanQuestion.EncodeResponse(answers.OfType<CleanAnswer>().ToArray());
+        return new(answers.OfType<CleanAnswer>().ToArray());
     }
 
     /// <summary>One round over all partitions that this broker leads.</summary>
@@ -99,16 +96,9 @@ internal sealed class HorizonKeeper : IAsyncDisposable
             return [];
         }
 
-        try
-        {
-            var request = CleanQuestion.EncodeRequest(groups);
-            return CleanQuestion.DecodeResponse(await _peers.RequestAsync(broker, request, AskTimeout, cancellationToken));
-        }
-        catch (PeerUnavailableException)
-        {
-            // Without it nothing moves: it may hold what the marks delete.
-            return [];
-        }
+        // Without its answer nothing moves: it may hold what the marks delete.
+        var response = await CleanQuestion.Call.TryAskAsync(_peers, broker, new(groups), AskTimeout, cancellationToken);
+        return response?.ValidAnswers() ?? [];
     }
 
     /// <summary>Looks at a partition on its shard, which hears first how far it has been compacted; default where it is not here.</summary>
