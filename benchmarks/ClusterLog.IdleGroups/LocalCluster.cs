@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Client;
+using ClusterLog.Replication.Foundation;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.IdleGroups;

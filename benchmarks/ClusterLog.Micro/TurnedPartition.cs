@@ -1,12 +1,13 @@
 using System.Diagnostics.Metrics;
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
@@ -105,7 +106,7 @@ internal sealed class TurnedPartition : IDisposable, IMeterFactory, IReplicaTran
         }
     }
 
-    private ShardServices ToServices() => new()
+    private MachineServices ToServices() => new()
     {
         Storage = StorageSet.Of(_storage),
         Peers = this,

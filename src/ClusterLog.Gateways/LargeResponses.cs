@@ -3,7 +3,6 @@ using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Threads;
-using ClusterLog.Protocol.Tracking;
 
 namespace ClusterLog.Gateways;
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Checking;
@@ -9,6 +8,7 @@ using ClusterLog.Links.Local;
 using ClusterLog.Links.Sources;
 using ClusterLog.Links.Status;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Peers;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Links;

@@ -1,5 +1,4 @@
 using System.Text;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
@@ -8,6 +7,7 @@ using ClusterLog.Kafka.Tests;
 using ClusterLog.Links.Control;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Links.Tests;
 

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
@@ -9,6 +8,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Links.Tests;
 

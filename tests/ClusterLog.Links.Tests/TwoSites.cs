@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Tests;
 using ClusterLog.Links.Tests;
+using ClusterLog.Replication.Shards;
 
 [assembly: AssemblyFixture(typeof(TwoSites))]
 

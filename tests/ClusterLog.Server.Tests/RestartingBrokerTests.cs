@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Server.Hosting;
 using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -3,13 +3,13 @@ using System.Net;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
-using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Foundation.Tls;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Authentication;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.Protocol.Transports;
+using ClusterLog.Replication.Foundation.Threads;
 using Microsoft.AspNetCore.Connections;
 
 namespace ClusterLog.Broker.Connections;

@@ -1,12 +1,12 @@
 using System.Buffers;
 using System.Net.Sockets;
-using ClusterLog.Broker.Foundation.Sockets;
-using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Authentication;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Tracking;
+using ClusterLog.Replication.Foundation.Sockets;
+using ClusterLog.Replication.Foundation.Threads;
 using Microsoft.AspNetCore.Connections;
 
 namespace ClusterLog.Broker.Connections;

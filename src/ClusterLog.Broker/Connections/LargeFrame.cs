@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services;
 using ClusterLog.Protocol.Threads;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Connections;

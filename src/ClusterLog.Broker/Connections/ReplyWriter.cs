@@ -2,10 +2,10 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
-using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Threads;
 using ClusterLog.Protocol.Tracking;
+using ClusterLog.Replication.Foundation.Threads;
 
 namespace ClusterLog.Broker.Connections;
 

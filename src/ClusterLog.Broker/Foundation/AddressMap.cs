@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Foundation;
 

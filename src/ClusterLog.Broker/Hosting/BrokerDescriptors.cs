@@ -1,7 +1,7 @@
 using System.Net;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Sockets;
-using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Storage.Disk;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;

@@ -1,13 +1,14 @@
 using System.Net;
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Tls;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Transports;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Encryption;

@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Hosting;

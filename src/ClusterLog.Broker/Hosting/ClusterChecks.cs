@@ -2,12 +2,11 @@ using ClusterLog.Broker.Controllers.Moves;
 using ClusterLog.Broker.Controllers.Paths;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Foundation.Threads;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Text;
-using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Threads;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Hosting;

@@ -1,12 +1,12 @@
 using System.Globalization;
 using ClusterLog.Broker.Controllers.Joining;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Tls;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Foundation;

@@ -2,6 +2,7 @@ using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Services.Registry;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Tracking;
+using ClusterLog.Replication.Foundation.Sockets;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 

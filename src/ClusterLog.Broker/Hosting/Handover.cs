@@ -1,5 +1,5 @@
 using ClusterLog.Broker.Controllers.Balancing;
-using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Hosting;
 

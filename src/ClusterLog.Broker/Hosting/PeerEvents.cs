@@ -1,8 +1,8 @@
 using ClusterLog.Broker.Controllers.Balancing;
 using ClusterLog.Broker.Controllers.Joining;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Hosting;
 

@@ -9,9 +9,9 @@ using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Sessions;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Controllers.Tiering;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Groups;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Hosting;
 

@@ -1,9 +1,9 @@
 using ClusterLog.Broker.Controllers.Compaction;
 using ClusterLog.Broker.Controllers.Repair;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Foundation;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging;

@@ -1,9 +1,9 @@
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Replication.Foundation.Threads;
 using ClusterLog.Storage.Directories;
 using Microsoft.Extensions.Logging;
 

@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Channels;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Channels;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Native;
 

@@ -1,10 +1,11 @@
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Clocks;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Clocks;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Native;
 

@@ -1,7 +1,7 @@
 using System.Buffers;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Native;
 

@@ -1,11 +1,11 @@
 using System.Buffers;
 using ClusterLog.Broker.Connections;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Foundation.Features;
 using Microsoft.AspNetCore.Connections;
 
 namespace ClusterLog.Broker.Native;

@@ -1,11 +1,11 @@
 using System.Net;
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Clocks;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
+using ClusterLog.Replication.Foundation.Clocks;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Services;
 

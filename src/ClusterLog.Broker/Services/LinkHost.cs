@@ -1,9 +1,10 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Services;

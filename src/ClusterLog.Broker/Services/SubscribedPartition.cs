@@ -1,5 +1,3 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
@@ -7,6 +5,8 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Protocol.Tracking;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Services;
 

@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Client.FrontEnds;
+using ClusterLog.Replication.Foundation.Features;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Client.Testing.Brokers;

@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Controllers.Surveys;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Admin;
@@ -10,6 +9,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Kafka.Admin;
 

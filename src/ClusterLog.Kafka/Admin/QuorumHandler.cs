@@ -1,9 +1,9 @@
 using ClusterLog.Broker.Controllers.Surveys;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Kafka.Admin;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Services;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Kafka.Admin;
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.State.Metadata;
@@ -9,6 +8,7 @@ using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Kafka.Admin;
 

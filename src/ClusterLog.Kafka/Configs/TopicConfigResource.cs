@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.State.Metadata;
@@ -8,6 +7,7 @@ using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Kafka.Configs;
 

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Kafka.Connections;
 

@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Services;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Protocol.Threads;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Threads;
 
 namespace ClusterLog.Kafka.Connections;
 

@@ -2,11 +2,11 @@ using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.IO.Pipelines;
 using ClusterLog.Broker.Connections;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Kafka.Transactions;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation;
 using Microsoft.AspNetCore.Connections;
 
 namespace ClusterLog.Kafka.Connections;

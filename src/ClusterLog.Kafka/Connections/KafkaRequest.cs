@@ -1,10 +1,10 @@
 using System.Buffers;
 using ClusterLog.Broker.Connections;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Kafka.Connections;
 

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.Services.Fetching;
@@ -9,6 +8,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Kafka.Data;
 

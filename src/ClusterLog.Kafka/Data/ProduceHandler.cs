@@ -1,5 +1,4 @@
 using System.Buffers;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Producing;
@@ -8,6 +7,7 @@ using ClusterLog.Kafka.Records;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Kafka.Data;
 

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Kafka.Connections;
@@ -6,6 +5,7 @@ using ClusterLog.Kafka.Data;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation;
 using DotNext.Buffers;
 
 namespace ClusterLog.Kafka.Shares;

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Kafka.Connections;
@@ -6,6 +5,7 @@ using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Kafka.Shares;
 

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.Services.Transactions;
@@ -7,6 +6,7 @@ using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Groups;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Kafka.Transactions;
 

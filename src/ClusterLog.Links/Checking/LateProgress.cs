@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Metadata;
@@ -6,6 +5,7 @@ using ClusterLog.Links.Local;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Links.Checking;
 

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Demotions;
 using ClusterLog.Links.Rounds;
@@ -6,6 +5,7 @@ using ClusterLog.Links.Sources;
 using ClusterLog.Links.Status;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Links.Checking;
 

@@ -1,11 +1,11 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Control;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Patterns;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Links.Checking;
 

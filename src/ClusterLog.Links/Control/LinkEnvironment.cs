@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Links.Control;

@@ -1,9 +1,9 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Naming;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Links.Control;
 

@@ -1,9 +1,9 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Sources;
 using ClusterLog.Links.Status;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Links.Control;
 

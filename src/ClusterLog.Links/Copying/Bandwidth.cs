@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Quotas;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Links.Copying;
 

@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client.Connections;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Sources;
+using ClusterLog.Replication.Foundation;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Links.Copying;

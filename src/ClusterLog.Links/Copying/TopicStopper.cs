@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Links;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Links.Copying;
 

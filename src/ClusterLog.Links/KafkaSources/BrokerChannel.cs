@@ -1,8 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Links.KafkaSources;
 

@@ -1,12 +1,12 @@
 using System.Security.Authentication;
 using System.Text;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Sasl;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Links.KafkaSources;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Kafka.Admin;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Links.Sources;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Links.KafkaSources;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Kafka.Groups;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Links.KafkaSources;
 

@@ -1,11 +1,11 @@
 using System.Globalization;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Admin;
 using ClusterLog.Kafka.Configs;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Links.KafkaSources;
 

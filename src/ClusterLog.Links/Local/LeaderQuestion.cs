@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Links.Local;
 

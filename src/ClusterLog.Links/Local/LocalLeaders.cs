@@ -1,6 +1,3 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Backups;
 using ClusterLog.Broker.State.Groups;
@@ -10,6 +7,9 @@ using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Links.Local;
 

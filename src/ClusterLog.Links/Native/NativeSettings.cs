@@ -1,5 +1,4 @@
 using System.Buffers;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Sources;
@@ -7,6 +6,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Links.Native;
 

@@ -1,9 +1,9 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Local;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Links.Offsets;
 

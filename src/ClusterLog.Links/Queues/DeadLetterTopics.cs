@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Foundation;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Links.Queues;

@@ -1,10 +1,10 @@
 using System.Buffers;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Native;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Links.Queues;
 

@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Backups;
 using ClusterLog.Broker.State.Metadata;
@@ -12,6 +10,8 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Links.Queues;
 

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Schemas;
@@ -10,6 +9,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Links.Schemas;
 

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Admin;
@@ -6,6 +5,7 @@ using ClusterLog.Kafka.Wire;
 using ClusterLog.Links.KafkaSources;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Links.Shares;
 

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Services;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Links.Status;
 

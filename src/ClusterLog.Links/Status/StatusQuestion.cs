@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Copying;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Links.Status;
 

@@ -2,9 +2,9 @@ using System.CommandLine;
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Server.Configuration;
 
 namespace ClusterLog.Server.Commands;

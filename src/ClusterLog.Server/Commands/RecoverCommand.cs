@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
 using ClusterLog.Broker.Controllers.Recovery;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Server.Configuration;
 using ClusterLog.Storage.Foundation;
 

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Server.Configuration;
 

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Client;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Server.Hosting;
 

@@ -1,8 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
 using ClusterLog.Broker.Controllers.Accounts;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Broker.Services;
@@ -21,6 +19,8 @@ using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Transports;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Server.Hosting;
 

@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.PubSub.Calls;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Server.Hosting;
 

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Gateways.Sessions;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Web;
 using ClusterLog.Web.Operations;
 using Microsoft.Extensions.DependencyInjection;

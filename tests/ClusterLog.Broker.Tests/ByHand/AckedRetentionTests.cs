@@ -1,9 +1,9 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Tests.ByHand;
 

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
@@ -70,7 +71,7 @@ public sealed class DepthTests : IDisposable
         }
 
         Assert.Equal([0L, 1, 2, 3], replies.Select(static reply => reply.Offset));
-        Assert.Equal(0, _cluster[1].Shard.Services.BytesHeld.Taken);
+        Assert.Equal(0, ((MachineServices)_cluster[1].Shard.Services).BytesHeld.Taken);
     }
 
     [Fact]
@@ -97,7 +98,7 @@ public sealed class DepthTests : IDisposable
         _cluster.Tick(20);
         Assert.Equal(ErrorCode.QueueFull, held.Code);
         _queue.Receive(1);
-        Assert.Equal((1L, 0L), (HighWatermark, _cluster[1].Shard.Services.BytesHeld.Taken));
+        Assert.Equal((1L, 0L), (HighWatermark, ((MachineServices)_cluster[1].Shard.Services).BytesHeld.Taken));
     }
 
     [Fact]
@@ -105,7 +106,7 @@ public sealed class DepthTests : IDisposable
     {
         Start(new DepthLimits { Records = 1, Overflow = Overflow.Hold });
         Produce();
-        Assert.True(_cluster[1].Shard.Services.BytesHeld.TryTake(64 << 20));
+        Assert.True(((MachineServices)_cluster[1].Shard.Services).BytesHeld.TryTake(64 << 20));
         Assert.Equal(ErrorCode.QueueFull, Produce());
     }
 

@@ -1,11 +1,11 @@
 using ClusterLog.Broker.Controllers.Clocks;
-using ClusterLog.Broker.Foundation.Clocks;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Clocks;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
@@ -164,7 +164,7 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
         new ClockChangedWork().Run(Shard);
     }
 
-    private ShardServices ToServices() => new()
+    private MachineServices ToServices() => new()
     {
         Storage = StorageSet.Of(Storage),
         Peers = this,

@@ -1,7 +1,5 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
@@ -11,6 +9,8 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Tests.ByHand;

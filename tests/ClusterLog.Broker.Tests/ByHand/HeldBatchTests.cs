@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol;
@@ -25,7 +26,7 @@ public sealed class HeldBatchTests : IDisposable
     {
         Assert.Equal(ErrorCode.None, Produce("first").Code);
         var held = Produce("second");
-        var memory = _cluster[1].Shard.Services.BytesHeld;
+        var memory = ((MachineServices)_cluster[1].Shard.Services).BytesHeld;
         Assert.True(memory.TryTake((64 << 20) - memory.Taken));
         MakeRoom();
         Assert.Equal(ErrorCode.QueueFull, Produce("third").Code);

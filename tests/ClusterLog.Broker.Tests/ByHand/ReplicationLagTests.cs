@@ -1,9 +1,9 @@
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Tests.ByHand;

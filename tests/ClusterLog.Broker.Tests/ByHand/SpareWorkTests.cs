@@ -1,6 +1,4 @@
 using System.Reflection;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
@@ -8,6 +6,8 @@ using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Tests.ByHand;
 

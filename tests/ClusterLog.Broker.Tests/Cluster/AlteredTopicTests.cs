@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.Cluster;
 

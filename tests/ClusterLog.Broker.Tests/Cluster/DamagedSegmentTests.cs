@@ -1,7 +1,7 @@
 using System.Text;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Client;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Tests.Cluster;
 

@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Client;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Disk;
 
 namespace ClusterLog.Broker.Tests.Cluster;

@@ -1,9 +1,9 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Replication.Peers;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Tests.Cluster;
 

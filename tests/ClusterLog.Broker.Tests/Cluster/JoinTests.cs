@@ -1,9 +1,9 @@
 using ClusterLog.Broker.Controllers.Joining;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.Cluster;

@@ -1,13 +1,13 @@
 using ClusterLog.Broker.Controllers.Growth;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Tests.Cluster;
 

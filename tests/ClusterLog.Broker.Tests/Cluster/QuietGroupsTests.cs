@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Tests.Cluster;

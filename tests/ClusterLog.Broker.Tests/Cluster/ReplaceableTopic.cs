@@ -1,6 +1,6 @@
 using System.Text;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Client;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.Cluster;
 

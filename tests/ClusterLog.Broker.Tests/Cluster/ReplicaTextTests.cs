@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Tests.Cluster;
 

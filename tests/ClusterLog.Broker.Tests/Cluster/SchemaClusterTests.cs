@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Tests.Services.Schemas;
 using ClusterLog.Client.Connections;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Schemas;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.Cluster;
 

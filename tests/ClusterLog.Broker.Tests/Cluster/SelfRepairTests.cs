@@ -1,10 +1,10 @@
 using ClusterLog.Broker.Controllers.Joining;
 using ClusterLog.Broker.Controllers.Repair;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client.Testing.Brokers;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Tests.Cluster;
 

@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Client;
 using ClusterLog.Client.Testing.Brokers;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Payloads;
 using Microsoft.Extensions.Logging;

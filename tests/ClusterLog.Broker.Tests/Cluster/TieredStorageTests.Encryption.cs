@@ -1,9 +1,9 @@
 using System.Buffers;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Client;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Storage.Encryption;
 
 namespace ClusterLog.Broker.Tests.Cluster;

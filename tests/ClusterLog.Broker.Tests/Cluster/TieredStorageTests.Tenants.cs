@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Tests.Services.Queues;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.Cluster;
 

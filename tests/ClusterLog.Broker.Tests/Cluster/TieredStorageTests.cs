@@ -1,11 +1,11 @@
 using System.Diagnostics.Metrics;
 using System.Text;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Encryption;
 
 namespace ClusterLog.Broker.Tests.Cluster;

@@ -2,10 +2,10 @@ using System.Net;
 using System.Net.Sockets;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Tls;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Transports;
+using ClusterLog.Replication.Peers;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.Cluster;

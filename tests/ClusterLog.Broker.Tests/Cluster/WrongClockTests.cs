@@ -1,9 +1,9 @@
-using ClusterLog.Broker.Foundation.Clocks;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Tests.Controllers.Clocks;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Clocks;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Tests.Cluster;
 

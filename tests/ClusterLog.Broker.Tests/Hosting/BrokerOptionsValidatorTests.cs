@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Tests.Hosting;
 

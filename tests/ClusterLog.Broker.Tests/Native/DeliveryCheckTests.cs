@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.Native;
 

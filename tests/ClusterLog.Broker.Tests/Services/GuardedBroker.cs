@@ -1,5 +1,4 @@
 using System.Text;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Tests.Cluster;
@@ -8,6 +7,7 @@ using ClusterLog.Client;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Sasl;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.Services;
 

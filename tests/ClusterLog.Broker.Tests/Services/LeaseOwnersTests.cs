@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Services;
@@ -12,6 +11,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Sasl;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.Services;
 

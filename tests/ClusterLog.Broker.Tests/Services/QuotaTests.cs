@@ -1,5 +1,4 @@
 using System.Net;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Native;
 using ClusterLog.Broker.Services;
@@ -11,6 +10,7 @@ using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.Services;
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Reflection;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.Services.Logs;
@@ -18,6 +17,7 @@ using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Channels;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Schemas;
 using ClusterLog.Testing;
 

@@ -1,7 +1,7 @@
 using System.Text;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client.Testing;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Cli.Tests.Commands;
 

@@ -17,13 +17,16 @@ public class LayerTests
     public void Client_IsLayered() => AssertLayered("ClusterLog.Client");
 
     [Fact]
+    public void Replication_IsLayered() => AssertLayered("ClusterLog.Replication");
+
+    [Fact]
     public void Storage_IsLayered() => AssertLayered("ClusterLog.Storage", Root);
 
     [Fact]
     public void BrokerLogCategories_DoNotFollowNamespaces() => Report.None(
         "Use LogCategories, so that moving a type does not break operators' log filters:",
         from file in SourceFile.All
-        where file.Project == "ClusterLog.Broker"
+        where file.Project is "ClusterLog.Broker" or "ClusterLog.Replication"
         from name in file.Nodes<GenericNameSyntax>()
         where name.Identifier.Text is "CreateLogger" or "ILogger"
         select file.At(name));

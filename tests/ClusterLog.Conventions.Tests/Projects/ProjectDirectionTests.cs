@@ -36,6 +36,7 @@ public class ProjectDirectionTests
         from project in ProjectFile.InSource
         let suite = project.Name.StartsWith("ClusterLog.Client.", StringComparison.Ordinal) ? "ClusterLog.Client.Testing"
             : project.Name == "ClusterLog.ObjectStorage" ? "ClusterLog.Server"
+            : project.Name == "ClusterLog.Replication" ? "ClusterLog.Broker"
             : project.Name == "ClusterLog.Backup" ? "ClusterLog.Cli"
             : project.Name is "ClusterLog.SchemaRegistry" or "ClusterLog.Redis" or "ClusterLog.PubSub"
                 or "ClusterLog.Amqp" or "ClusterLog.Aws" or "ClusterLog.Web"

@@ -2,6 +2,7 @@ using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
 using ClusterLog.PubSub;
 using ClusterLog.PubSub.Wire;
+using ClusterLog.Replication.Foundation.Features;
 using Google.Cloud.PubSub.V1;
 using Google.Protobuf;
 using Grpc.Core;
@@ -84,7 +85,7 @@ public sealed class PubSubAccessTests(AccessCluster cluster) : IClassFixture<Acc
     public async Task Method_NeedsItsRights_AndRevealsNoOtherName(string name)
     {
         await cluster.Host.WaitForFeatureLevelAsync(
-            Broker.Foundation.Features.FeatureLevel.Streams, AccessCluster.Token);
+            FeatureLevel.Streams, AccessCluster.Token);
         await Table.CheckAsync(cluster, name);
     }
 

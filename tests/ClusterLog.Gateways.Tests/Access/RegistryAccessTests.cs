@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Client;
 using ClusterLog.Protocol.Schemas;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.SchemaRegistry;
 using static ClusterLog.Gateways.Tests.Access.AccessCluster;
 

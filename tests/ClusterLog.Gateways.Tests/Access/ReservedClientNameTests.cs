@@ -1,5 +1,4 @@
 using System.Net;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
@@ -7,6 +6,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Gateways.Tests.Access;
 

@@ -1,9 +1,9 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Channels;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Channels;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Gateways.Tests.Channels;
 

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using ClusterLog.Broker.Connections;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Services;
@@ -9,6 +7,8 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client;
 using ClusterLog.Client.Testing.Brokers;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Server.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;

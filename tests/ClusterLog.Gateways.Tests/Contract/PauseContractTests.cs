@@ -1,8 +1,8 @@
 using System.Threading.Channels;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Replication.Shards;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
 

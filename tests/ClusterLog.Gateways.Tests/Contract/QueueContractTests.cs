@@ -1,9 +1,9 @@
 using System.Text;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Gateways.Tests.Contract;
 

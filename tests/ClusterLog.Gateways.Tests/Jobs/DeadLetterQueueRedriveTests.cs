@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Client;
 using ClusterLog.Client.Redrives;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
 
 namespace ClusterLog.Gateways.Tests.Jobs;

@@ -1,9 +1,9 @@
 using System.Text;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
 
 namespace ClusterLog.Gateways.Tests.Jobs;

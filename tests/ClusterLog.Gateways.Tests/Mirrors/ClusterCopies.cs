@@ -1,11 +1,11 @@
 using ClusterLog.Backup;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Links;
 using ClusterLog.Links.Control;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Storage.Objects;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
 

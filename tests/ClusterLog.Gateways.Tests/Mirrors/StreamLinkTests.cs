@@ -1,5 +1,4 @@
 using System.Globalization;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Gateways.Tests.Clusters;
@@ -8,6 +7,7 @@ using ClusterLog.Links;
 using ClusterLog.Links.Control;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Foundation.Features;
 using Google.Cloud.PubSub.V1;
 using Grpc.Core;
 using Grpc.Net.Client;

@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Gateways.Tests.Contract;
+using ClusterLog.Replication.Foundation.Features;
 using Google.Cloud.PubSub.V1;
 using Grpc.Core;
 

@@ -1,12 +1,12 @@
 using System.Net;
 using Amazon.Runtime;
 using Amazon.SQS;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Gateways.Tests.Contract;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;

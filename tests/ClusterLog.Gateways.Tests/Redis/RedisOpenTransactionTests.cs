@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Gateways.Tests.Contract;
 using ClusterLog.Redis.Sessions;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Shards;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Gateways.Tests.Redis;

@@ -1,6 +1,6 @@
 using System.Text;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Gateways.Tests.Redis;
 

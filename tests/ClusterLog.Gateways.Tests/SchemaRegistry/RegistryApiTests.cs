@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Gateways.Tests.SchemaRegistry.RegistryClient;
 
 namespace ClusterLog.Gateways.Tests.SchemaRegistry;

@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Client.Testing.Brokers;
 using ClusterLog.Kafka;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Schemas;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Server.Hosting;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
 

@@ -1,7 +1,7 @@
 using System.Net;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
 
 namespace ClusterLog.Gateways.Tests.SchemaRegistry;

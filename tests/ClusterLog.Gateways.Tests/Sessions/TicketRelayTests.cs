@@ -1,7 +1,6 @@
 using ClusterLog.Broker.Controllers.Accounts;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Testing;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
 

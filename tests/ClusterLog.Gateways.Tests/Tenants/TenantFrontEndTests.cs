@@ -1,12 +1,12 @@
 using Amazon.Runtime;
 using Amazon.SimpleNotificationService;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Gateways.Tests.Contract;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation.Features;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
 using RabbitMQ.Client.Exceptions;

@@ -1,10 +1,10 @@
 using System.Text;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Kafka.Admin;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Tests.Connections;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Kafka.Tests.Admin;
 

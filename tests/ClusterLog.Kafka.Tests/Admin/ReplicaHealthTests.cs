@@ -1,8 +1,8 @@
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Client;
 using ClusterLog.Kafka.Admin;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Kafka.Tests.Admin;
 

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Text;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Client;
 using ClusterLog.Kafka.Connections;
@@ -8,6 +7,7 @@ using ClusterLog.Kafka.Data;
 using ClusterLog.Kafka.Records;
 using ClusterLog.Kafka.Tests.Shares;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Kafka.Tests.Data.KafkaTopics;
 using static ClusterLog.Protocol.CompressionType;
 

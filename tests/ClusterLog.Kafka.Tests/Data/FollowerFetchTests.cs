@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Client;
 using ClusterLog.Kafka.Data;
 using ClusterLog.Kafka.Wire;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Kafka.Tests.Data;
 

@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Kafka.Tests.Data.KafkaTopics;
 using NativeClient = ClusterLog.Broker.Tests.Native.RawClient;
 

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Replication.Foundation.Features;
 using Confluent.Kafka;
 
 namespace ClusterLog.Kafka.Tests.Data;

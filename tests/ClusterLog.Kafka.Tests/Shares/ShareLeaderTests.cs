@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Kafka.Admin;
 using ClusterLog.Kafka.Shares;
 using ClusterLog.Kafka.Wire;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Kafka.Tests.Shares;
 

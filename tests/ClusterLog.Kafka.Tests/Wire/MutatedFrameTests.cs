@@ -1,9 +1,9 @@
 using System.IO.Pipelines;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Client;
 using ClusterLog.Kafka.Data;
 using ClusterLog.Kafka.Wire;
+using ClusterLog.Replication.Foundation.Sockets;
 using Microsoft.AspNetCore.Connections;
 
 namespace ClusterLog.Kafka.Tests.Wire;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
 
 namespace ClusterLog.Links.Tests.Copying;

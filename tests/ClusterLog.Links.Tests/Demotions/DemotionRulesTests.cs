@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Tests.Metadata;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Links.Tests.Metadata.LinkedMetadata;
 
 namespace ClusterLog.Links.Tests.Demotions;

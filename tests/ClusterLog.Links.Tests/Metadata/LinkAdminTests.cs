@@ -1,13 +1,13 @@
 using System.Text;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
 
 namespace ClusterLog.Links.Tests.Metadata;

@@ -1,5 +1,4 @@
 using ClusterLog.Backup;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
@@ -7,6 +6,7 @@ using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Storage.Objects;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
 

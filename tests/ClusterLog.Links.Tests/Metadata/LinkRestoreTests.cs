@@ -1,10 +1,10 @@
 using System.Text;
 using ClusterLog.Broker.Controllers.Recovery;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation;
 using static ClusterLog.Links.Tests.Metadata.LinkedMetadata;
 
 namespace ClusterLog.Links.Tests.Metadata;

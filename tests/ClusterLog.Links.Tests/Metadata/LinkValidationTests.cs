@@ -1,11 +1,11 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Links;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Push;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Links.Tests.Metadata;
 

@@ -1,11 +1,11 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Links.Tests.Metadata;
 

@@ -1,9 +1,9 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Naming;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Links.Tests.Metadata.LinkedMetadata;
 
 namespace ClusterLog.Links.Tests.Metadata;

@@ -1,10 +1,10 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Client;
 using ClusterLog.Links.KafkaSources;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Shards;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
 using static ClusterLog.Links.Tests.Native.SourceProbe;
 

@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client;
 using ClusterLog.Kafka.Tests;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Links.Tests.Partitions;
 

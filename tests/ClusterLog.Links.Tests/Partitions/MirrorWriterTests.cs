@@ -1,11 +1,11 @@
 using System.Text;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Storage.Foundation;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
 using static ClusterLog.Links.Tests.Partitions.TestMirror;

@@ -1,12 +1,12 @@
 using System.Buffers;
 using System.Text;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Kafka.Tests;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Links.Tests.Partitions;
 

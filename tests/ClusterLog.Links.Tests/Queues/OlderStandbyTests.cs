@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Queues;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Tests.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Links.Tests.Queues;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
@@ -7,6 +6,7 @@ using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
 using static ClusterLog.Links.Tests.Queues.QueueScene;
 

@@ -1,8 +1,8 @@
 using ClusterLog.Backup;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Storage.Objects;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
 

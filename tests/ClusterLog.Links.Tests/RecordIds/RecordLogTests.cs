@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
 
 namespace ClusterLog.Links.Tests.RecordIds;

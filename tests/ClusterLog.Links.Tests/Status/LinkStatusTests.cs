@@ -1,9 +1,9 @@
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Copying;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Status;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Links.Tests.Status;
 

@@ -1,5 +1,6 @@
 using System.Collections;
 using ClusterLog.Broker.Foundation;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Server.Configuration;
 
 namespace ClusterLog.Server.Tests.Configuration;

@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Controllers.Clocks;
-using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Clocks;
 
 namespace ClusterLog.Simulation.Brokers;
 

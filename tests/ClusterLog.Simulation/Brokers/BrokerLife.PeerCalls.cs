@@ -5,9 +5,9 @@ using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Sessions;
 using ClusterLog.Broker.Controllers.Tiering;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Simulation.Brokers;
 

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Foundation.Threads;
-using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Replication.Foundation.Threads;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Brokers;

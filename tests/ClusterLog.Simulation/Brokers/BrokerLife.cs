@@ -2,15 +2,16 @@ using ClusterLog.Broker.Controllers.Moves;
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Transactions;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Network;
 using ClusterLog.Simulation.Transactions;
@@ -251,7 +252,7 @@ internal sealed partial class BrokerLife : IShardSet, IColdReads
 
     private long DrawDiskDelay() => _diskDelays.Between(20, _world.Settings.DiskDelayMax);
 
-    private ShardServices ToServices(SimulatedLoggers loggers) => new()
+    private MachineServices ToServices(SimulatedLoggers loggers) => new()
     {
         Storage = Directories,
         Peers = Mesh,

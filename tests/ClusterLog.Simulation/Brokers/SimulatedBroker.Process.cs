@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Worlds;
 using ClusterLog.Storage.Foundation;

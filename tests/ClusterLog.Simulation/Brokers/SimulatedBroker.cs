@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Worlds;
 

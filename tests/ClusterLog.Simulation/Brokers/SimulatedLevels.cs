@@ -1,8 +1,8 @@
 using ClusterLog.Broker.Controllers.Features;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Simulation.Upgrades;
 using Microsoft.Extensions.Logging;
 

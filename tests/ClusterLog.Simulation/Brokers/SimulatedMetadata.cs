@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Simulation.Brokers;
 

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Shrinking;
 using ClusterLog.Simulation.Tiering;

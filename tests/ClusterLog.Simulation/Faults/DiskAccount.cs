@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Faults;

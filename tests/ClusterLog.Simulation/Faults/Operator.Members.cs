@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Simulation.Brokers;
 
 namespace ClusterLog.Simulation.Faults;

@@ -1,12 +1,12 @@
 using ClusterLog.Broker.Controllers.Balancing;
 using ClusterLog.Broker.Controllers.Paths;
 using ClusterLog.Broker.Controllers.Repair;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Faults;
 using ClusterLog.Simulation.Invariants;

@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Faults;
 using ClusterLog.Simulation.Worlds;

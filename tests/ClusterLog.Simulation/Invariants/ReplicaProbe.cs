@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Simulation.Invariants;
 

@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Transactions;
 using ClusterLog.Simulation.Worlds;

@@ -1,7 +1,7 @@
 using System.Buffers;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Network;

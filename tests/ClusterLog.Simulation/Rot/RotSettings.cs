@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Rot;

@@ -1,9 +1,9 @@
 using ClusterLog.Broker.Controllers.Tiering;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Workload;

@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Worlds;
 using static ClusterLog.Simulation.Transactions.TransactionHistory;

@@ -1,6 +1,4 @@
 using System.Buffers;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
@@ -10,6 +8,8 @@ using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Workload;
 

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Upgrades;

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Faults;
 using ClusterLog.Simulation.Invariants;

@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Checking.Logs;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Worlds;
 

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Worlds;
 

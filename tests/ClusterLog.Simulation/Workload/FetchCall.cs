@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Worlds;

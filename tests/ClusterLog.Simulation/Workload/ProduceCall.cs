@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Simulation.Brokers;
 
 namespace ClusterLog.Simulation.Workload;

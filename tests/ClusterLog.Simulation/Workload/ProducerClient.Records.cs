@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Workload;

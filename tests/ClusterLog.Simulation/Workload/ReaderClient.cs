@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Worlds;
 

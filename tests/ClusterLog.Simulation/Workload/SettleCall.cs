@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Worlds;
 

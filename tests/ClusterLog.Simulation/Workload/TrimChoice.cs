@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Simulation.Workload;
 

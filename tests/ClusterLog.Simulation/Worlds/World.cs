@@ -1,5 +1,5 @@
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Replication.Foundation.Threads;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Faults;
 using ClusterLog.Simulation.Network;

@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Simulation.Upgrades;
 using ClusterLog.Simulation.Workload;
 using ClusterLog.Storage.Foundation;

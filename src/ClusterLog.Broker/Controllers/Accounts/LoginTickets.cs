@@ -1,9 +1,7 @@
-using System.Buffers;
 using System.Globalization;
 using System.Security.Cryptography;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol.Serialization;
-using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Controllers.Accounts;
 

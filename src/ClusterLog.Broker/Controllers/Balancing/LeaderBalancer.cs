@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using ClusterLog.Broker.Controllers.Paths;
-using ClusterLog.Broker.Foundation.Threads;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Threads;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Balancing;

@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Clocks;
-using ClusterLog.Broker.Foundation.Threads;
-using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Clocks;
+using ClusterLog.Replication.Foundation.Threads;
+using ClusterLog.Replication.Peers;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Clocks;

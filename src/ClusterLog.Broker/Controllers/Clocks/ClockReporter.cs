@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation.Clocks;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Clocks;

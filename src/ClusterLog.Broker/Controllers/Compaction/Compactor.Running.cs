@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation.Clocks;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Replication.Foundation.Clocks;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Compaction;
 
 namespace ClusterLog.Broker.Controllers.Compaction;

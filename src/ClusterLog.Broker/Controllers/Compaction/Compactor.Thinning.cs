@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Quotas;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Compaction;
 using ClusterLog.Storage.Foundation;
 

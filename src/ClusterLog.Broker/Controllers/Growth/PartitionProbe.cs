@@ -1,11 +1,11 @@
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Controllers.Growth;
 

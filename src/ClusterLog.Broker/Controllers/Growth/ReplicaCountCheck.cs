@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Quotas;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Controllers.Growth;
 

@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Joining;

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Net.Sockets;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Foundation.Tls;
-using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Sockets;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Storage.Directories;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Controllers.Joining;
 

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Controllers.Joining;
 

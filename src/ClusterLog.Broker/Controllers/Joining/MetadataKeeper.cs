@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Controllers.Features;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Foundation.Threads;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Foundation.Threads;
+using ClusterLog.Replication.Peers;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Joining;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Controllers.Joining;
 

@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Controllers.Metering;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Quotas;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Metering;

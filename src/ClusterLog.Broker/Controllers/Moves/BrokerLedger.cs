@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Controllers.Moves;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Paths;

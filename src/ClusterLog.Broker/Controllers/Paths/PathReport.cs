@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Controllers.Paths;
 

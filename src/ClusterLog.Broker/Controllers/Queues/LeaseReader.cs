@@ -1,11 +1,11 @@
 using ClusterLog.Broker.Controllers.Tiering;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Payloads;
 using ClusterLog.Storage.Segments;
 

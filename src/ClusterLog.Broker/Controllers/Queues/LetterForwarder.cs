@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
@@ -9,6 +8,7 @@ using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Queues;

@@ -1,8 +1,8 @@
 using System.Buffers;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Controllers.Queues;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Controllers.Queues;
 

@@ -1,12 +1,12 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Controllers.Queues;
 

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Clocks;
 
 namespace ClusterLog.Broker.Controllers.Queues;
 

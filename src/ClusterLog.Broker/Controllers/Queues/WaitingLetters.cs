@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Shards;
 using Ranges = System.Collections.Generic.IEnumerable<(long First, long End)>;
 
 namespace ClusterLog.Broker.Controllers.Queues;

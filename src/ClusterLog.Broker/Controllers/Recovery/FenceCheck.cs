@@ -1,9 +1,9 @@
 using System.Net.Sockets;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Sockets;
-using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.Foundation.Tls;
-using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Sockets;
+using ClusterLog.Replication.Foundation.Threads;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Foundation;

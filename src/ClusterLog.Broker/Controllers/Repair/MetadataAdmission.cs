@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Storage;
 using Microsoft.Extensions.Logging;
 

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Damage;
 using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging;

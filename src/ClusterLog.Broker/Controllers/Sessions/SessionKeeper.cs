@@ -1,12 +1,12 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Foundation.Threads;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Foundation.Threads;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Sessions;

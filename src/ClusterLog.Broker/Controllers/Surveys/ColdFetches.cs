@@ -1,10 +1,10 @@
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Tiering;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Tracking;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Payloads;
 using ClusterLog.Storage.Segments;

@@ -1,10 +1,10 @@
 using ClusterLog.Broker.Controllers.Compaction.Keys;
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Foundation.Threads;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Threads;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Foundation;
 

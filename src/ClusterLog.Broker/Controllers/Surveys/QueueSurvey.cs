@@ -1,7 +1,7 @@
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Controllers.Surveys;
 

@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Machines;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Controllers.Surveys;
 

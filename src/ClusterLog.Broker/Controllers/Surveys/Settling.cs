@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Controllers.Surveys;
 

@@ -1,9 +1,9 @@
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Controllers.Surveys;
 

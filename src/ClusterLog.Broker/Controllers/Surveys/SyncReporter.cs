@@ -1,12 +1,12 @@
 using ClusterLog.Broker.Controllers.Metering;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Foundation.Threads;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Foundation.Threads;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Surveys;

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Storage;
 
 namespace ClusterLog.Broker.Controllers.Tiering;

@@ -1,10 +1,10 @@
 using System.Numerics;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Storage.Objects;
 using ClusterLog.Storage.Payloads;
 using ClusterLog.Storage.Segments;

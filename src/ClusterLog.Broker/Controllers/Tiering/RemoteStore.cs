@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Text;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Storage.Encryption;
 using ClusterLog.Storage.Objects;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Controllers.Tiering;
 

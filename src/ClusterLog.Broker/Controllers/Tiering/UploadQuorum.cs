@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Controllers.Tiering;
 

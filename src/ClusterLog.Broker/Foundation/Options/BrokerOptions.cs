@@ -1,4 +1,5 @@
 using ClusterLog.Protocol.Redrives;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Storage.Foundation;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;

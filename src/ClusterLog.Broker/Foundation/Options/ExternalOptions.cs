@@ -1,3 +1,5 @@
+using ClusterLog.Replication.Foundation;
+
 namespace ClusterLog.Broker.Foundation.Options;
 
 /// <summary>Listeners for clients behind NAT or a load balancer. They differ from the main ones only in the addresses that they advertise.</summary>

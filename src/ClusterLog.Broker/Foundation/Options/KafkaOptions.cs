@@ -1,3 +1,5 @@
+using ClusterLog.Replication.Foundation;
+
 namespace ClusterLog.Broker.Foundation.Options;
 
 /// <summary>The listener for Kafka clients. Per broker. It shares the client port's TLS, authentication and limits.</summary>

@@ -1,3 +1,5 @@
+using ClusterLog.Replication.Foundation;
+
 namespace ClusterLog.Broker.Foundation.Options;
 
 /// <summary>All listeners that a broker can have.</summary>

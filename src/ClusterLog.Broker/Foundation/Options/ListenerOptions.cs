@@ -1,3 +1,5 @@
+using ClusterLog.Replication.Foundation;
+
 namespace ClusterLog.Broker.Foundation.Options;
 
 /// <summary>A listener for the clients of another protocol. Per broker.</summary>

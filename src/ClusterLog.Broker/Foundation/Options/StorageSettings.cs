@@ -1,3 +1,4 @@
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Payloads;
 

@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using ClusterLog.Protocol.Transports;
+using ClusterLog.Replication.Foundation.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Clocks;
+using ClusterLog.Replication.Foundation.Clocks;
 
 namespace ClusterLog.Broker.Foundation.Telemetry;
 

@@ -13,7 +13,6 @@ internal static class LogCategories
     public const string LeaderBalancer = "ClusterLog.Broker.Balancing.LeaderBalancer";
     public const string MetadataService = "ClusterLog.Broker.Metadata.MetadataService";
     public const string MetadataState = "ClusterLog.Broker.Metadata.MetadataState";
-    public const string PeerMesh = "ClusterLog.Broker.Peers.PeerMesh";
     public const string QueueSorter = "ClusterLog.Broker.Queues.Sorting.QueueSorter";
     public const string Redrives = "ClusterLog.Broker.Queues.Redrives";
     public const string ReplicaManager = "ClusterLog.Broker.Hosting.ReplicaManager";

@@ -1,12 +1,13 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Protocol.Transports;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Foundation.Tls;
 
 /// <summary>Mutual TLS between brokers: each side needs a broker's certificate that is valid for its advertised peer host.</summary>
-internal sealed class PeerTls(CertificateStore certificates)
+internal sealed class PeerTls(CertificateStore certificates) : IPeerTls
 {
-    /// <summary>For accepted connections, which must then pass <see cref="Refuse"/>.</summary>
     public StreamLayer Layer { get; } = certificates.AcceptPeerAsync;
 
     private bool AllowsPlaintext => certificates.Settings.PeerMode != TlsMode.Required;
@@ -29,10 +30,6 @@ internal sealed class PeerTls(CertificateStore certificates)
         }
     }
 
-    /// <summary>The reason to refuse an accepted connection, or null.</summary>
-    /// <param name="tls">Null for plaintext.</param>
-    /// <param name="host">The peer host of the broker that it claims to be; null for a non-member, which gets no link.</param>
-    /// <param name="isJoining">Whether it asks to become a member.</param>
     public string? Refuse(TlsStream? tls, string? host, bool isJoining) => tls switch
     {
         null => AllowsPlaintext ? null : "the connection is plaintext, and the peer port requires TLS (Tls.PeerMode)",

@@ -1,8 +1,8 @@
 using ClusterLog.Broker.Controllers.Sessions;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Authentication;
 using ClusterLog.Protocol.Transports;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Hosting.Http;
 

@@ -1,9 +1,9 @@
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Services.Admin;
 

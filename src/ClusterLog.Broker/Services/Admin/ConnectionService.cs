@@ -1,5 +1,4 @@
 using System.Text;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Registry;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol;
@@ -7,6 +6,7 @@ using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Protocol.Tracking;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Services.Admin;
 

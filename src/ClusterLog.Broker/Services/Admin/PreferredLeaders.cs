@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Controllers.Surveys;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Services.Admin;
 

@@ -1,7 +1,7 @@
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Services.Admin;
 

@@ -1,10 +1,10 @@
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Reports;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Services.Admin;
 

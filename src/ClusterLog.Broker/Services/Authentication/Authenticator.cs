@@ -2,13 +2,13 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Text;
 using ClusterLog.Broker.Controllers.Accounts;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Sasl;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Transports;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Services.Authentication;
 

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Sasl;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Services.Authentication;
 

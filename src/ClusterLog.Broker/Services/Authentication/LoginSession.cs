@@ -1,11 +1,11 @@
 using System.Security.Authentication;
 using System.Text;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Sasl;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Services.Authentication;
 

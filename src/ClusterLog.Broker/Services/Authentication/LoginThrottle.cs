@@ -1,7 +1,7 @@
 using System.Net;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Tracking;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Services.Authentication;
 

@@ -1,8 +1,8 @@
 using System.Security.Authentication;
 using System.Text.Json;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation;
 using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;

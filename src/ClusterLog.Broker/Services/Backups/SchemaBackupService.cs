@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Schemas;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Schemas;
 
 namespace ClusterLog.Broker.Services.Backups;

@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Channels;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Services.Channels;
 

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol.Channels;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Services.Channels;
 

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Channels;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Services.Channels;
 

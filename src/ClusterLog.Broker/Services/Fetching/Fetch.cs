@@ -1,13 +1,13 @@
 using System.Diagnostics;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Protocol.Tracking;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Foundation.Threads;
 using ClusterLog.Storage.Segments;
 
 namespace ClusterLog.Broker.Services.Fetching;

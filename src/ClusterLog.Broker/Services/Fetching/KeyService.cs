@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Controllers.Compaction.Keys;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Keys;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
@@ -7,6 +6,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Services.Fetching;
 

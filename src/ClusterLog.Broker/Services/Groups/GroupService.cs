@@ -1,6 +1,3 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.State.Groups;
@@ -12,6 +9,9 @@ using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Services.Groups;
 

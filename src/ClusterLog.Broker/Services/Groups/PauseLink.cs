@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Serialization;
-using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Services.Groups;
 

@@ -1,5 +1,3 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
@@ -7,6 +5,8 @@ using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Services.Links;
 

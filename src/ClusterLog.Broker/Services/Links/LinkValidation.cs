@@ -1,12 +1,12 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Push;
 using ClusterLog.Protocol.Sasl;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Services.Links;
 

@@ -1,13 +1,13 @@
 using System.Buffers;
 using ClusterLog.Broker.Controllers.Tiering;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services.Backups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Services.Links;

@@ -1,7 +1,5 @@
 using System.Buffers;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services.Backups;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
@@ -10,6 +8,8 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Services.Links;
 

@@ -1,9 +1,9 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Services.Logs;
 

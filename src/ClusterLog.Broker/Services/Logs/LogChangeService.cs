@@ -1,5 +1,3 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Services.Backups;
 using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.State.Metadata;
@@ -7,6 +5,8 @@ using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Services.Logs;
 

@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation;
 using Pairs = System.Collections.Generic.IReadOnlyList<System.Collections.Generic.KeyValuePair<string, string>>;
 
 namespace ClusterLog.Broker.Services.Previews;

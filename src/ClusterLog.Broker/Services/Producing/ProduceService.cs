@@ -1,7 +1,5 @@
 using System.Buffers;
 using ClusterLog.Broker.Controllers.Compaction;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services.Validation;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
@@ -12,6 +10,8 @@ using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Services.Producing;

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using ClusterLog.Broker.Controllers.Queues;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Queues.Dispatch;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Services.Queues;
 

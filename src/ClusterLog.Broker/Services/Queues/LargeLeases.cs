@@ -1,8 +1,8 @@
 using ClusterLog.Broker.Controllers.Queues;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Storage.Segments;
 
 namespace ClusterLog.Broker.Services.Queues;

@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Services.Queues;
 

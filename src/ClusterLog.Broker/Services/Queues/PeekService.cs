@@ -1,9 +1,9 @@
 using System.Buffers;
 using ClusterLog.Broker.Controllers.Queues;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Services.Queues;
 

@@ -1,5 +1,4 @@
 using System.Text;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Queues.Pending;
@@ -7,6 +6,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Services.Queues;
 

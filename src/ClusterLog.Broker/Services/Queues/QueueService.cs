@@ -1,15 +1,16 @@
 using ClusterLog.Broker.Controllers.Queues;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.Services.Groups;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Services.Queues;
 
@@ -175,7 +176,8 @@ internal sealed class QueueService(ClientServices services)
             return attachment with { Session = 0, Priority = 0 };
         }
 
-        return attachment.Role != AttachmentRole.None && services.Shards.Services.HasSessionEnded(attachment.Session)
+        var machines = (MachineServices)services.Shards.Services;
+        return attachment.Role != AttachmentRole.None && machines.HasSessionEnded(attachment.Session)
             ? throw new BrokerException(ErrorCode.LeaseLost, LiveSessions.EndedMessage)
             : attachment;
     }

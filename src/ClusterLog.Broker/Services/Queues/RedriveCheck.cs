@@ -1,11 +1,11 @@
 using ClusterLog.Broker.Controllers.Queues;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Services.Queues;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Controllers.Surveys;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
@@ -8,6 +7,7 @@ using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Services.Queues;
 

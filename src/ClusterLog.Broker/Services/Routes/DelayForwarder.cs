@@ -1,14 +1,14 @@
 using System.Collections.Concurrent;
 using ClusterLog.Broker.Controllers.Queues;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Threads;
 
 namespace ClusterLog.Broker.Services.Routes;
 

@@ -1,12 +1,12 @@
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Services.Validation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Services.Routes;
 

@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Schemas;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Schemas;
 
 namespace ClusterLog.Broker.Services.Schemas;

@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Threads;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Services.Validation;

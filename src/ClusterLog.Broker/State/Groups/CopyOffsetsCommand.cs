@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Groups;
 
 /// <summary>
-/// Stores offsets that a link read at its source. Needs <see cref="Foundation.Features.FeatureLevel.Links"/>. See
+/// Stores offsets that a link read at its source. Needs <see cref="FeatureLevel.Links"/>. See
 /// <see cref="CopiedOffsetRules"/>.
 /// </summary>
 /// <param name="At">Now, in Unix milliseconds.</param>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Groups;
 
@@ -96,7 +97,7 @@ internal sealed partial record ForgetCommand(string Group, long UsedAt) : GroupC
 [Command(8)]
 internal sealed partial record NoteAssignmentCommand(LogIndex At) : GroupCommand;
 
-/// <summary>Pauses or resumes a group. Needs <see cref="Foundation.Features.FeatureLevel.Operations"/>.</summary>
+/// <summary>Pauses or resumes a group. Needs <see cref="FeatureLevel.Operations"/>.</summary>
 /// <param name="Group">The group's name.</param>
 /// <param name="IsPaused">False resumes.</param>
 /// <param name="At">Now, in Unix milliseconds.</param>

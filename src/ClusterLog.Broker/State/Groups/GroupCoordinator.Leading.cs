@@ -1,11 +1,12 @@
-using ClusterLog.Broker.Foundation.Clocks;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Groups.Kafka;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Clocks;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Groups;
 
@@ -171,7 +172,7 @@ internal sealed partial class GroupCoordinator
     {
         var name = GroupTable.NameOf(command);
         var group = Find(name);
-        var metrics = Replica.Services.Metrics;
+        var metrics = Replica.Host().Metrics;
         switch (command)
         {
             case CommitCommand or KafkaCommitCommand:

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Clocks;
 
 namespace ClusterLog.Broker.State.Groups;
 

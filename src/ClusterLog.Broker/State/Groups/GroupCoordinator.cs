@@ -1,10 +1,10 @@
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage;
 
 namespace ClusterLog.Broker.State.Groups;

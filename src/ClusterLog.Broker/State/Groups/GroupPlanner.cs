@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Groups;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.State.Groups;
 

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Keys;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.MessageIds;
 

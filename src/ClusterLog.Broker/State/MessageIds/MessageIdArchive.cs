@@ -1,8 +1,8 @@
 using System.Numerics;
 using System.Threading.Channels;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Keys;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Storage.Encryption;
 using Microsoft.Extensions.Logging;
 

@@ -1,3 +1,5 @@
+using ClusterLog.Broker.State.Machines;
+
 namespace ClusterLog.Broker.State.MessageIds;
 
 /// <content>
@@ -67,7 +69,7 @@ internal sealed partial class MessageIdIndex
     public void OnAnswered() => _asking--;
 
     /// <summary>Whether a further id can be remembered.</summary>
-    public bool HasRoom => _table.Count < Replica.Services.MessageIdsInMemoryMax || _archive is not { IsFull: true };
+    public bool HasRoom => _table.Count < Replica.Host().MessageIdsInMemoryMax || _archive is not { IsFull: true };
 
     private void Ask(IMessageIdWork work)
     {
@@ -82,7 +84,7 @@ internal sealed partial class MessageIdIndex
 
     private void MakeRoom()
     {
-        var inMemoryMax = Replica.Services.MessageIdsInMemoryMax;
+        var inMemoryMax = Replica.Host().MessageIdsInMemoryMax;
         if (_table.Count <= inMemoryMax || _archive is not { } archive)
         {
             return;

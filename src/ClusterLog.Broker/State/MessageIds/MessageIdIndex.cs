@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Keys;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.MessageIds;
 

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.MessageIds;
 

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.State.Metadata;
 

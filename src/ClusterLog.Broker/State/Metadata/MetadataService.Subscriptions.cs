@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.State.Metadata;
 

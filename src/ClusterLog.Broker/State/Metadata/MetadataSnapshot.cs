@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -90,7 +90,7 @@ internal sealed record MetadataSnapshot
     public ImmutableList<ClusterRecovery> Recoveries { get; init; } = [];
 
     /// <summary>What the cluster may make use of; never falls.</summary>
-    public int FeatureLevel { get; init; } = Foundation.Features.FeatureLevel.First;
+    public int FeatureLevel { get; init; } = ClusterLog.Replication.Foundation.Features.FeatureLevel.First;
 
     /// <summary>The entry that raised it so far; zero while it never was.</summary>
     public LogIndex FeatureLevelSince { get; init; }

@@ -1,6 +1,7 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -59,7 +60,7 @@ internal sealed class MetadataState
 
     /// <summary>Takes over a whole state, captured after the entry at <paramref name="index"/>.</summary>
     /// <exception cref="InvalidDataException">The bytes cannot be read, or are of another entry.</exception>
-    /// <exception cref="Foundation.Features.FeatureLevelException">They are of a feature level that this version does not speak.</exception>
+    /// <exception cref="FeatureLevelException">They are of a feature level that this version does not speak.</exception>
     public void Restore(LogIndex index, ReadOnlyMemory<byte> state)
     {
         var snapshot = MetadataSnapshotCodec.Decode(state);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Filters;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -53,7 +54,7 @@ internal sealed record SubscriptionInfo(
 
     /// <summary>
     /// Whether its tokens begin elsewhere in each group: so with patterns, and with all that are created from
-    /// <see cref="Foundation.Features.FeatureLevel.WideQueues"/> on. It never changes, or tokens that workers have would be void.
+    /// <see cref="FeatureLevel.WideQueues"/> on. It never changes, or tokens that workers have would be void.
     /// </summary>
     public bool HasTokensByGroup { get; init; } = TopicName.IsPattern(Topic);
 

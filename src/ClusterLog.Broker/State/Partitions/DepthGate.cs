@@ -1,14 +1,15 @@
-using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Partitions;
 
 /// <summary>
 /// Lets batches into a partition as long as what waits there is within its limits: refuses others, or has them wait in the order in
-/// which they came. What waits so is bounded by <see cref="ShardServices.BytesHeld"/>. Owned by the group's shard.
+/// which they came. What waits so is bounded by <see cref="MachineServices.BytesHeld"/>. Owned by the group's shard.
 /// Batches also wait here while this broker has used its share of their tenant's room.
 /// </summary>
 internal sealed class DepthGate(Partition partition)
@@ -143,7 +144,7 @@ internal sealed class DepthGate(Partition partition)
 
     private bool TryHold(ProduceWork work)
     {
-        if (work.MustNotWait || !partition.Replica.Services.BytesHeld.TryTake(WeightOf(work)))
+        if (work.MustNotWait || !partition.Replica.Host().BytesHeld.TryTake(WeightOf(work)))
         {
             return false;
         }
@@ -157,7 +158,7 @@ internal sealed class DepthGate(Partition partition)
     private ProduceWork Take()
     {
         var work = _held.Dequeue();
-        partition.Replica.Services.BytesHeld.Give(WeightOf(work));
+        partition.Replica.Host().BytesHeld.Give(WeightOf(work));
         return work;
     }
 
@@ -213,7 +214,7 @@ internal sealed class DepthGate(Partition partition)
     private bool IsFullBySize(Limited limited, WaitingRecords waiting) =>
         partition.Estimator.Reaches(waiting, limited.Limits)
         && (limited.Subscription is not { } queue
-            || !partition.Replica.Services.IsAmqpQueue(queue.Name)
+            || !partition.Replica.Host().IsAmqpQueue(queue.Name)
             || partition.AmqpLength.IsFull(queue));
 
     private long UnixNow => partition.UnixNow;

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation.Threads;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Replication.Foundation.Threads;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.State.Partitions;

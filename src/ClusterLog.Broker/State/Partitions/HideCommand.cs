@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Partitions;
 

@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Partitions;
 

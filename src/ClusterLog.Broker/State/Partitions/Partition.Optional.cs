@@ -1,10 +1,11 @@
-using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Partitions;
 
@@ -136,7 +137,7 @@ internal sealed partial class Partition : ITransactionLog<HoldTrimCommand>
             return false;
         }
 
-        if (!Address.Subscriptions.IsEmpty && Replica.Services.IsSealed(Address.Topic))
+        if (!Address.Subscriptions.IsEmpty && Replica.Host().IsSealed(Address.Topic))
         {
             write.Fail(ErrorCode.LeaderNotAvailable, $"{Address} is about to be deleted if it is empty.");
             return false;

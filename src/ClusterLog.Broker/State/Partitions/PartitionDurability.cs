@@ -1,6 +1,7 @@
-using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Partitions;
 
@@ -107,7 +108,7 @@ internal sealed class PartitionDurability(Partition partition)
         }
         else if (replica.IsReadyToServe && Noted.At >= wanted.DurabilityAt)
         {
-            replica.Services.OnDurabilityReached(replica.Group, Noted.At);
+            replica.Host().OnDurabilityReached(replica.Group, Noted.At);
         }
 
         // Until the metadata has heard, or another leads.

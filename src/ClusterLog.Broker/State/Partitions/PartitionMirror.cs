@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Partitions;
 

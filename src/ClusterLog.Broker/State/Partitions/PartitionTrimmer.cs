@@ -1,11 +1,11 @@
-using ClusterLog.Broker.Foundation.Clocks;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Clocks;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage;
 
 namespace ClusterLog.Broker.State.Partitions;

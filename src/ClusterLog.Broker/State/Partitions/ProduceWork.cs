@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Keys;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
@@ -6,6 +5,7 @@ using ClusterLog.Broker.State.Quotas;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.State.Partitions;

@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Broker.State.Transactions;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Queues;
 

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Queues;
 

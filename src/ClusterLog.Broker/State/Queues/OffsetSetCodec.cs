@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Queues;
 

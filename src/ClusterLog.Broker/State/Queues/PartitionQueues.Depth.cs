@@ -1,8 +1,9 @@
-using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Queues;
 
@@ -42,7 +43,7 @@ internal sealed partial class PartitionQueues
     /// <summary>How many records of a subscription may be under way here.</summary>
     public QueueLimits LimitsOf(SubscriptionInfo subscription)
     {
-        var share = Math.Max(1, Replica.Services.QueueRecordsMax / SubscriptionCount);
+        var share = Math.Max(1, Replica.Host().QueueRecordsMax / SubscriptionCount);
         return subscription.Settings.InFlightMax switch
         {
             0 => new QueueLimits(share),
@@ -54,7 +55,7 @@ internal sealed partial class PartitionQueues
     /// <summary>The limits of a subscription's named consumers here.</summary>
     public PendingBudget BudgetOf(SubscriptionInfo subscription)
     {
-        var recordsMax = Replica.Services.QueueRecordsMax;
+        var recordsMax = Replica.Host().QueueRecordsMax;
         var share = recordsMax / SubscriptionCount;
         return PendingBudget.Of(Table, subscription, recordsMax, Math.Max(1, share));
     }
@@ -64,7 +65,7 @@ internal sealed partial class PartitionQueues
     /// a frame.
     /// </summary>
     public bool HasRoomForReasons(PartitionQueue queue) =>
-        queue.Runs.Records * Table.Count <= Replica.Services.QueueRecordsMax / 10;
+        queue.Runs.Records * Table.Count <= Replica.Host().QueueRecordsMax / 10;
 
     /// <summary>
     /// Whether <see cref="DoneTo"/> may be less soon: an entry that has records come again is in the log, and not applied. Nobody need
@@ -194,7 +195,7 @@ internal sealed partial class PartitionQueues
             if (isUnsorted)
             {
                 _sortedForDiscards.Add(subscription.Id);
-                Replica.Services.OnToSort(Replica.Group, subscription.Id);
+                Replica.Host().OnToSort(Replica.Group, subscription.Id);
                 break;
             }
         }
@@ -214,7 +215,7 @@ internal sealed partial class PartitionQueues
 
     /// <inheritdoc cref="LeaseExpiry.DueTtlMs"/>
     public long DueTtlOf(SubscriptionInfo subscription) =>
-        subscription.Settings.Policy.TtlMs is { } ttl && Replica.Services.IsAmqpQueue(subscription.Name) ? ttl : 0;
+        subscription.Settings.Policy.TtlMs is { } ttl && Replica.Host().IsAmqpQueue(subscription.Name) ? ttl : 0;
 
     /// <summary>Counts a subscription's records, and has the log read if that is needed for an exact count.</summary>
     public QueueCount CountOf(SubscriptionInfo subscription)
@@ -240,7 +241,7 @@ internal sealed partial class PartitionQueues
         var unsorted = _partition.Address.Config.IsReadOnly ? null : FindUnsorted(subscription);
         if (unsorted is not null)
         {
-            Replica.Services.OnToSort(Replica.Group, subscription.Id);
+            Replica.Host().OnToSort(Replica.Group, subscription.Id);
         }
 
         return unsorted?.First;

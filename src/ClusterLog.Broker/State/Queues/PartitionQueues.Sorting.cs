@@ -1,9 +1,10 @@
-using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues.Delays;
 using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Queues;
 
@@ -107,7 +108,7 @@ internal sealed partial class PartitionQueues
         {
             // Who asks may have heard of other settings than those that the log is read by.
             var order = (_partition.Address.FindSubscription(subscription.Id) ?? subscription).Settings.Order;
-            backlog = _backlogs[subscription.Id] = new Backlog(order, _share.Of(Replica.Services.Backlogs));
+            backlog = _backlogs[subscription.Id] = new Backlog(order, _share.Of(Replica.Host().Backlogs));
         }
 
         return backlog;
@@ -127,7 +128,7 @@ internal sealed partial class PartitionQueues
     private long SortableEnd(PartitionQueue queue)
     {
         // New records wait where too many are aside for the partition's state, which has to fit into one frame.
-        var bytesMax = Replica.Services.AsideBytesMax / SubscriptionCount;
+        var bytesMax = Replica.Host().AsideBytesMax / SubscriptionCount;
         var hasRoom = queue.Aside.SizeBytes < bytesMax && queue.Aside.Count < _share.AsideMax;
         return hasRoom && queue.AsideRoom >= BacklogGap.RecordsMax ? EndFor(queue.Subscription) : queue.Next;
     }
@@ -174,12 +175,12 @@ internal sealed partial class PartitionQueues
     {
         if (backlog.Delayed.NeedsExchange || FindGap(backlog, queue) is not null)
         {
-            Replica.Services.OnToSort(Replica.Group, queue.Subscription);
+            Replica.Host().OnToSort(Replica.Group, queue.Subscription);
         }
 
         if (backlog.NextDue <= Soon)
         {
-            Replica.Services.OnDueSoon(Replica.Group, queue.Subscription);
+            Replica.Host().OnDueSoon(Replica.Group, queue.Subscription);
         }
     }
 
@@ -188,7 +189,7 @@ internal sealed partial class PartitionQueues
         if (_backlogs.Remove(subscription, out var backlog) && backlog.Delayed.HasTimetable)
         {
             // Which deletes it.
-            Replica.Services.OnToSort(Replica.Group, subscription);
+            Replica.Host().OnToSort(Replica.Group, subscription);
         }
     }
 

@@ -1,6 +1,7 @@
-using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Queues;
 
@@ -124,7 +125,7 @@ internal sealed partial class PartitionQueues
     }
 
     /// <inheritdoc cref="LiveSessions.HasEnded"/>
-    public bool HasEnded(long session) => session != 0 && Replica.Services.HasSessionEnded(session);
+    public bool HasEnded(long session) => session != 0 && Replica.Host().HasSessionEnded(session);
 
     /// <summary>The receives of that session must stop waiting, and its records are ready for the others.</summary>
     public void OnSessionEnded()

@@ -1,9 +1,10 @@
-using ClusterLog.Broker.Foundation.Clocks;
-using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Clocks;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Queues;
 
@@ -235,7 +236,7 @@ internal sealed partial class PartitionQueues
         {
             if (queue.Runs.FirstDead is not null)
             {
-                Replica.Services.OnDeadLetters(Replica.Group, queue.Subscription);
+                Replica.Host().OnDeadLetters(Replica.Group, queue.Subscription);
             }
         }
     }
@@ -286,7 +287,7 @@ internal sealed partial class PartitionQueues
     {
         if (Replica is { IsReadyToServe: true } && !_partition.Address.Config.IsMirror)
         {
-            Replica.Services.Metrics.QueuesChanged(Table.Counts);
+            Replica.Host().Metrics.QueuesChanged(Table.Counts);
         }
     }
 }

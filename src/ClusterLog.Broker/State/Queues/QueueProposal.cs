@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Queues;
 

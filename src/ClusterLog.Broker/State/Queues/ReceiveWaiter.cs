@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Threads;
 
 namespace ClusterLog.Broker.State.Queues;
 

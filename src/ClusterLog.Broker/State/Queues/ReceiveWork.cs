@@ -1,9 +1,9 @@
-using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues.Dispatch;
 using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Threads;
 
 namespace ClusterLog.Broker.State.Queues;
 

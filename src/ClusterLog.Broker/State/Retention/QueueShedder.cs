@@ -1,8 +1,9 @@
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Retention;
 
@@ -181,7 +182,7 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
     private bool NeedsAmqpLength(SubscriptionInfo subscription, WaitingRecords waiting) =>
         (subscription.Settings.Depth.Bytes != DepthLimits.Unlimited || partition.Delays.MayHaveFrom(waiting.First))
         && partition.Estimator.Reaches(waiting, subscription.Settings.Depth)
-        && Replica.Services.IsAmqpQueue(subscription.Name);
+        && Replica.Host().IsAmqpQueue(subscription.Name);
 
     private void Drop(SubscriptionInfo subscription, Excess excess, List<QueueChange> changes)
     {
@@ -192,7 +193,7 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
         if (end < excess.End)
         {
             // The queue can pass a new record only after the sorter has applied the filter and set it aside.
-            Replica.Services.OnToSort(Replica.Group, subscription.Id);
+            Replica.Host().OnToSort(Replica.Group, subscription.Id);
         }
 
         var waiting = Queues.WaitingRanges(subscription, end);

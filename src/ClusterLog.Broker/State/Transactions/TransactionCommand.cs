@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Transactions;
 
@@ -32,19 +33,19 @@ internal enum TransactionVerb
 
     /// <summary>
     /// The size of the table. From here on, idle ids are evicted to an <see cref="IdArchive"/> whatever their age.
-    /// Needs <see cref="Foundation.Features.FeatureLevel.Resilience"/>.
+    /// Needs <see cref="FeatureLevel.Resilience"/>.
     /// </summary>
     EnableArchive = 9,
 
     /// <summary>
     /// As <see cref="Add"/>, with the higher limit on participants.
-    /// Needs <see cref="Foundation.Features.FeatureLevel.Failover"/>.
+    /// Needs <see cref="FeatureLevel.Failover"/>.
     /// </summary>
     AddMany = 10,
 
     /// <summary>
     /// The producer id to change to if the epochs are used up. Ends a Kafka client's transaction with a new epoch, as
-    /// transaction version 2 does. Needs <see cref="Foundation.Features.FeatureLevel.Failover"/>.
+    /// transaction version 2 does. Needs <see cref="FeatureLevel.Failover"/>.
     /// </summary>
     CommitAndBump = 11,
 
@@ -70,7 +71,7 @@ internal sealed partial record TransactionCommand(
     [WireField]
     public ImmutableArray<GroupId> Participants { get; init; } = [];
 
-    /// <summary>Anything but the default needs <see cref="Foundation.Features.FeatureLevel.Tenants"/>.</summary>
+    /// <summary>Anything but the default needs <see cref="FeatureLevel.Tenants"/>.</summary>
     [WireOptional(Inline = true)]
     public IdOwner Owner { get; init; }
 

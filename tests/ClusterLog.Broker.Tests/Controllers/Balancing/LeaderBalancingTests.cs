@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Tests.Controllers.Balancing;
 

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Controllers.Balancing;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.Controllers.Balancing;
 

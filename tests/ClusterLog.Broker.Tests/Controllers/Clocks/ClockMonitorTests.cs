@@ -1,8 +1,8 @@
 using ClusterLog.Broker.Controllers.Clocks;
-using ClusterLog.Broker.Foundation.Clocks;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Tests.ByHand;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Clocks;
+using ClusterLog.Replication.Peers;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.Controllers.Clocks;

@@ -1,5 +1,5 @@
 using ClusterLog.Broker.Controllers.Clocks;
-using ClusterLog.Broker.Foundation.Clocks;
+using ClusterLog.Replication.Foundation.Clocks;
 
 namespace ClusterLog.Broker.Tests.Controllers.Clocks;
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using ClusterLog.Broker.Controllers.Queues;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Metadata;
@@ -12,6 +11,7 @@ using ClusterLog.Broker.Tests.State.Retention;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Broker.Tests.State.Retention.TimedTopic;
 
 namespace ClusterLog.Broker.Tests.Controllers.Compaction;

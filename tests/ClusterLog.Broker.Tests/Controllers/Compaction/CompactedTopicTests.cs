@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.Controllers.Compaction;
 

@@ -1,12 +1,12 @@
 using ClusterLog.Broker.Controllers.Features;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Replication.Peers;
 using ClusterLog.Broker.Tests.State.Metadata;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.Controllers.Features;

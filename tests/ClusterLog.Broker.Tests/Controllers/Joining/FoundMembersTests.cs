@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Controllers.Joining;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Tests.Controllers.Joining;
 

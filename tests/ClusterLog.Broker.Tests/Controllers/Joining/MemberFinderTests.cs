@@ -1,10 +1,9 @@
 using ClusterLog.Broker.Controllers.Joining;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Controllers.Paths;
 using ClusterLog.Broker.Controllers.Surveys;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Broker.Tests.Controllers.Paths;

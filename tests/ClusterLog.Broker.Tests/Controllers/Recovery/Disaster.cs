@@ -2,11 +2,11 @@ using System.Text;
 using ClusterLog.Broker.Controllers.Recovery;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Tests.Controllers.Recovery;
 

@@ -1,10 +1,10 @@
 using ClusterLog.Broker.Controllers.Recovery;
 using ClusterLog.Broker.Hosting;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Encryption;
 using ClusterLog.Storage.Foundation;
 using static ClusterLog.Broker.Tests.Controllers.Recovery.Disaster;

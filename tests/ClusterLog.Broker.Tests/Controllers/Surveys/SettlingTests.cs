@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Controllers.Surveys;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Tests.ByHand;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Tests.Controllers.Surveys;
 

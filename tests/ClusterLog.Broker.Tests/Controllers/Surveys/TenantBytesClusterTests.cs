@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Broker.Tests.Services.Queues;
@@ -6,6 +5,7 @@ using ClusterLog.Client;
 using ClusterLog.Client.Spool;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.Controllers.Surveys;
 

@@ -1,11 +1,11 @@
 using ClusterLog.Broker.Controllers.Tiering;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Broker.Tests.Controllers.Tiering;

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Features;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.Foundation.Features;
 

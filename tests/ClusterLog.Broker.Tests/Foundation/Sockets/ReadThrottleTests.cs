@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Sockets;
+using ClusterLog.Replication.Foundation.Sockets;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Broker.Tests.Foundation.Sockets;

@@ -1,7 +1,7 @@
 using ClusterLog.Broker.Controllers.Compaction.Horizons;
 using ClusterLog.Broker.Controllers.Surveys;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Tests.Foundation.Telemetry;
 

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Threads;
+using ClusterLog.Replication.Foundation.Threads;
 
 namespace ClusterLog.Broker.Tests.Foundation.Threads;
 

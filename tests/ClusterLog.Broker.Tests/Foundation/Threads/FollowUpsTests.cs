@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Protocol.Threads;
+using ClusterLog.Replication.Foundation.Threads;
 
 namespace ClusterLog.Broker.Tests.Foundation.Threads;
 

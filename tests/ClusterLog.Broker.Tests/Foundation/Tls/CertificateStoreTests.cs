@@ -2,12 +2,12 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Tls;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Protocol.Transports;
+using ClusterLog.Replication.Foundation;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.Foundation.Tls;

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Tests.Replication.Peers;

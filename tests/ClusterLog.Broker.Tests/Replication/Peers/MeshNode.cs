@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging.Abstractions;
 

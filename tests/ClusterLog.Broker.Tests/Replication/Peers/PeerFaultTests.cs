@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Net;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Broker.Tests.Replication.Peers;

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Tests.Replication.Peers;
 

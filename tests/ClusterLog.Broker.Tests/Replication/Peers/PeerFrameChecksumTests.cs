@@ -1,6 +1,6 @@
 using System.Buffers;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol.Frames;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Tests.Replication.Peers;
 

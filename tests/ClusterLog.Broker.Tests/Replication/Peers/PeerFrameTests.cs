@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Tests.Replication.Peers;
 

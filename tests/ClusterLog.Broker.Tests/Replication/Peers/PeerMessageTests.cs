@@ -1,4 +1,3 @@
-using System.Buffers;
 using ClusterLog.Broker.Controllers.Accounts;
 using ClusterLog.Broker.Controllers.Balancing;
 using ClusterLog.Broker.Controllers.Clocks;
@@ -10,11 +9,11 @@ using ClusterLog.Broker.Controllers.Sessions;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Controllers.Transactions;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Broker.Tests.Replication.Peers;

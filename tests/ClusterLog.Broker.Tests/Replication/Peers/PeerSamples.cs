@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Tests.Replication.Peers;
 

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
-using ClusterLog.Broker.Replication.Peers;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Tests.Replication.Peers;
 

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Sockets;
+using ClusterLog.Replication.Foundation.Sockets;
 
 namespace ClusterLog.Broker.Tests.Replication.Peers;
 

@@ -1,8 +1,9 @@
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.Tests.Foundation.Telemetry;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Foundation;
@@ -38,7 +39,7 @@ internal sealed class HandDrivenShard : IAsyncDisposable
         _metrics = new BrokerMetrics(_meters);
         Shard = new Shard(
             0,
-            new ShardServices
+            new MachineServices
             {
                 Storage = StorageSet.Of(_storage),
                 Peers = Transport,

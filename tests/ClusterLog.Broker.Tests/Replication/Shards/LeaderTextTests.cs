@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Tests.Replication.Shards;
 

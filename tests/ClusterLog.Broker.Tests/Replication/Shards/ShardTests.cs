@@ -1,6 +1,7 @@
-using ClusterLog.Broker.Foundation.Threads;
-using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Threads;
+using ClusterLog.Replication.Shards;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.Replication.Shards;
@@ -8,7 +9,7 @@ namespace ClusterLog.Broker.Tests.Replication.Shards;
 /// <summary>Whoever posts work to a shard hears of its end, also where that is not the work's own.</summary>
 public sealed class ShardTests
 {
-    private static readonly ShardServices Services = new()
+    private static readonly MachineServices Services = new()
     {
         Time = TimeProvider.System,
         Logger = NullLogger.Instance,

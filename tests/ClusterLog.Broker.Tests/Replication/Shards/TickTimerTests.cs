@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Replication.Shards;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Broker.Tests.Replication.Shards;

@@ -1,6 +1,4 @@
 using System.Net;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Services;
@@ -10,6 +8,8 @@ using ClusterLog.Client;
 using ClusterLog.Client.Connections;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Sasl;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 using static ClusterLog.Broker.Tests.Services.Authentication.LoginCluster;

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Authentication;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Broker.Tests.Services.Authentication;

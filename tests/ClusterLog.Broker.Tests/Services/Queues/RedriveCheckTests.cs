@@ -1,5 +1,4 @@
 using System.Text;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Tests.Controllers.Recovery;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
@@ -7,6 +6,7 @@ using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Broker.Tests.Services.Queues.TestQueue;
 
 namespace ClusterLog.Broker.Tests.Services.Queues;

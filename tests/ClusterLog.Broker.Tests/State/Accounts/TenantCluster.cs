@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Tests.State.Accounts;
 

@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Clocks;
 
 namespace ClusterLog.Broker.Tests.State.Groups;
 

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Groups;
@@ -6,6 +5,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.ByHand;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Tests.State.Groups;
 

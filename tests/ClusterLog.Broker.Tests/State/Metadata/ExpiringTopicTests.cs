@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Tests.State.Metadata;
 

@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.State.Metadata;

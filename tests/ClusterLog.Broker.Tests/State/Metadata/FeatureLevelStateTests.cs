@@ -1,9 +1,9 @@
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.State.Metadata;

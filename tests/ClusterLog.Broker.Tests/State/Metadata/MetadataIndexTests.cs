@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.State.Accounts;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.State.Metadata;
 

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Broker.Tests.State.Metadata;

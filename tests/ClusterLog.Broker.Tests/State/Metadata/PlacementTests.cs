@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Tests.State.Metadata;
 

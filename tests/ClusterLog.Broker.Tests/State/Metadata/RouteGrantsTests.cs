@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.State.Metadata;
 

@@ -1,8 +1,8 @@
 using System.Buffers;
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Foundation;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Broker.Tests.State.Metadata;

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.Tests.ByHand;
+using ClusterLog.Replication.Foundation.Threads;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Broker.Tests.State.Partitions;

@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Tests.State.Partitions;
 

@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Replication.Foundation.Features;
 using RecordHeader = ClusterLog.Client.RecordHeader;
 
 namespace ClusterLog.Broker.Tests.State.Queues;

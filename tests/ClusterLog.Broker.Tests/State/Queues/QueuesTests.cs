@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.State.Queues;
 

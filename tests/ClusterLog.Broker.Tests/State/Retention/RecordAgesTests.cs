@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Broker.Tests.State.Retention.TimedTopic;
 
 namespace ClusterLog.Broker.Tests.State.Retention;

@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.Tests.ByHand;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Clocks;
 using static ClusterLog.Broker.Tests.State.Retention.TimedTopic;
 
 namespace ClusterLog.Broker.Tests.State.Retention;

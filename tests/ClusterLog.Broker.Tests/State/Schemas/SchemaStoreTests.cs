@@ -1,10 +1,10 @@
 using ClusterLog.Broker.Controllers.Recovery;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.State.Schemas;
 

@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation.Clocks;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Broker.Tests.ByHand;
+using ClusterLog.Replication.Foundation.Clocks;
 
 namespace ClusterLog.Broker.Tests.State.Transactions;
 

@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Broker.Tests.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Tests.State.Watching;
 

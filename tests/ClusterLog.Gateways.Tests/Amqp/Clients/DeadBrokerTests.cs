@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Gateways.Tests.Amqp.Clusters;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Replication.Foundation.Features;
 using RabbitMQ.Client;
 
 namespace ClusterLog.Gateways.Tests.Amqp.Clients;

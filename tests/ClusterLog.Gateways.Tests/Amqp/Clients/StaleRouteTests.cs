@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Gateways.Tests.Amqp.Clusters;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 using Microsoft.Extensions.DependencyInjection;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;

@@ -1,11 +1,11 @@
 using Amazon.SQS;
 using Amazon.SQS.Model;
 using ClusterLog.Aws.Sqs;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Gateways.Tests.Contract;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation.Features;
 using Microsoft.Extensions.DependencyInjection;
 using static ClusterLog.Gateways.Tests.Aws.Clusters.AwsCluster;
 

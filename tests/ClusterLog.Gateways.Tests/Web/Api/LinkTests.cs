@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Gateways.Tests.Web.Clusters;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Gateways.Tests.Web.Api;
 

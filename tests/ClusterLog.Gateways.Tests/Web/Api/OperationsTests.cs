@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ClusterLog.Client.Testing.Brokers;
 using ClusterLog.Gateways.Tests.Web.Clusters;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Server.Hosting;
 
 namespace ClusterLog.Gateways.Tests.Web.Api;
@@ -100,7 +101,7 @@ public sealed class OperationsTests(SecureCluster secure)
         });
         var api = cluster.Connect();
         await cluster.Brokers[0].WaitForFeatureLevelAsync(
-            Broker.Foundation.Features.FeatureLevel.Operations, WebCluster.Cancellation);
+            FeatureLevel.Operations, WebCluster.Cancellation);
         await api.OkAsync("POST topics", "{'name':'t','config':{'remote.storage':true,'local.retention.time':'1s'}}");
         await api.OkAsync("POST topics/t/records", "{'records':[{'value':1}]}");
 

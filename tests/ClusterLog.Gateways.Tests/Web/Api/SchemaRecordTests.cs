@@ -1,9 +1,9 @@
 using System.Text;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Client;
 using ClusterLog.Client.Administration;
 using ClusterLog.Gateways.Tests.Web.Clusters;
 using ClusterLog.Protocol.Schemas;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Web.Records;
 
 namespace ClusterLog.Gateways.Tests.Web.Api;

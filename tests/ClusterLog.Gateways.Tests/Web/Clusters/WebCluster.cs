@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography.X509Certificates;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client.Testing.Brokers;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Server.Configuration;
 using ClusterLog.Server.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Gateways.Tests.Web.Clusters;
+using ClusterLog.Replication.Shards;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;

@@ -1,10 +1,10 @@
-using ClusterLog.Broker.Foundation.Clocks;
-using ClusterLog.Broker.Foundation.Threads;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Clocks;
+using ClusterLog.Replication.Foundation.Threads;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Controllers.Compaction.Horizons;

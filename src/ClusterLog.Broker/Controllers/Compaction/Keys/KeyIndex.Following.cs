@@ -1,9 +1,9 @@
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Keys;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Broker.Controllers.Compaction.Keys;

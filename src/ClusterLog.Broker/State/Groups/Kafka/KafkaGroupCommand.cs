@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Groups.Kafka;
 
-/// <summary>A command that needs <see cref="Foundation.Features.FeatureLevel.Kafka"/>.</summary>
+/// <summary>A command that needs <see cref="FeatureLevel.Kafka"/>.</summary>
 internal abstract record KafkaGroupCommand(string Group) : GroupCommand;
 
 /// <summary>A Kafka member joins or rejoins. Unless it is new, it must still be in the group.</summary>
@@ -14,7 +15,7 @@ internal sealed partial record KafkaJoinCommand(
 {
     /// <summary>
     /// Whether the group may have members of Kafka's other protocol. Set from
-    /// <see cref="Foundation.Features.FeatureLevel.KafkaTools"/> on.
+    /// <see cref="FeatureLevel.KafkaTools"/> on.
     /// </summary>
     [WireOptional]
     public bool MayMix { get; init; }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Groups.Kafka;
 
@@ -50,7 +51,7 @@ internal sealed partial record ConsumerMember(
 {
     /// <summary>
     /// One of <see cref="ServerAssignors"/>, or empty. Set from
-    /// <see cref="Foundation.Features.FeatureLevel.KafkaTools"/> on.
+    /// <see cref="FeatureLevel.KafkaTools"/> on.
     /// </summary>
     [WireOptional]
     public string Assignor { get; init; } = string.Empty;

@@ -1,10 +1,11 @@
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Groups.Kafka;
 
 /// <summary>
 /// A member of a share group (KIP-932). It gets every partition of its topics, so no assignment is stored. Needs
-/// <see cref="Foundation.Features.FeatureLevel.KafkaTools"/>.
+/// <see cref="FeatureLevel.KafkaTools"/>.
 /// </summary>
 /// <param name="SubscribedAt">The version of the metadata when the member last changed its topics.</param>
 [Command(5)]

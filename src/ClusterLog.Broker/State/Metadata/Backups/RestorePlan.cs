@@ -1,7 +1,4 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol;
@@ -10,6 +7,9 @@ using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.State.Metadata;
 

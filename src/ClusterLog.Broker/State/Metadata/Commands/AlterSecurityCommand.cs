@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Metadata;
 

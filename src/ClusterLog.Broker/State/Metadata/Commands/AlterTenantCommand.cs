@@ -1,8 +1,8 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Metadata;
 

@@ -1,11 +1,11 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Metadata;
 
-/// <summary>A command about the catalog or a queue's lifetime. Needs <see cref="Foundation.Features.FeatureLevel.Gateways"/>.</summary>
+/// <summary>A command about the catalog or a queue's lifetime. Needs <see cref="FeatureLevel.Gateways"/>.</summary>
 internal abstract record CatalogCommand : MetadataCommand
 {
     protected const string Feature = "using the catalog or managing queues";

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Peers;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Metadata;
 

@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Metadata;
 

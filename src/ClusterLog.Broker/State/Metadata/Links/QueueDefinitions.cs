@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.State.Metadata;
 

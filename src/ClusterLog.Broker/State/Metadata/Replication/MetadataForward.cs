@@ -1,6 +1,6 @@
 using System.Buffers;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.State.Metadata;
 

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Metadata;
 

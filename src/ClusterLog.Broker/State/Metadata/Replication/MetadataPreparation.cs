@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.State.Metadata;
 

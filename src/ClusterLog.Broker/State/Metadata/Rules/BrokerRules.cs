@@ -1,7 +1,7 @@
 using System.Globalization;
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
 using static ClusterLog.Broker.State.Metadata.Applied;
 
 namespace ClusterLog.Broker.State.Metadata;

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Peers;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.State.Metadata;
 

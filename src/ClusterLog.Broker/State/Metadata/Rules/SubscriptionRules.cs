@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Broker.State.Metadata.Applied;
 
 namespace ClusterLog.Broker.State.Metadata;

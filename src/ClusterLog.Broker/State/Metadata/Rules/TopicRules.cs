@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Broker.State.Metadata.Applied;
 
 namespace ClusterLog.Broker.State.Metadata;

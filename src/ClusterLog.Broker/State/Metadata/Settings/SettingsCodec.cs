@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Metadata;
 

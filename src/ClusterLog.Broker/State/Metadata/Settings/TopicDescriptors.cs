@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Metadata;
 

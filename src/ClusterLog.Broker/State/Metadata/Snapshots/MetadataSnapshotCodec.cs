@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Foundation.Features;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Metadata;
 

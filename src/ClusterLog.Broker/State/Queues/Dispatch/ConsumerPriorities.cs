@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.State.Queues.Dispatch;
 

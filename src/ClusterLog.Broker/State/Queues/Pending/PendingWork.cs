@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Threads;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Threads;
 
 namespace ClusterLog.Broker.State.Queues.Pending;
 

@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Tests.State.Groups.Kafka;
 

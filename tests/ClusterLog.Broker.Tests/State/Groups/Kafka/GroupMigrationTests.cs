@@ -1,7 +1,7 @@
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Broker.Tests.State.Groups.Kafka.KafkaCommandsTests;
 
 namespace ClusterLog.Broker.Tests.State.Groups.Kafka;

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
+using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Tests.State.Groups.Kafka;
 

@@ -1,10 +1,10 @@
 using System.Text;
-using ClusterLog.Broker.Replication.Shards;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Broker.Tests.Services.Queues;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Foundation;
 using static ClusterLog.Broker.Tests.State.Queues.Pending.PendingScene;
 

@@ -1,8 +1,8 @@
 using System.Text;
-using ClusterLog.Broker.Foundation.Features;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Tests.State.Queues.Pending;
 

@@ -1,0 +1,269 @@
+using System.Buffers;
+using ClusterLog.Protocol.Frames;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
+using ClusterLog.Raft.Membership;
+
+namespace ClusterLog.Replication.Peers;
+
+/// <summary>
+/// Encodes frames, one at a time, into a reused buffer and from there to the output; payloads go straight from the
+/// entry to the output, and stay as they are until that is flushed. Layouts: <see cref="PeerFrameType"/>. Not thread safe.
+/// </summary>
+internal sealed class PeerFrameWriter : IDisposable
+{
+    /// <summary>What a frame takes at most beside payloads, texts and lists.</summary>
+    public const int FixedBytesMax = 96;
+
+    private const int LeaderBytesMax = 25;
+
+    // To note a payload's place costs more than to copy so few bytes twice.
+    private const int InlinePayloadBytesMax = 512;
+
+    private readonly FrameBuffer _frame = new();
+    private readonly ArrayBufferWriter<byte> _bundled = new();
+    private readonly bool _addsChecksums;
+
+    /// <param name="addsChecksums">Frames have the checksums of <see cref="PeerFrameChecksum"/>.</param>
+    public PeerFrameWriter(bool addsChecksums = false) => _addsChecksums = addsChecksums;
+
+    /// <summary>An upper bound of what a frame takes on the wire, cheap to tell: budgets are kept by it.</summary>
+    public static long SizeBound(object content) => content switch
+    {
+        AppendRequest append => SizeBound(append),
+        InstallSnapshotRequest install => SizeBound(install.Snapshot),
+        SnapshotPart part => FixedBytesMax + (long)part.Bytes.Length,
+        FramePart part => FixedBytesMax + (long)part.Bytes.Length,
+        PeerLeaders leaders => FixedBytesMax + ((long)LeaderBytesMax * leaders.Leaders.Count),
+        PeerRequest request => FixedBytesMax + (long)request.Body.Length,
+        PeerResponse response => FixedBytesMax + (long)response.Body.Length + (3L * (response.Error?.Length ?? 0)),
+        _ => FixedBytesMax,
+    };
+
+    /// <summary>Writes one frame with its length; returns the bytes written.</summary>
+    public long Write(IBufferWriter<byte> output, GroupId group, object content)
+    {
+        Encode(group, content);
+        return WriteEncoded(output);
+    }
+
+    /// <summary>Writes Raft messages as one <see cref="PeerBundle"/>; returns the bytes written.</summary>
+    public long WriteBundle(IBufferWriter<byte> output, OutboundFrames frames, int first, int count)
+    {
+        _bundled.ResetWrittenCount();
+        for (var i = first; i < first + count; i++)
+        {
+            Encode(frames[i].Group, frames[i].Content);
+            var writer = new WireWriter(_bundled);
+            writer.WriteBinaryHeader((int)_frame.Length);
+            writer.Flush();
+            _frame.CopyTo(_bundled);
+        }
+
+        Encode(default, new PeerBundle(new(_bundled.WrittenMemory)));
+        return WriteEncoded(output);
+    }
+
+    /// <summary>Drops its references to the payloads of the last frame.</summary>
+    public void Reset() => _frame.Reset();
+
+    public void Dispose() => _frame.Dispose();
+
+    private void Encode(GroupId group, object content)
+    {
+        _frame.Reset();
+        var writer = new WireWriter(_frame);
+        switch (content)
+        {
+            case AppendRequest append:
+                WriteAppend(ref writer, group, append);
+                break;
+            case InstallSnapshotRequest install:
+                WriteInstallSnapshot(ref writer, group, install);
+                break;
+            case SnapshotPart part:
+                WritePart(ref writer, PeerFrameType.SnapshotPart, part.TotalBytes, part.Position, part.Bytes);
+                break;
+            case FramePart part:
+                WritePart(ref writer, PeerFrameType.FramePart, part.TotalBytes, part.Position, part.Bytes);
+                break;
+            case RaftMessage message:
+                RaftMessageWriter.Write(ref writer, group, message);
+                break;
+            default:
+                WriteControl(ref writer, content);
+                break;
+        }
+
+        writer.Flush();
+    }
+
+    private long WriteEncoded(IBufferWriter<byte> output)
+    {
+        if (!_addsChecksums)
+        {
+            FrameWriter.Write(output, _frame);
+            return FrameReader.PrefixBytes + _frame.Length;
+        }
+
+        _frame.AppendChecksum();
+        PeerFrameChecksum.WritePrefix(output, _frame.Length);
+        _frame.CopyTo(output);
+        return PeerFrameChecksum.PrefixBytes + _frame.Length;
+    }
+
+    private static long SizeBound(AppendRequest append)
+    {
+        long size = FixedBytesMax;
+        for (var i = 0; i < append.Entries.Count; i++)
+        {
+            size += LogEntry.OverheadBytes + append.Entries[i].Payload.Length;
+        }
+
+        return size;
+    }
+
+    private static long SizeBound(RaftSnapshot snapshot) =>
+        FixedBytesMax + (long)snapshot.State.Length
+        + (snapshot.Configuration is { } logged ? ConfigurationCodec.Write(logged.Value).Length : 0);
+
+    private void WriteAppend(ref WireWriter writer, GroupId group, AppendRequest append)
+    {
+        RaftMessageWriter.WriteHeader(ref writer, PeerFrameType.AppendRequest, group, append);
+        writer.Write(append.PreviousIndex.Value);
+        writer.Write(append.PreviousTerm.Value);
+        writer.Write(append.Commit.Value);
+        writer.WriteArrayHeader(append.Entries.Count);
+        for (var i = 0; i < append.Entries.Count; i++)
+        {
+            var entry = append.Entries[i];
+            RaftMessageWriter.WriteEntryHeader(ref writer, entry);
+            WriteBody(ref writer, entry.Payload);
+        }
+    }
+
+    private void WriteInstallSnapshot(ref WireWriter writer, GroupId group, InstallSnapshotRequest install)
+    {
+        var snapshot = install.Snapshot;
+        RaftMessageWriter.WriteHeader(ref writer, PeerFrameType.InstallSnapshot, group, install);
+        writer.Write(snapshot.Index.Value);
+        writer.Write(snapshot.Term.Value);
+        writer.Write(snapshot.NextOffset);
+        if (snapshot.Configuration is { } logged)
+        {
+            writer.WriteArrayHeader(2);
+            writer.Write(logged.Index.Value);
+            writer.WriteBinary(ConfigurationCodec.Write(logged.Value));
+        }
+        else
+        {
+            writer.WriteNil();
+        }
+
+        WriteBody(ref writer, snapshot.State);
+    }
+
+    private void WritePart(
+        ref WireWriter writer, PeerFrameType type, int total, int position, ReadOnlyMemory<byte> bytes)
+    {
+        WriteHeader(ref writer, 4, type);
+        writer.Write(total);
+        writer.Write(position);
+        WriteBody(ref writer, bytes);
+    }
+
+    private void WriteControl(ref WireWriter writer, object content)
+    {
+        switch (content)
+        {
+            case PeerPing:
+                WriteHeader(ref writer, 1, PeerFrameType.Ping);
+                break;
+            case PeerBundle bundle:
+                // Copied, because its buffer is reused before the output is flushed.
+                WriteHeader(ref writer, 2, PeerFrameType.Bundle);
+                writer.WriteBinary(bundle.Messages.FirstSpan);
+                break;
+            case PeerLeaders leaders:
+                WriteLeaders(ref writer, leaders.Leaders);
+                break;
+            case PeerRequest request:
+                WriteHeader(ref writer, 3, PeerFrameType.Request);
+                writer.Write(request.CorrelationId);
+                WriteBody(ref writer, request.Body);
+                break;
+            case PeerResponse response:
+                WriteHeader(ref writer, 4, PeerFrameType.Response);
+                writer.Write(response.CorrelationId);
+                writer.Write(response.Error);
+                WriteBody(ref writer, response.Body);
+                break;
+            case PeerHello hello:
+                HandshakeFrameWriter.WriteHello(ref writer, hello);
+                break;
+            case PeerRefused refused:
+                WriteHeader(ref writer, refused.IsFinal ? 3 : 2, PeerFrameType.Refused);
+                writer.Write(refused.Reason);
+                if (refused.IsFinal)
+                {
+                    writer.Write(true);
+                }
+
+                break;
+            case PeerJoin join:
+                HandshakeFrameWriter.WriteJoin(ref writer, join);
+                break;
+            case PeerFenceQuery query:
+                WriteHeader(ref writer, 4, PeerFrameType.FenceQuery);
+                writer.Write(query.BrokerId);
+                writer.Write(query.ClusterId);
+                writer.Write(query.DirectoryId);
+                break;
+            case PeerJoined joined:
+                WriteHeader(ref writer, 5, PeerFrameType.Joined);
+                writer.Write(joined.ClusterId);
+                writer.Write(joined.Incarnation);
+                writer.Write(joined.Founders);
+                writer.Write(joined.Members);
+                break;
+            default:
+                throw new ArgumentException($"{content.GetType().Name} has no peer frame type.", nameof(content));
+        }
+    }
+
+    private static void WriteLeaders(ref WireWriter writer, IReadOnlyList<LeaderAnnouncement> leaders)
+    {
+        WriteHeader(ref writer, 2, PeerFrameType.Leaders);
+        writer.WriteArrayHeader(leaders.Count);
+        foreach (var leader in leaders)
+        {
+            writer.WriteArrayHeader(leader.IsResignation ? 4 : 3);
+            writer.Write(leader.Group.Value);
+            writer.Write(leader.Term.Value);
+            writer.Write(leader.Leader.Value);
+            if (leader.IsResignation)
+            {
+                writer.Write(leader.ResignedIn.Value);
+            }
+        }
+    }
+
+    public static void WriteHeader(ref WireWriter writer, int count, PeerFrameType type)
+    {
+        writer.WriteArrayHeader(count);
+        writer.Write((byte)type);
+    }
+
+    private void WriteBody(ref WireWriter writer, ReadOnlyMemory<byte> body)
+    {
+        if (body.Length <= InlinePayloadBytesMax)
+        {
+            writer.WriteBinary(body.Span);
+            return;
+        }
+
+        writer.WriteBinaryHeader(body.Length);
+        writer.Flush();
+        _frame.AppendBulk(new ReadOnlySequence<byte>(body));
+    }
+}
