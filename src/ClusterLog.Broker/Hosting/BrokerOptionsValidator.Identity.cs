@@ -51,9 +51,6 @@ internal static partial class BrokerOptionsValidator
             options => options.Rack.Length <= MetadataLimits.BrokerTextLengthMax),
         .. AddressRules(),
         .. DirectoryRules(),
-        OptionRule.Number("Shards", options => options.Shards, 1, 64),
-        OptionRule.Time("StallThreshold", options => options.StallThreshold, TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(1)),
-        OptionRule.Time("ShutdownTimeout", options => options.ShutdownTimeout, TimeSpan.Zero, TimeSpan.FromMinutes(10)),
     ];
 
     private static IEnumerable<OptionRule> JoinRules() =>

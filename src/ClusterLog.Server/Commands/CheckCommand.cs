@@ -10,6 +10,8 @@ namespace ClusterLog.Server.Commands;
 /// <summary>`check`: verifies the data directory of a broker that does not run, and changes nothing.</summary>
 internal sealed class CheckCommand
 {
+    private static readonly Setting KeyFile = SettingTable.Find("Encryption.KeyFile")!;
+
     private const string Examples =
         """
         Verifies the checksums and consistency of every file, and changes nothing. This is more thorough than
@@ -29,9 +31,9 @@ internal sealed class CheckCommand
         Arity = ArgumentArity.OneOrMore,
     };
 
-    private readonly Option<string> _keyFile = new(EncryptionSettings.KeyFile.Option!)
+    private readonly Option<string> _keyFile = new(KeyFile.Option!)
     {
-        Description = $"Master key of encrypted directories. Default: {EncryptionSettings.KeyFile.Variable}.",
+        Description = $"Master key of encrypted directories. Default: {KeyFile.Variable}.",
         HelpName = "FILE",
     };
 
@@ -55,7 +57,7 @@ internal sealed class CheckCommand
     private int Execute(ParseResult parsed)
     {
         var directories = parsed.GetValue(_directories)!;
-        var keyFile = parsed.GetValue(_keyFile) ?? _console.Variables[EncryptionSettings.KeyFile.Variable] as string ?? "";
+        var keyFile = parsed.GetValue(_keyFile) ?? _console.Variables[KeyFile.Variable] as string ?? "";
         var encryption = new EncryptionOptions { KeyFile = HomePath.Expand(keyFile) };
         var code = ExitCode.Stopped;
         foreach (var directory in directories)

@@ -3,15 +3,16 @@ namespace ClusterLog.Broker.Foundation.Options;
 /// <summary>The listener for SQS, SNS and Kinesis clients.</summary>
 internal sealed class AwsSettings : GatewayListenerOptions
 {
-    /// <summary>The region in ARNs for unsigned requests.</summary>
+    [Setting("The region in ARNs for unsigned requests.")]
     public string Region { get; set; } = "us-east-1";
 
-    /// <summary>The account in ARNs and queue URLs.</summary>
+    [Setting("The account in ARNs and queue URLs.")]
     public string AccountId { get; set; } = "000000000000";
 
-    /// <summary>The start of queue URLs. Empty: the scheme and host of the request.</summary>
+    [Setting("The start of queue URLs, for use behind a proxy.", DefaultText = "the request's scheme and host")]
     public string PublicUrl { get; set; } = "";
 
-    /// <summary>The start of the SigningCertURL in SNS envelopes. Empty: AWS's host for the region.</summary>
+    [Setting("The address of the SQS and SNS listener from which validators fetch the certificates of SNS envelopes.",
+        Flag = "--sns-certificate-url", DefaultText = "AWS's host")]
     public string SigningCertUrl { get; set; } = "";
 }

@@ -8,30 +8,29 @@ namespace ClusterLog.Broker.Foundation.Options;
 /// </summary>
 internal sealed class BackupOptions
 {
-    private static readonly TimeSpan IntervalMax = TimeSpan.FromDays(30);
-
-    /// <summary>A directory or <c>s3://bucket/prefix</c>. Empty, the default, turns scheduled backups off.</summary>
+    [Setting("Turns on scheduled backups to this location, shared by all brokers.", Text = TextRewrite.Location)]
     public string Location { get; set; } = "";
 
-    /// <summary>The URL of an S3-compatible service. Empty for the SDK's default.</summary>
+    [Setting("URL of an S3-compatible service. If empty: AWS_ENDPOINT_URL, or AWS.")]
     public string Endpoint { get; set; } = "";
 
-    /// <summary>The S3 region. Empty for the SDK's default.</summary>
+    [Setting("S3 region. If empty: AWS_REGION.", Form = "a region")]
     public string Region { get; set; } = "";
 
-    /// <summary>The time between backups.</summary>
+    [Setting("Time between scheduled backups.", Min = "10 s", Max = "720 h")]
     public TimeSpan Interval { get; set; } = TimeSpan.FromHours(24);
 
-    /// <summary>Backups start this long after the multiples of <see cref="Interval"/> in Unix time.</summary>
+    /// <summary>It counts from the multiples of Interval in Unix time.</summary>
+    [Setting("Shifts the schedule. Daily backups start this long after midnight UTC.", Min = "0 s", Max = "720 h")]
     public TimeSpan Offset { get; set; }
 
-    /// <summary>How many of this cluster's newest backups are kept.</summary>
+    [Setting("How many of this cluster's newest backups to keep.", Min = "1", Max = "1,000")]
     public int Keep { get; set; } = 7;
 
-    /// <summary>The key that encrypts the backups. Required with encryption at rest.</summary>
+    [Setting("Key that encrypts scheduled backups, as written by keygen.", Text = TextRewrite.File)]
     public string KeyFile { get; set; } = "";
 
-    /// <summary>The account whose rights the backups use, if authentication is on.</summary>
+    [Setting("The account whose rights scheduled backups use, if authentication is on.", Form = "a user name")]
     public string User { get; set; } = "admin";
 
     public static IEnumerable<OptionRule> Rules() =>
@@ -40,9 +39,6 @@ internal sealed class BackupOptions
             o => o.Backup.Location.Length == 0 || StoreLocation.IsValid(o.Backup.Location)),
         new("Backup.Endpoint", o => Shown(o.Backup.Endpoint), _ => "an http or https URL without credentials",
             o => o.Backup.Endpoint.Length == 0 || StoreLocation.IsEndpoint(o.Backup.Endpoint)),
-        OptionRule.Time("Backup.Interval", o => o.Backup.Interval, TimeSpan.FromSeconds(10), IntervalMax),
-        OptionRule.Time("Backup.Offset", o => o.Backup.Offset, TimeSpan.Zero, IntervalMax),
-        OptionRule.Number("Backup.Keep", o => o.Backup.Keep, 1, 1000),
         new("Backup.KeyFile", o => o.Backup.KeyFile,
             _ => "a key file; required with Backup.Location and Encryption.KeyFile",
             o => o.Backup.KeyFile.Length > 0 || o.Backup.Location.Length == 0 || o.Encryption.KeyFile.Length == 0),

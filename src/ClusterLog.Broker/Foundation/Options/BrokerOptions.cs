@@ -7,61 +7,50 @@ using Microsoft.Extensions.DependencyInjection;
 namespace ClusterLog.Broker.Foundation.Options;
 
 /// <summary>
-/// Everything that an operator sets for one broker. Each option says its unit, default and bounds, and whether it is
-/// the cluster's (the same on every broker) or the node's. Checked whole by <see cref="Hosting.BrokerOptionsValidator"/>;
-/// not changed after the broker has started.
+/// Everything that an operator sets for one broker. Each setting has a <see cref="SettingAttribute"/>. Checked whole
+/// by <see cref="Hosting.BrokerOptionsValidator"/>, and not changed after the broker has started.
 /// </summary>
 internal sealed class BrokerOptions
 {
-    /// <summary>The node's id, 1 to 65,535; no default: it must be a member of <see cref="Cluster"/>.</summary>
+    [Setting("Unique broker id. Must be listed in Cluster unless the broker uses Join.",
+        Flag = "--broker-id", IsRequired = true)]
     public int BrokerId { get; set; }
 
-    /// <summary>
-    /// The cluster's name, 1 to 64 of A-Z a-z 0-9 . _ -; default "clusterlog". Brokers of other names are refused, and
-    /// a data directory keeps the name for ever.
-    /// </summary>
+    /// <summary>Brokers with another name are refused, and a data directory keeps the name.</summary>
+    [Setting("Cluster name. Cannot be changed.", Flag = "--cluster-name")]
     public string ClusterName { get; set; } = "clusterlog";
 
-    /// <summary>
-    /// The cluster's first members, this broker among them; no default; 1 to 63 of them. Empty on a broker that joins
-    /// a cluster; see <see cref="ChooseEntry"/>.
-    /// </summary>
+    [Setting("Ids and peer addresses of the founding brokers, identical on every broker.",
+        Flag = "--cluster", IsRequired = true, DefaultText = "none, required without Join")]
     public IReadOnlyList<PeerAddress> Cluster { get; set; } = [];
 
-    /// <summary>Where to reach brokers that have moved and cannot register that yet. Default: none.</summary>
+    [Setting("Replaces brokers' registered peer addresses. Set it when all move at once.", DefaultText = "none")]
     public IReadOnlyList<PeerAddress> PeerAddresses { get; set; } = [];
 
-    /// <summary>
-    /// Where the peer listeners of any members of a cluster are, for the node to join it; default none; up to 63. Once it
-    /// has joined it needs them only to find the others again after all of them have moved. A first member needs none.
-    /// </summary>
+    /// <summary>After joining, they are needed only to find the others when all of them have moved.</summary>
+    [Setting("Peer addresses through which a broker not listed in Cluster joins.",
+        Flag = "--join", DefaultText = "none")]
     public IReadOnlyList<ListenAddress> Join { get; set; } = [];
 
-    /// <summary>
-    /// What a broker must know to join, the cluster's; 16 to 512 characters; default "": nobody can join. A secret: best
-    /// not given on a command line, and never logged.
-    /// </summary>
+    [Setting("Shared secret required to join. Set it in the file or environment. Empty disables joining.",
+        IsSecret = true)]
     public string JoinToken { get; set; } = string.Empty;
 
-    /// <summary>Where the node listens for clients; default 127.0.0.1:9400, which no other machine reaches.</summary>
+    [Setting("Listen address for clients.", Flag = "--client-listen")]
     public ListenAddress ClientListen { get; set; } = new("127.0.0.1", 9400);
 
-    /// <summary>Where the node listens for other brokers; default 127.0.0.1:9401.</summary>
+    [Setting("Listen address for other brokers.", Flag = "--peer-listen")]
     public ListenAddress PeerListen { get; set; } = new("127.0.0.1", 9401);
 
-    /// <summary>Where the node serves health and metrics over HTTP; default 127.0.0.1:9402.</summary>
+    [Setting("Listen address for health checks and metrics.", Flag = "--http-listen", Text = TextRewrite.HttpAddress)]
     public ListenAddress HttpListen { get; set; } = new("127.0.0.1", 9402);
 
-    /// <summary>
-    /// Where clients are told to reach this node; default: <see cref="ClientListen"/>. Needed when that binds every
-    /// interface, and behind a proxy or NAT.
-    /// </summary>
+    /// <summary>Needed if the listener binds every interface, and behind a proxy or NAT.</summary>
+    [Setting("Address advertised to clients.", Flag = "--client-advertise", DefaultText = "ClientListen")]
     public ListenAddress? ClientAdvertised { get; set; }
 
-    /// <summary>
-    /// Where other brokers are told to reach this one. Default: a founder's entry in <see cref="Cluster"/>, and
-    /// otherwise <see cref="PeerListen"/>.
-    /// </summary>
+    [Setting("Address advertised to other brokers. A founder's default is its entry in Cluster.",
+        Flag = "--peer-advertise", DefaultText = "PeerListen")]
     public ListenAddress? PeerAdvertised { get; set; }
 
     /// <summary>The peer address, unless a founder has moved to <see cref="NewPeerAddress"/>.</summary>
@@ -77,49 +66,36 @@ internal sealed class BrokerOptions
             ? address
             : null;
 
-    /// <summary>
-    /// What the node shares its fate with, such as a rack or a zone: up to 512 characters; default "", which says nothing.
-    /// Replicas are spread over different ones.
-    /// </summary>
+    [Setting("Failure domain, such as a rack or zone. Replicas are spread across racks.", Flag = "--rack")]
     public string Rack { get; set; } = string.Empty;
 
-    /// <summary>
-    /// The node's data directory, made if absent, or several, separated by commas, one for each disk; default "./data". They
-    /// belong to one broker of one cluster. None may be another, or in another.
-    /// </summary>
+    [Setting("Data directories, one per disk. Created if missing.",
+        Flag = "--data-dir", Text = TextRewrite.Paths, Form = "a path, or several separated by commas")]
     public string DataDirectory { get; set; } = "./data";
 
     /// <summary>The same, one by one.</summary>
     public IReadOnlyList<string> DataDirectories =>
         DataDirectory.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>The node's single-threaded loops over groups, 1 to 64; default: as many as cores, at most 4.</summary>
+    [Setting("Number of single-threaded event loops that run partitions.",
+        Min = "1", Max = "64", DefaultText = "cores, at most 4")]
     public int Shards { get; set; } = Math.Clamp(Environment.ProcessorCount, 1, 4);
 
-    /// <summary>
-    /// How long a graceful stop may take to hand leadership over and drain, 0 s to 10 min; default 30 s; the node's.
-    /// After it the broker closes what is left: nothing acknowledged depends on it.
-    /// </summary>
+    /// <summary>The broker then closes what is left. Nothing acknowledged depends on it.</summary>
+    [Setting("Time limit for a graceful shutdown.", Min = "0 s", Max = "10 min", Flag = "--shutdown-timeout")]
     public TimeSpan ShutdownTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>An fsync, GC pause or shard turn that takes this long is counted and logged; default 100 ms, from 1 ms to 1 min.</summary>
+    [Setting("An fsync, GC pause or shard turn that takes this long is counted and logged.",
+        Min = "1 ms", Max = "1 min")]
     public TimeSpan StallThreshold { get; set; } = TimeSpan.FromMilliseconds(100);
-
-    public TlsSettings Tls { get; } = new();
 
     public LimitOptions Limits { get; } = new();
 
     public TopicOptions Topics { get; } = new();
 
-    public AuditOptions Audit { get; } = new();
-
-    public AuthorizationOptions Authorization { get; } = new();
-
     public RaftTimingOptions Raft { get; } = new();
 
     public StorageSettings Storage { get; } = new();
-
-    public EncryptionOptions Encryption { get; } = new();
 
     public CompactionOptions Compaction { get; } = new();
 
@@ -129,33 +105,66 @@ internal sealed class BrokerOptions
 
     public GroupOptions Groups { get; } = new();
 
+    public AuthorizationOptions Authorization { get; } = new();
+
+    public AuditOptions Audit { get; } = new();
+
+    public TlsSettings Tls { get; } = new();
+
+    public PushSettings Push { get; } = new();
+
     public AuthenticationOptions Authentication { get; } = new();
 
-    public KafkaOptions Kafka { get; } = new();
+    [Setting("Master key for encryption at rest, as written by keygen.",
+        Of = "KeyFile", Flag = "--encryption-key-file", Text = TextRewrite.File)]
+    [Setting("The master key being replaced. Needed for one start after KeyFile changes.",
+        Of = "PreviousKeyFile", Text = TextRewrite.File)]
+    public EncryptionOptions Encryption { get; } = new();
 
-    public ExternalOptions External { get; } = new();
+    public WebSettings Web { get; } = new();
 
     public TieredStorageOptions TieredStorage { get; } = new();
 
     public BackupOptions Backup { get; } = new();
 
+    [Setting("Listen address for Kafka clients. Set it on every broker.",
+        Of = "Listen", Flag = "--kafka-listen", DefaultText = "no listener")]
+    public KafkaOptions Kafka { get; } = new();
+
+    public ExternalOptions External { get; } = new();
+
+    [Setting("Listen address for AMQP 0-9-1 clients. Set it on every broker.",
+        Of = "Listen", Flag = "--amqp-listen", DefaultText = "no listener")]
+    [Setting("Maximum AMQP connections. Further ones are closed.", Of = "ConnectionsMax", Min = "1", Max = "1,000,000")]
     public AmqpSettings Amqp { get; } = new();
 
+    [Setting("Listen address for SQS, SNS and Kinesis clients. Set it on every broker.",
+        Of = "Listen", Flag = "--aws-listen", DefaultText = "no listener")]
+    [Setting("Maximum SQS, SNS and Kinesis connections. Further ones are closed.",
+        Of = "ConnectionsMax", Min = "1", Max = "1,000,000")]
     public AwsSettings Aws { get; } = new();
 
+    [Setting("Listen address for the schema registry's REST API. Clients expect port 8081.",
+        Of = "Listen", Flag = "--schema-registry-listen", DefaultText = "no listener")]
+    [Setting("Maximum connections to the schema registry's REST API. Further ones are closed.",
+        Of = "ConnectionsMax", Min = "1", Max = "1,000,000")]
     public GatewayListenerOptions SchemaRegistry { get; } = new();
 
+    [Setting("Listen address for Redis clients. They expect port 6379.",
+        Of = "Listen", Flag = "--redis-listen", DefaultText = "no listener")]
+    [Setting("Maximum Redis connections. Further ones are closed.",
+        Of = "ConnectionsMax", Min = "1", Max = "1,000,000")]
     public GatewayListenerOptions Redis { get; } = new() { ConnectionsMax = 10_000 };
 
+    [Setting("Listen address for Google Pub/Sub clients (gRPC).",
+        Of = "Listen", Flag = "--pubsub-listen", DefaultText = "no listener")]
+    [Setting("Maximum Google Pub/Sub connections. Further ones are closed.",
+        Of = "ConnectionsMax", Min = "1", Max = "1,000,000")]
     public PubSubSettings PubSub { get; } = new();
 
     public GatewaySettings Gateways { get; } = new();
 
-    public PushSettings Push { get; } = new();
-
     public LinkSettings Links { get; } = new();
-
-    public WebSettings Web { get; } = new();
 
     /// <summary>The highest feature level to register with; tests keep a cluster below one. Not a setting.</summary>
     internal int FeatureLevelMax { get; set; } = int.MaxValue;

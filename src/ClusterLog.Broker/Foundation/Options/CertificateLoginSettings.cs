@@ -3,27 +3,29 @@ namespace ClusterLog.Broker.Foundation.Options;
 /// <summary>Which client certificates log in, where, and as which user.</summary>
 internal sealed class CertificateLoginSettings
 {
-    /// <summary>False turns certificate login off on every listener.</summary>
+    [Setting("Whether client certificates log in. If false, no client is asked for one.")]
     public bool Enabled { get; set; } = true;
 
-    /// <summary>Whether the AMQP port asks for a certificate and offers the mechanism EXTERNAL.</summary>
+    [Setting("Whether the AMQP port asks for a client certificate and offers EXTERNAL.")]
     public bool Amqp { get; set; }
 
-    /// <summary>Whether the HTTP port asks for a certificate. Browsers may then prompt for one.</summary>
+    /// <summary>Browsers may then prompt for a certificate.</summary>
+    [Setting("Whether the HTTP port asks for a client certificate, for the HTTP API.")]
     public bool Http { get; set; }
 
-    /// <summary>Whether the schema registry's port asks for a certificate.</summary>
+    [Setting("Whether the schema registry's port asks for a client certificate.")]
     public bool SchemaRegistry { get; set; }
 
-    /// <summary>Whether the Redis port asks for a certificate.</summary>
+    [Setting("Whether the Redis port asks for a client certificate.")]
     public bool Redis { get; set; }
 
-    /// <summary>If set, only certificates that one of these CAs issued directly log in.</summary>
+    [Setting("If set, only certificates that one of these CAs issued directly log in.", Text = TextRewrite.File)]
     public string IssuersFile { get; set; } = string.Empty;
 
+    [Setting("The part of a client certificate that names its user.")]
     public CertificateField UserFrom { get; set; }
 
-    /// <summary>Rewrites the name; see <see cref="UserNameRules"/>.</summary>
+    [Setting("Rewrites that name, like Kafka's ssl.principal.mapping.rules.")]
     public string UserRules { get; set; } = UserNameRules.Default;
 
     internal static IEnumerable<OptionRule> Rules() =>

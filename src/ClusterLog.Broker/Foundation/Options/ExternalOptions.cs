@@ -5,8 +5,14 @@ namespace ClusterLog.Broker.Foundation.Options;
 /// <summary>Listeners for clients behind NAT or a load balancer. They differ from the main ones only in the addresses that they advertise.</summary>
 internal sealed class ExternalOptions
 {
+    [Setting("Second listen address, for clients behind NAT or a load balancer.",
+        Of = "Listen", DefaultText = "no listener")]
+    [Setting("Addresses of all brokers, as advertised on External.Client.Listen.", Of = "Advertised")]
     public ExternalListenerOptions Client { get; } = new();
 
+    [Setting("Second listen address, for Kafka clients behind NAT or a load balancer.",
+        Of = "Listen", DefaultText = "no listener")]
+    [Setting("Addresses of all brokers, as advertised on External.Kafka.Listen.", Of = "Advertised")]
     public ExternalListenerOptions Kafka { get; } = new();
 
     internal IEnumerable<ExternalListenerOptions> Enabled => new[] { Client, Kafka }.Where(static one => one.Listen is not null);

@@ -5,15 +5,13 @@ namespace ClusterLog.Broker.Foundation.Options;
 /// <summary>The listener for Kafka clients. Per broker. It shares the client port's TLS, authentication and limits.</summary>
 internal sealed class KafkaOptions : ListenerOptions
 {
-    /// <summary>The address in Kafka metadata. Default: the listen address.</summary>
+    [Setting("Address advertised to Kafka clients.", Flag = "--kafka-advertise", DefaultText = "Kafka.Listen")]
     public ListenAddress? Advertised { get; set; }
 
-    /// <summary>Whether a metadata request creates the unknown topics that it names.</summary>
+    [Setting("Create a topic when a Kafka client first uses it.")]
     public bool AutoCreateTopics { get; set; }
 
-    /// <summary>
-    /// Whether consumers may receive compressed batches; default true. False overrides every topic's compression.type,
-    /// for consumers that lack a codec.
-    /// </summary>
+    /// <summary>False overrides every topic's compression.type.</summary>
+    [Setting("Send compressed batches to Kafka consumers. Turn it off if a consumer lacks a codec.")]
     public bool CompressFetches { get; set; } = true;
 }

@@ -3,27 +3,27 @@ namespace ClusterLog.Broker.Foundation.Options;
 /// <summary>Which bearer tokens this broker accepts.</summary>
 internal sealed class OidcOptions
 {
-    /// <summary>The issuer's URL: HTTPS, or HTTP on loopback. Empty disables tokens.</summary>
+    [Setting("OIDC issuer of bearer tokens. Empty disables tokens.", Text = TextRewrite.Trimmed)]
     public string Issuer { get; set; } = string.Empty;
 
-    /// <summary>The required <c>aud</c> claim.</summary>
+    [Setting("Audience that tokens must name.")]
     public string Audience { get; set; } = string.Empty;
 
-    /// <summary>The claim that holds the user name. Dots separate the names of nested claims.</summary>
+    [Setting("Token claim that holds the user name. Dots separate the names of nested claims.")]
     public string UserClaim { get; set; } = "sub";
 
-    /// <summary>Prepended to that claim, which keeps the issuer's names apart from local ones.</summary>
+    [Setting("Prefix of token users' names, which separates them from local users.")]
     public string UserPrefix { get; set; } = "oidc/";
 
-    /// <summary>PEM roots for the issuer's HTTPS certificate. Empty uses the system's.</summary>
+    [Setting("PEM root certificates for the issuer's HTTPS. Empty uses the system's.", Text = TextRewrite.File)]
     public string CaFile { get; set; } = string.Empty;
 
-    /// <summary>A file with a bearer token for downloading the keys, which a Kubernetes API server requires.</summary>
+    [Setting("Holds a bearer token for downloading the issuer's keys, as a Kubernetes API server requires.",
+        Text = TextRewrite.File)]
     public string TokenFile { get; set; } = string.Empty;
 
-    /// <summary>
-    /// How long keys are used after their last download; 10 minutes to 365 days. Then token logins end, and new ones
-    /// get a transient error.
-    /// </summary>
+    /// <summary>Token logins then end, and new ones get a transient error.</summary>
+    [Setting("How long the last downloaded signing keys are used while the issuer is unreachable.",
+        Min = "10 min", Max = "8760 h")]
     public TimeSpan KeyAgeMax { get; set; } = TimeSpan.FromHours(24);
 }

@@ -3,6 +3,7 @@ namespace ClusterLog.Broker.Foundation.Options;
 /// <summary>The Google Pub/Sub gateway. Per broker.</summary>
 internal sealed class PubSubSettings : GatewayListenerOptions
 {
-    /// <summary>The project whose topics and subscriptions are stored under their plain names.</summary>
+    [Setting("The Google Pub/Sub project whose names are stored without a prefix. Set it on every broker.",
+        Flag = "--pubsub-project")]
     public string DefaultProject { get; set; } = "default";
 }

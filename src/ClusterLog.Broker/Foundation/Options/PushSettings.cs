@@ -3,9 +3,11 @@ namespace ClusterLog.Broker.Foundation.Options;
 /// <summary>Push subscriptions. Per broker.</summary>
 internal sealed class PushSettings
 {
-    /// <summary>Where push subscriptions may connect to. Empty, the default, turns push off.</summary>
+    [Setting("Comma-separated addresses, CIDR networks and public host names that push subscriptions may reach. Set "
+        + "it on every broker.",
+        Flag = "--push-allow", DefaultText = "none: push is off")]
     public string AllowedDestinations { get; set; } = "";
 
-    /// <summary>The CAs of HTTPS destinations. Empty, the default: those of the operating system.</summary>
+    [Setting("CAs of HTTPS push destinations, instead of those of the operating system.", Text = TextRewrite.File)]
     public string CaFile { get; set; } = "";
 }

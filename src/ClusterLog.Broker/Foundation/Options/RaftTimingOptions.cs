@@ -8,35 +8,28 @@ namespace ClusterLog.Broker.Foundation.Options;
 /// </summary>
 internal sealed class RaftTimingOptions
 {
-    /// <summary>The tick that all Raft times count in; default 100 ms; 10 ms to 10 s.</summary>
+    [Setting("Duration of one Raft tick.", Min = "10 ms", Max = "10 s")]
     public TimeSpan TickInterval { get; set; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>
-    /// Ticks without the leader's word before a replica campaigns (drawn up to twice this); default 10; 3 to 1,000.
-    /// </summary>
+    [Setting("Election timeout in ticks, randomized up to twice this value.", Min = "3", Max = "1,000")]
     public int ElectionTicks { get; set; } = 10;
 
-    /// <summary>Ticks between a leader's heartbeats; default 3; 1 to half of <see cref="ElectionTicks"/>.</summary>
+    [Setting("Heartbeat interval in ticks.")]
     public int HeartbeatTicks { get; set; } = 3;
 
-    /// <summary>
-    /// Most bytes of entries in one append message; default 1 MiB; 4 KiB to 16 MiB. One entry may exceed it.
-    /// </summary>
+    /// <summary>A single entry may exceed it.</summary>
+    [Setting("Maximum entry bytes per append message.", Min = "4 KiB", Max = "16 MiB")]
     public int AppendBytesMax { get; set; } = 1 << 20;
 
-    /// <summary>
-    /// Most bytes of entries on the way to one follower; default 16 MiB; <see cref="AppendBytesMax"/> to 1 GiB. Full:
-    /// the leader waits for the follower's answer.
-    /// </summary>
+    /// <summary>At this limit and the next, the leader waits for the follower's response.</summary>
+    [Setting("Maximum in-flight entry bytes per follower.")]
     public int InflightBytesMax { get; set; } = 16 << 20;
 
-    /// <summary>Most append messages on the way to one follower; default 256; 1 to 4,096. Full: as above.</summary>
+    [Setting("Maximum in-flight append messages per follower.", Min = "1", Max = "4,096")]
     public int InflightMessagesMax { get; set; } = 256;
 
-    /// <summary>
-    /// Most bytes of one partition that are proposed and not committed; default 64 MiB; 1 MiB to 4 GiB. Full: produce
-    /// is refused with TooManyRequests, to be tried again.
-    /// </summary>
+    [Setting("Maximum uncommitted bytes per partition. Further writes fail with TooManyRequests.",
+        Min = "1 MiB", Max = "4 GiB")]
     public long UncommittedBytesMax { get; set; } = 64L << 20;
 
     /// <summary>The same as the Raft core takes it.</summary>

@@ -16,64 +16,60 @@ internal sealed class StorageSettings
     private static readonly bool PayloadsArePoisoned =
         AppContext.TryGetSwitch("ClusterLog.PoisonPayloads", out var isOn) && isOn;
 
-    /// <summary>Bytes of one WAL file; default 64 MiB; two frames to 1 GiB, a multiple of 4 KiB.</summary>
+    [Setting("Size of each write-ahead log (WAL) file.")]
     public long WalFileBytes { get; set; } = 64L << 20;
 
-    /// <summary>Recycled WAL files kept for reuse, beyond which they are deleted; default 2; 0 to 64.</summary>
+    [Setting("WAL files kept for reuse. More are kept under load.", Min = "0", Max = "64")]
     public int WalSpareFilesMax { get; set; } = 2;
 
-    /// <summary>How WAL writes are made lasting; default <see cref="WalSync.Auto"/>.</summary>
+    [Setting("How WAL writes are made durable.")]
     public WalSync WalSync { get; set; } = WalSync.Auto;
 
-    /// <summary>
-    /// Bytes of the WAL that may be written and not synced, by topics with durability=memory; default 256 KiB; 0 B to
-    /// 64 MiB.
-    /// </summary>
+    [Setting("Maximum bytes awaiting fsync for topics with durability=memory.", Min = "0 B", Max = "64 MiB")]
     public int UnsyncedBytesMax { get; set; } = 256 << 10;
 
-    /// <summary>The longest that they wait for their sync; default 100 ms; 1 ms to 1 min.</summary>
+    [Setting("Maximum fsync delay for topics with durability=memory.", Min = "1 ms", Max = "1 min")]
     public TimeSpan UnsyncedTimeMax { get; set; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Bytes at which a segment is closed and the next begun; default 256 MiB; 4 KiB to 1 GiB.</summary>
+    [Setting("Size at which a new segment starts.", Min = "4 KiB", Max = "1 GiB")]
     public long SegmentBytesMax { get; set; } = 256L << 20;
 
-    /// <summary>Segments kept open for reading that nobody reads at the moment; default 256; 0 to 100,000.</summary>
+    [Setting("Maximum idle segments kept open.", Min = "0", Max = "100,000")]
     public int SegmentFilesOpenMax { get; set; } = 256;
 
-    /// <summary>Committed bytes of a group that start a segment write; default 1 MiB; 1 B to 64 MiB.</summary>
+    [Setting("Committed bytes per partition that trigger a segment flush; 8 times this for records kept in the WAL.",
+        Min = "1 B", Max = "64 MiB")]
     public int SegmentFlushBytes { get; set; } = 1 << 20;
 
-    /// <summary>The longest that committed entries wait for a segment write; default 5 s; 0 s to 1 h.</summary>
+    [Setting("Age at which committed entries are flushed to a segment, for up to 128 partitions per second and shard.",
+        Min = "0 s", Max = "1 h")]
     public TimeSpan SegmentFlushInterval { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Memory for the newest records of all groups; default 48 MiB; 0 to 1 TiB.</summary>
+    [Setting("Memory for caching the newest records of all partitions.", Min = "0 B", Max = "1 TiB")]
     public long TailBytesMax { get; set; } = 48L << 20;
 
-    /// <summary>Free bytes of the disk below which storage is full; default 64 MiB; 0 to 1 TiB.</summary>
+    [Setting("Free disk space below which records are refused; a reserve for freeing space.",
+        Min = "0 B", Max = "1 TiB")]
     public long MinFreeBytes { get; set; } = 64L << 20;
 
-    /// <summary>
-    /// Bytes of segments and checkpoints read through in the background, per second, to find damage before a reader does;
-    /// default 16 MiB; 0 to 16 GiB. 0: never.
-    /// </summary>
+    [Setting("Read rate of the background scrub that detects corruption. 0 disables it.", Min = "0 B", Max = "16 GiB")]
     public long ScrubBytesPerSecond { get; set; } = 16L << 20;
 
-    /// <summary>From one beginning of that to the next, at least; default 1 day; 1 s to 365 days.</summary>
+    [Setting("Minimum time between the starts of two scrubs.", Min = "1 s", Max = "8760 h")]
     public TimeSpan ScrubInterval { get; set; } = TimeSpan.FromDays(1);
 
-    /// <summary>Bytes of damaged files kept for a person to look at; default 1 GiB; 0 to 1 TiB. The oldest go first.</summary>
+    [Setting("Maximum bytes of corrupt files kept in `damaged/`. The oldest are deleted first.",
+        Min = "0 B", Max = "1 TiB")]
     public long DamagedBytesMax { get; set; } = 1L << 30;
 
-    /// <summary>How many damaged files are kept; default 1,000; 0 to 100,000.</summary>
+    [Setting("Maximum number of files kept in `damaged/`.", Min = "0", Max = "100,000")]
     public int DamagedFilesMax { get; set; } = 1_000;
 
-    /// <summary>
-    /// Bytes of entries that a group applies before its state is captured for restarts and for followers that need what
-    /// was trimmed; default 64 MiB; 4 KiB to 1 TiB. Fewer: shorter starts, more small writes.
-    /// </summary>
+    /// <summary>A lower value shortens starts, and costs more small writes.</summary>
+    [Setting("Bytes that a partition applies between checkpoints.", Min = "4 KiB", Max = "1 TiB")]
     public long CheckpointBytes { get; set; } = 64L << 20;
 
-    /// <summary>Entries for the same, however small they are; default 20,000; 1 to 1,000,000,000.</summary>
+    [Setting("Entries that a partition applies between checkpoints.", Min = "1", Max = "1,000,000,000")]
     public int CheckpointEntries { get; set; } = 20_000;
 
     /// <summary>

@@ -5,25 +5,27 @@ namespace ClusterLog.Broker.Foundation.Options;
 /// <summary>The object store for topics with <c>remote.storage=true</c>. Every broker of a cluster must use the same store.</summary>
 internal sealed class TieredStorageOptions
 {
-    /// <summary>A directory or <c>s3://bucket/prefix</c>. Empty, the default, turns tiered storage off.</summary>
+    [Setting("Object store for tiered topics, shared by all brokers.",
+        Flag = "--tiered-storage", Text = TextRewrite.Location)]
     public string Location { get; set; } = "";
 
-    /// <summary>The URL of an S3-compatible service. Empty for the SDK's default.</summary>
+    [Setting("URL of an S3-compatible service. If empty: AWS_ENDPOINT_URL, or AWS.")]
     public string Endpoint { get; set; } = "";
 
-    /// <summary>The S3 region. Empty for the SDK's default.</summary>
+    [Setting("S3 region. If empty: AWS_REGION.", Form = "a region")]
     public string Region { get; set; } = "";
 
-    /// <summary>Memory for downloaded blocks. When all of it is in use, reads wait.</summary>
+    [Setting("Memory for downloaded records. When all is in use, reads wait.", Min = "4 MiB", Max = "64 GiB")]
     public long CacheBytes { get; set; } = 20 << 20;
 
-    /// <summary>Partitions that upload at a time. The others wait.</summary>
+    [Setting("Partitions that upload at a time.", Min = "1", Max = "64")]
     public int UploadsMax { get; set; } = 2;
 
-    /// <summary>The pause between searches for objects to delete.</summary>
+    [Setting("Pause between deletions of expired and orphaned objects.", Min = "1 s", Max = "24 h")]
     public TimeSpan CollectInterval { get; set; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>The average rate at which a broker rewrites objects under a new data key. 0 pauses that.</summary>
+    [Setting("Rate at which a broker re-encrypts objects that are in plaintext or under an old key. 0 pauses it.",
+        Min = "0 B", Max = "64 GiB")]
     public long RewriteBytesPerSecond { get; set; } = 32 << 20;
 
     /// <summary>Opens the store. The server replaces it to add S3. Not a setting.</summary>
@@ -38,11 +40,6 @@ internal sealed class TieredStorageOptions
             o => o.TieredStorage.Location.Length == 0 || StoreLocation.IsValid(o.TieredStorage.Location)),
         new("TieredStorage.Endpoint", o => Shown(o.TieredStorage.Endpoint), _ => "an http or https URL without credentials",
             o => o.TieredStorage.Endpoint.Length == 0 || StoreLocation.IsEndpoint(o.TieredStorage.Endpoint)),
-        OptionRule.Bytes("TieredStorage.CacheBytes", o => o.TieredStorage.CacheBytes, 4L << 20, 64L << 30),
-        OptionRule.Bytes(
-            "TieredStorage.RewriteBytesPerSecond", o => o.TieredStorage.RewriteBytesPerSecond, 0, 64L << 30),
-        OptionRule.Number("TieredStorage.UploadsMax", o => o.TieredStorage.UploadsMax, 1, 64),
-        OptionRule.Time("TieredStorage.CollectInterval", o => o.TieredStorage.CollectInterval, TimeSpan.FromSeconds(1), TimeSpan.FromHours(24)),
     ];
 
     /// <summary>A URL without any credentials in it.</summary>

@@ -6,39 +6,43 @@ internal sealed class TlsSettings
     /// <summary>The name that `clusterlog-server certs` adds to broker certificates. No public CA issues names in this domain.</summary>
     public const string DefaultPeerName = "broker.clusterlog.invalid";
 
+    [Setting("TLS on the client port. Optional also accepts plaintext.")]
     public TlsMode ClientMode { get; set; }
 
+    [Setting("Mutual TLS between brokers. Optional also accepts and falls back to plaintext.")]
     public TlsMode PeerMode { get; set; }
 
+    [Setting("TLS on the HTTP port. Optional also accepts plaintext.")]
     public TlsMode HttpMode { get; set; }
 
-    /// <summary>The certificate and its intermediates, as PEM or PKCS#12.</summary>
+    [Setting("The broker's certificate and intermediates, as PEM or PKCS#12.", Text = TextRewrite.File)]
     public string CertificateFile { get; set; } = string.Empty;
 
-    /// <summary>The PEM private key, unless it is in <see cref="CertificateFile"/>.</summary>
+    [Setting("The PEM private key, unless it is in the certificate file.", Text = TextRewrite.File)]
     public string KeyFile { get; set; } = string.Empty;
 
-    /// <summary>Holds the password of the key or PKCS#12 file.</summary>
+    [Setting("Holds the password of the key or PKCS#12 file.", Text = TextRewrite.File)]
     public string PasswordFile { get; set; } = string.Empty;
 
-    /// <summary>The trusted root or intermediate CAs, for each purpose that has no file of its own.</summary>
+    [Setting("Trusted root or intermediate CAs. The default of the next three settings.", Text = TextRewrite.File)]
     public string CaFile { get; set; } = string.Empty;
 
-    /// <summary>The CAs of client certificates.</summary>
+    [Setting("CAs of client certificates.", Text = TextRewrite.File)]
     public string ClientCaFile { get; set; } = string.Empty;
 
-    /// <summary>The CAs of the certificates on the peer port.</summary>
+    [Setting("CAs of the certificates on the peer port.", Text = TextRewrite.File)]
     public string PeerCaFile { get; set; } = string.Empty;
 
-    /// <summary>The CAs with which the clients inside this broker verify the brokers' client ports.</summary>
+    [Setting("CAs with which gateways, push, redrive and backups verify the brokers' client ports.",
+        Text = TextRewrite.File)]
     public string ServerCaFile { get; set; } = string.Empty;
 
     public CertificateLoginSettings Login { get; } = new();
 
-    /// <summary>Comma-separated subject alternative names or <c>*.domain</c> patterns. A broker's certificate has one of them.</summary>
+    [Setting("Comma-separated subject alternative names, or wildcard domains, that only brokers' certificates have.")]
     public string PeerNames { get; set; } = DefaultPeerName;
 
-    /// <summary>How often the files are checked for changes, 10 ms to 1 day; default 10 s.</summary>
+    [Setting("How often the TLS files are checked for changes.", Min = "10 ms", Max = "24 h")]
     public TimeSpan ReloadInterval { get; set; } = TimeSpan.FromSeconds(10);
 
     internal bool IsEnabled => ClientMode != TlsMode.Off || PeerMode != TlsMode.Off || HttpMode != TlsMode.Off;
@@ -61,6 +65,5 @@ internal sealed class TlsSettings
             _ => "a file, if peers use TLS and Tls.PeerCaFile is not set",
             o => o.Tls.PeerMode == TlsMode.Off || o.Tls.CaFile.Length > 0 || o.Tls.PeerCaFile.Length > 0),
         .. CertificateLoginSettings.Rules(),
-        OptionRule.Time("Tls.ReloadInterval", o => o.Tls.ReloadInterval, TimeSpan.FromMilliseconds(10), TimeSpan.FromDays(1)),
     ];
 }

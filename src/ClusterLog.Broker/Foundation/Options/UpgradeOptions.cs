@@ -3,6 +3,6 @@ namespace ClusterLog.Broker.Foundation.Options;
 /// <summary>How the cluster moves to a new release.</summary>
 internal sealed class UpgradeOptions
 {
-    /// <summary>Whether the feature level rises only when an operator finalizes the upgrade.</summary>
+    [Setting("Keep the cluster's feature level until 'clusterlog cluster upgrade finalize'.")]
     public bool Hold { get; set; }
 }
