@@ -37,7 +37,7 @@ public sealed class MetadataWatchTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task CreateTopic_ManyTimes_WatchesOnlyTheUsedAndTheLatestTopics()
+    public async Task WatchChanged_ManyTimes_WatchesOnlyTheUsedAndTheLatestTopics()
     {
         await using var client = _cluster.CreateClient();
         client.Access.Metadata.WatchChanged("t");
@@ -45,7 +45,7 @@ public sealed class MetadataWatchTests : IAsyncDisposable
 
         for (var i = 0; i < 200; i++)
         {
-            await client.Admin.CreateTopicAsync($"new-{i}", cancellationToken: Cancel);
+            client.Access.Metadata.WatchChanged($"new-{i}");
         }
 
         Assert.InRange(client.Access.Metadata.Topics.Count, 2, 65);

@@ -43,13 +43,15 @@ public sealed class MemoryLimitTests
             from type in Assembly.Load(name).GetTypes()
             from member in type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
             where member.FieldType == typeof(MemoryShare)
-            select (long)((MemoryShare)member.GetValue(null)!).Within(limit);
+            let share = (MemoryShare)member.GetValue(null)!
+            // Those for requests have the highest minimums, and a reserve of another quarter.
+            select (long)share.Within(limit) * (share.BytesMin >= 32 * MiB ? 5 : 4) / 4;
         long[] others =
         [
             // AMQP, Redis, large frames and Pub/Sub's other requests derive further budgets from these three.
             2 * options.Limits.BytesBufferedMax,
             options.Limits.BytesWaitingMax * 11 / 8,
-            PubSubLimits.RequestMemory.Within(limit) / 2,
+            PubSubLimits.RequestMemory.Within(limit) / 8 * 5,
             2 * options.Limits.PeerOutboundBytesMax,
             options.Storage.TailBytesMax,
             options.TieredStorage.CacheBytes,

@@ -23,7 +23,8 @@ internal sealed class ColdFetches(IShards shards, ReadMemory pool) : IDisposable
     /// <summary>Each read may bring a record of this size before any budget counts it.</summary>
     private const int ReadBytes = ProtocolLimits.LargeFrameBytesMax;
 
-    private static readonly MemoryShare Budget = new(ReadsMax * ReadBytes, 2 * ReadBytes, MemoryLimit.ThroughputBytes);
+    private static readonly MemoryShare Budget =
+        new(ReadsMax * ReadBytes, 2 * ReadBytes, 2 * MemoryLimit.ThroughputBytes);
 
     private readonly SemaphoreSlim _places = new(Budget.Bytes / ReadBytes);
 
