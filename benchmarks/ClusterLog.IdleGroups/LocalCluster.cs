@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Client;
+using ClusterLog.Features;
 using ClusterLog.Replication.Foundation;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -41,7 +42,8 @@ internal sealed class LocalCluster : IAsyncDisposable
     public async Task StartAsync(int id, CancellationToken cancellationToken) =>
         _running.Add(
             id,
-            await BrokerHost.StartAsync(_options[id], NullLoggerFactory.Instance, TimeProvider.System, cancellationToken));
+            await BrokerHost.StartAsync(
+                _options[id], BrokerFeatures.All, NullLoggerFactory.Instance, TimeProvider.System, cancellationToken));
 
     /// <summary>Stops a broker without handing its groups over, as a crash would.</summary>
     public async Task KillAsync(int id)

@@ -1,3 +1,4 @@
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Wire;
 
 namespace ClusterLog.Amqp;

@@ -6,6 +6,7 @@ using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client;
 using ClusterLog.Client.Testing.Brokers;
+using ClusterLog.Features;
 using ClusterLog.Replication.Foundation;
 using Confluent.Kafka;
 using Microsoft.Extensions.Logging;
@@ -103,7 +104,9 @@ public class KafkaCluster : IAsyncLifetime
     }
 
     public async Task StartAsync(int broker) => Hosts[broker - 1] = await BrokerHost.StartAsync(
-        _options[broker - 1], _log, TimeProvider.System, Cancelled, kafka: services => Protocol = new(Services[broker] = services));
+        _options[broker - 1], BrokerFeatures.All,
+        _log, TimeProvider.System, Cancelled,
+        kafka: services => Protocol = new(Services[broker] = services));
 
     public async Task KillAsync(int broker) => await Hosts[broker - 1].DisposeAsync();
 

@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Services;
-using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Features.Links;
 using ClusterLog.Kafka.Tests;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Sources;

@@ -1,6 +1,7 @@
 using System.Collections;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Client;
+using ClusterLog.Features;
 using ClusterLog.Server.Commands;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -73,7 +74,9 @@ public sealed class RecoverCommandTests : IDisposable
     private Task<BrokerHost> StartAsync(int broker)
     {
         var run = new RunCommand(new ServerConsole(TextWriter.Null, TextWriter.Null, new Hashtable()));
-        return BrokerHost.StartAsync(run.Load(run.Command.Parse(SettingsOf(broker))).Options.Broker, NullLoggerFactory.Instance, TimeProvider.System, Cancel);
+        return BrokerHost.StartAsync(
+            run.Load(run.Command.Parse(SettingsOf(broker))).Options.Broker, BrokerFeatures.All,
+            NullLoggerFactory.Instance, TimeProvider.System, Cancel);
     }
 
     private async Task ExpectAsync(int code, string message, params string[] args)

@@ -1,4 +1,5 @@
 using ClusterLog.Amqp.Consuming;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Publishing;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Publishing;
 using ClusterLog.Amqp.Topology;
-using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 
 namespace ClusterLog.Amqp.Connections;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;

@@ -1,5 +1,5 @@
 using System.Net;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Tracking;
 

@@ -1,5 +1,5 @@
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
-using ClusterLog.Amqp.Wire;
 using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Amqp.Connections;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;

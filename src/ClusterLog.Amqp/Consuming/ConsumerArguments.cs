@@ -1,5 +1,5 @@
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
-using ClusterLog.Amqp.Wire;
 
 namespace ClusterLog.Amqp.Consuming;
 

@@ -1,7 +1,7 @@
 using ClusterLog.Amqp.Messages;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Publishing;
 using ClusterLog.Amqp.Topology;
-using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Client.Records;
 using ClusterLog.Gateways.Jobs;

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using ClusterLog.Amqp.Connections;
 using ClusterLog.Amqp.Consuming;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
-using ClusterLog.Amqp.Wire;
 
 namespace ClusterLog.Amqp.Management;
 

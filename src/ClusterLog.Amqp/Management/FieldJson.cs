@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 
 namespace ClusterLog.Amqp.Management;
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using ClusterLog.Amqp.Connections;
 using ClusterLog.Amqp.Messages;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Wire;
 
 namespace ClusterLog.Amqp.Management;

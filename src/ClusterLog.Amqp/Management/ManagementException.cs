@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Client;
 using ClusterLog.Gateways;
 using ClusterLog.Protocol;

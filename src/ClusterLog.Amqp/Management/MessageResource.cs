@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterLog.Amqp.Messages;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 
 namespace ClusterLog.Amqp.Management;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
-using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Protocol.Security;
 

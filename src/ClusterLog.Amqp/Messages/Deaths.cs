@@ -1,4 +1,4 @@
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Protocol.Batches;
 
 namespace ClusterLog.Amqp.Messages;

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Client;
 using ClusterLog.Client.Records;
 using LetterTrail = ClusterLog.Protocol.Batches.LetterTrail;

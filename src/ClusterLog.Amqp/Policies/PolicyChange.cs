@@ -1,4 +1,4 @@
-using ClusterLog.Amqp.Topology;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 

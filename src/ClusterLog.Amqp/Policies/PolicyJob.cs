@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
-using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Jobs;
 using ClusterLog.Gateways.Sessions;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Protocol.Patterns;
 
 namespace ClusterLog.Amqp.Policies;

@@ -1,3 +1,4 @@
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;

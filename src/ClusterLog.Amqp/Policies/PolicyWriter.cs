@@ -1,6 +1,6 @@
 using System.Net;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
-using ClusterLog.Amqp.Wire;
 using ClusterLog.Client.FrontEnds;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;

@@ -1,5 +1,4 @@
-using ClusterLog.Amqp.Topology;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 
 namespace ClusterLog.Amqp.Policies;
 

@@ -1,5 +1,5 @@
 using ClusterLog.Amqp.Messages;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Protocol.Threads;
 
 namespace ClusterLog.Amqp.Publishing;

@@ -1,3 +1,4 @@
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Client;
 using ClusterLog.Client.Records;

@@ -1,4 +1,4 @@
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 
 namespace ClusterLog.Amqp.Topology;
 

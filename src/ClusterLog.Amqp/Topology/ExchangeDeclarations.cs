@@ -1,5 +1,5 @@
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Policies;
-using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;

@@ -1,3 +1,5 @@
+using ClusterLog.Amqp.Model;
+
 namespace ClusterLog.Amqp.Topology;
 
 /// <summary>An existing queue. Its id differs from that of every earlier queue of the same name.</summary>

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
 using ClusterLog.Protocol;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Routing;

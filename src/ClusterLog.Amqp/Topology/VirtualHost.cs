@@ -1,4 +1,4 @@
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
 using ClusterLog.Gateways.Sessions;

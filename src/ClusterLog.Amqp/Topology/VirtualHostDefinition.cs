@@ -1,4 +1,4 @@
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
 

@@ -1,3 +1,5 @@
+using ClusterLog.Amqp.Model;
+
 namespace ClusterLog.Amqp.Wire;
 
 /// <summary>Keeps a client's table only to report it later.</summary>

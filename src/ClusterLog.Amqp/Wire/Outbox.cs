@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Client.Connections;
 using ClusterLog.Protocol.Threads;
 

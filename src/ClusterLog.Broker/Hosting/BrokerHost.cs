@@ -3,6 +3,7 @@ using ClusterLog.Broker.Connections;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Native;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Authentication;
 using ClusterLog.Broker.State.Metadata;
@@ -104,6 +105,7 @@ internal sealed class BrokerHost : IAsyncDisposable
     /// <exception cref="IOException">An address cannot be bound.</exception>
     public static async Task<BrokerHost> StartAsync(
         BrokerOptions options,
+        IReadOnlyList<BrokerFeature> features,
         ILoggerFactory loggers,
         TimeProvider time,
         CancellationToken cancellationToken,
@@ -112,7 +114,8 @@ internal sealed class BrokerHost : IAsyncDisposable
         Func<ClientServices, IClientProtocol>? kafka = null)
     {
         IssuerClient.CheckCaFile(options);
-        var parts = await BrokerParts.StartAsync(options, loggers, time, diskLayer, payloads, kafka, cancellationToken);
+        var parts = await BrokerParts.StartAsync(
+            options, features, loggers, time, diskLayer, payloads, kafka, cancellationToken);
         var logger = loggers.CreateLogger(LogCategories.BrokerHost);
         var host = new BrokerHost(parts, logger);
         logger.BrokerStarted(

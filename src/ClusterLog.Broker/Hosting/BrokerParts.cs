@@ -86,8 +86,11 @@ internal sealed partial class BrokerParts : IAsyncDisposable
 
     public BrokerListeners Listeners { get; private set; } = null!;
 
+    private IReadOnlyList<BrokerFeature> BrokerFeatures { get; init; } = [];
+
     public static async Task<BrokerParts> StartAsync(
         BrokerOptions options,
+        IReadOnlyList<BrokerFeature> features,
         ILoggerFactory loggers,
         TimeProvider time,
         Func<IStorageDisk, IStorageDisk>? diskLayer,
@@ -95,7 +98,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Func<ClientServices, IClientProtocol>? kafka,
         CancellationToken cancellationToken)
     {
-        var parts = new BrokerParts(options, time, payloads);
+        var parts = new BrokerParts(options, time, payloads) { BrokerFeatures = features };
         try
         {
             parts.Create(loggers, diskLayer);
@@ -282,7 +285,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             Logger = logger,
             StartedAt = Time.GetTimestamp(),
         };
-        ClientConnections = new ClientConnectionHandler(Clients, Certificates, new RequestDispatcher(Clients));
+        ClientConnections = new(Clients, Certificates, new RequestDispatcher(Clients, BrokerFeatures));
     }
 
     private void Fail(Exception reason) => Failure.TrySetResult(reason);

@@ -20,7 +20,7 @@ namespace ClusterLog.Broker.Native;
 /// <summary>The native protocol's APIs. Each row translates a request into one service call, and its result into a response.</summary>
 internal sealed class ApiTable
 {
-    public ApiTable(ClientServices services)
+    public ApiTable(ClientServices services, IEnumerable<BrokerFeature> features)
     {
         var receives = new ReceiveService(services);
         ApiRoute[] routes =
@@ -43,17 +43,13 @@ internal sealed class ApiTable
             .. Moves(new(services)),
             .. Brokers(new(services), new(services)),
             .. Security(new(services)),
-            .. QueueSourceRoutes.Of(new(services)),
-            .. SchemaRoutes.Of(new(services)),
-            .. LinkRoutes.Of(new(services), new(services)),
             .. TenantRoutes.Of(new(services)),
             .. TransactionRoutes.Of(new(services)),
             .. ConnectionRoutes.Of(new(services)),
             .. ChannelRoutes.Of(new(services)),
             .. EncryptionRoutes.Of(new(services)),
             .. InspectionRoutes.Of(new(services), new(services)),
-            .. LinkSourceRoutes.Of(new(services), new(services)),
-            .. BackupRoutes.Of(new(services), new(services), new(services)),
+            .. features.SelectMany(register => register(services)),
         ];
         Routes = routes.ToFrozenDictionary(static route => route.Api);
         if (ApiRegistry.All.FirstOrDefault(api => !Routes.ContainsKey(api.Key)) is { } missing)

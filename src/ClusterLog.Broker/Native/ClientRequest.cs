@@ -109,7 +109,7 @@ internal sealed class ClientRequest : ServiceRequest
     {
         if (ReadsForLink)
         {
-            Succeed(LinkSourceRoutes.ToResponse(partitions));
+            Succeed(ToSourceResponse(partitions));
             return;
         }
 
@@ -117,6 +117,19 @@ internal sealed class ClientRequest : ServiceRequest
         _fetched.Response = new(partitions);
         SucceedWith(_fetched);
     }
+
+    private static FetchSourceResponse ToSourceResponse(IReadOnlyList<FetchedPartition> partitions) => new(
+    [
+        .. partitions.Select(static one => new SourceFetchResult(
+            new(one.Error, one.LogStart, Math.Max(one.LogStart, one.StableOffset), one.HighWatermark),
+            one.History,
+            one.Mark,
+            one.TombstoneHorizon,
+            one.Batches)
+        {
+            Transactions = one.Transactions,
+        }),
+    ]);
 
     public void Succeed<TResponse>(TResponse response)
         where TResponse : IWireFields<TResponse> => SucceedWith(new SuccessReply<TResponse>(this, response));

@@ -30,7 +30,7 @@ internal sealed class RequestDispatcher : IClientProtocol
     private readonly NameCache _names = new();
     private readonly ApiTable _apis;
 
-    public RequestDispatcher(ClientServices services)
+    public RequestDispatcher(ClientServices services, IEnumerable<BrokerFeature> features)
     {
         _services = services;
         _limits = new WireLimits
@@ -40,7 +40,7 @@ internal sealed class RequestDispatcher : IClientProtocol
             CollectionCountMax = CollectionCountMax,
             ElementsMax = ElementsMax,
         };
-        _apis = new ApiTable(services);
+        _apis = new ApiTable(services, features);
     }
 
     public FramedConnection Accept(ConnectionContext transport) => new ClientConnection(transport, this, _services);

@@ -14,7 +14,6 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Quotas;
-using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Protocol;
@@ -103,7 +102,12 @@ internal sealed class ClientServices
 
     public LeaseOwners LeaseOwners { get; } = new();
 
-    public ParsedSchemaCache ParsedSchemas { get; } = new();
+    /// <summary>Set by a feature before the listeners open.</summary>
+    public IBatchValidator Validator
+    {
+        get => field ?? throw new InvalidOperationException("No feature has registered a batch validator.");
+        set;
+    }
 
     /// <summary>First used while the broker is built, on one thread.</summary>
     public CatalogPeers CatalogPeers { get => field ??= new(Metadata, Peers, Shards, Time); init; }

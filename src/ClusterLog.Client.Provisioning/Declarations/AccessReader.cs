@@ -1,5 +1,4 @@
 using System.Text.Json;
-using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Client.Provisioning.Syntax;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;

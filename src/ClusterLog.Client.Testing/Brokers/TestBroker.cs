@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Client.FrontEnds;
+using ClusterLog.Features;
 using ClusterLog.Replication.Foundation.Features;
 using Microsoft.Extensions.Logging;
 
@@ -18,7 +19,8 @@ internal sealed class TestBroker(BrokerOptions options, ILoggerFactory loggers) 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         options.RunRedrive = RedriveRunner.RunAsync;
-        _host ??= await BrokerHost.StartAsync(options, loggers, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+        _host ??= await BrokerHost.StartAsync(
+            options, BrokerFeatures.All, loggers, TimeProvider.System, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Waits until a new cluster has reached the highest feature level of this version.</summary>

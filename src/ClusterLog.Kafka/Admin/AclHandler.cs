@@ -1,6 +1,5 @@
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Admin;
-using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol.Security;

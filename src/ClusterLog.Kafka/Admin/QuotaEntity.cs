@@ -1,5 +1,4 @@
 using System.Text;
-using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;

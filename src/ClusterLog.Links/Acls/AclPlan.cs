@@ -1,4 +1,3 @@
-using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;

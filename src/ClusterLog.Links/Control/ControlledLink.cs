@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Features.Links;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;

@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Services;
-using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Features.Links;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Text;

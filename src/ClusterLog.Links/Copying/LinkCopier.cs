@@ -1,9 +1,9 @@
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Services;
-using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client.Connections;
+using ClusterLog.Features.Links;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Features.Links;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Replication.Foundation;
 

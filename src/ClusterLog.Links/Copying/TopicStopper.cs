@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Services.Links;
+using ClusterLog.Features.Links;
 using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Links.Copying;

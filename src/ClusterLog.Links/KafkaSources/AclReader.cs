@@ -1,4 +1,3 @@
-using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Kafka.Admin;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Links.Sources;

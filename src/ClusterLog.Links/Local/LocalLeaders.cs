@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Services;
-using ClusterLog.Broker.Services.Backups;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;

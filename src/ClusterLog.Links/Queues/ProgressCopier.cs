@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using ClusterLog.Broker.Services;
-using ClusterLog.Broker.Services.Backups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Links.Native;

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Services.Schemas;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Schemas;
+using ClusterLog.Features.Registry;
 using ClusterLog.Protocol.Schemas;
 
 namespace ClusterLog.Links.Schemas;

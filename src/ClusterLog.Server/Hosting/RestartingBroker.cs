@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Features;
 using ClusterLog.Kafka;
 using ClusterLog.ObjectStorage;
 using ClusterLog.Server.Logging;
@@ -74,7 +75,10 @@ internal sealed class RestartingBroker : IAsyncDisposable
     {
         _options.TieredStorage.Open = static store => ObjectStores.Open(store.Location, store.Endpoint, store.Region);
         LinkHosting.AddTo(_options);
-        _host = await BrokerHost.StartAsync(_options, _loggers, _time, CancellationToken.None, _diskLayer, kafka: static services => new KafkaProtocol(services));
+        _host = await BrokerHost.StartAsync(
+            _options, BrokerFeatures.All,
+            _loggers, _time, CancellationToken.None, _diskLayer,
+            kafka: static services => new KafkaProtocol(services));
     }
 
     private async Task<Exception> RunAsync()

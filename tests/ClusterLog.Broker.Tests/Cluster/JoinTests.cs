@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Controllers.Joining;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Client;
+using ClusterLog.Features;
 using ClusterLog.Protocol;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Peers;
@@ -74,7 +75,7 @@ public sealed class JoinTests
         var twin = cluster.AddJoining(2, Token, 1);
         twin.DataDirectory += "-twin";
         await using (var second = await BrokerHost.StartAsync(
-            twin, NullLoggerFactory.Instance, TimeProvider.System, Cancel))
+            twin, BrokerFeatures.All, NullLoggerFactory.Instance, TimeProvider.System, Cancel))
         {
             var refusal = Assert.IsType<JoinRefusedException>(await second.Failure.WaitAsync(Cancel));
             Assert.Contains("in use by the connected broker", refusal.Message, StringComparison.Ordinal);

@@ -2,6 +2,7 @@ using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Client;
 using ClusterLog.Client.Testing.Brokers;
+using ClusterLog.Features;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Payloads;
@@ -125,7 +126,7 @@ internal sealed class TestCluster : IAsyncDisposable
         _running.Add(
             id,
             await BrokerHost.StartAsync(
-                _options[id], Loggers, time, cancellationToken, _diskLayer, payloads));
+                _options[id], BrokerFeatures.All, Loggers, time, cancellationToken, _diskLayer, payloads));
     }
 
     /// <summary>Stops a broker gracefully, or, with <paramref name="abruptly"/>, without handing anything over.</summary>

@@ -20,6 +20,9 @@ public class LayerTests
     public void Replication_IsLayered() => AssertLayered("ClusterLog.Replication");
 
     [Fact]
+    public void Features_AreLayered() => AssertLayered("ClusterLog.Features", Root);
+
+    [Fact]
     public void Storage_IsLayered() => AssertLayered("ClusterLog.Storage", Root);
 
     [Fact]

@@ -7,7 +7,8 @@ namespace ClusterLog.Conventions.Tests.Code;
 
 public class ServiceLayerTests
 {
-    private static IEnumerable<SourceFile> Services => In("src/ClusterLog.Broker/Services/");
+    private static IEnumerable<SourceFile> Services => In("src/ClusterLog.Broker/Services/").Concat(
+        In("src/ClusterLog.Features/").Where(file => FolderGraph.LayerOf(file) is not ("Native" or "")));
 
     [Fact]
     public void Services_UseNoMessagesFramesOrCodecs()

@@ -36,15 +36,23 @@ public class ProjectDirectionTests
         from project in ProjectFile.InSource
         let suite = project.Name.StartsWith("ClusterLog.Client.", StringComparison.Ordinal) ? "ClusterLog.Client.Testing"
             : project.Name == "ClusterLog.ObjectStorage" ? "ClusterLog.Server"
-            : project.Name == "ClusterLog.Replication" ? "ClusterLog.Broker"
+            : project.Name is "ClusterLog.Replication" or "ClusterLog.Features" ? "ClusterLog.Broker"
             : project.Name == "ClusterLog.Backup" ? "ClusterLog.Cli"
             : project.Name is "ClusterLog.SchemaRegistry" or "ClusterLog.Redis" or "ClusterLog.PubSub"
-                or "ClusterLog.Amqp" or "ClusterLog.Aws" or "ClusterLog.Web"
+                or "ClusterLog.Amqp" or "ClusterLog.Amqp.Model" or "ClusterLog.Aws" or "ClusterLog.Web"
                 ? "ClusterLog.Gateways"
             : project.Name
         let test = ProjectFile.All.SingleOrDefault(p => p.Path == $"tests/{suite}.Tests/{suite}.Tests.csproj")
         where test is null || !test.Projects.Contains(project.Name)
         select $"{project.Name} has no tests/{suite}.Tests that refers to it");
+
+    [Fact]
+    public void SourceFiles_OfOtherProjects_AreCompiledOnlyIfTheyAreLeafUtilities() => Assert.Equal(
+        ["Crc32C*.cs", "DiskSync.cs"],
+        ProjectFile.InSource
+            .SelectMany(project => Regex.Matches(Checkout.Read(project.Path), "<Compile Include=\"([^\"]+)"))
+            .Select(match => Path.GetFileName(match.Groups[1].Value))
+            .Order());
 
     [Fact]
     public void Serilog_IsReferredToByTheServerOnly() => Report.None(

@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.Net.Sockets;
 using System.Text;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Gateways.Tests.Clusters;
-using static ClusterLog.Amqp.Wire.Method;
-using Script = System.Action<ClusterLog.Amqp.Wire.FrameWriter, string>;
+using static ClusterLog.Amqp.Model.Method;
+using Script = System.Action<ClusterLog.Amqp.Model.FrameWriter, string>;
 
 namespace ClusterLog.Gateways.Tests.Access;
 

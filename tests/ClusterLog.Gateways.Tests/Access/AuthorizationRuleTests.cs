@@ -3,6 +3,7 @@ using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
+using ClusterLog.Features;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
@@ -87,7 +88,7 @@ public sealed class AuthorizationRuleTests
 
         await cluster.Brokers[0].DisposeAsync();
         cluster.Brokers[0] = await BrokerHost.StartAsync(
-            options, NullLoggerFactory.Instance, TimeProvider.System, Token);
+            options, BrokerFeatures.All, NullLoggerFactory.Instance, TimeProvider.System, Token);
         Assert.Equal(ErrorCode.MetadataNotAvailable, await AskAsync("open"));
 
         async Task<ErrorCode> AskAsync(string topic)

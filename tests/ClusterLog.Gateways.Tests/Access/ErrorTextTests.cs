@@ -1,4 +1,4 @@
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
 using ClusterLog.Kafka.Admin;

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 using System.Net.Sockets;
 using System.Reflection;
 using System.Text;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Gateways.Tests.Redis;
 using ClusterLog.Kafka.Admin;

@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Net;
 using System.Text;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.PubSub.Wire;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
 

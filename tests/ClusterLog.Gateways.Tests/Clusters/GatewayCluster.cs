@@ -7,6 +7,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client;
 using ClusterLog.Client.Testing.Brokers;
+using ClusterLog.Features;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Server.Hosting;
@@ -95,7 +96,9 @@ internal sealed class GatewayCluster : IAsyncDisposable
             GatewayHosting.AddTo(options);
             options.MapHttp += application => cluster.Services.Add(application.Services);
             cluster.Brokers.Add(await BrokerHost.StartAsync(
-                options, loggers ?? NullLoggerFactory.Instance, TimeProvider.System, Cancellation, kafka: kafka));
+                options, BrokerFeatures.All,
+                loggers ?? NullLoggerFactory.Instance, TimeProvider.System, Cancellation,
+                kafka: kafka));
         }
 
         foreach (var broker in cluster.Brokers)

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using ClusterLog.Amqp.Management;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 

@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Features.Backups;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using ClusterLog.Broker.Services.Backups;
+using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client;
 using ClusterLog.Kafka.Data;

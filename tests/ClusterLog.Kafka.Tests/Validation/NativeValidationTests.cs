@@ -1,7 +1,7 @@
 using System.Text;
-using ClusterLog.Broker.Services.Validation;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
+using ClusterLog.Features.Validation;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Schemas;
 using static ClusterLog.Kafka.Tests.Validation.ValidatedTopic;

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Services.Links;
 using ClusterLog.Client;
+using ClusterLog.Features.Links;
 using ClusterLog.Links.Tests.Native;
 using ClusterLog.Protocol.Links;
 using static ClusterLog.Kafka.Tests.KafkaCluster;

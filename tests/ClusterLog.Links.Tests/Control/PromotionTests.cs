@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client;
+using ClusterLog.Features.Links;
 using ClusterLog.Protocol.Links;
 using static ClusterLog.Kafka.Tests.KafkaCluster;
 

@@ -1,7 +1,7 @@
 using ClusterLog.Broker.Services;
-using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Features.Links;
 using ClusterLog.Links.Copying;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;

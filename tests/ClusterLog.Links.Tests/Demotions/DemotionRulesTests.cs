@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Features.Backups;
 using ClusterLog.Links.Tests.Metadata;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;

@@ -1,9 +1,9 @@
 using System.Text;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Services;
-using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client;
+using ClusterLog.Features.Links;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Replication.Foundation;

@@ -1,8 +1,8 @@
 using ClusterLog.Backup;
-using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client;
+using ClusterLog.Features.Links;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Links;

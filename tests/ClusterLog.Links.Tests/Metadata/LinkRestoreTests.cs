@@ -1,6 +1,7 @@
 using System.Text;
 using ClusterLog.Broker.Controllers.Recovery;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Features.Backups;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;

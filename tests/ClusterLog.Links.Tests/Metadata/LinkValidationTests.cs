@@ -1,7 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using ClusterLog.Broker.Services.Links;
+using ClusterLog.Features.Links;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Push;

@@ -1,8 +1,8 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Tls;
-using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.Tests.Services.Authentication;
 using ClusterLog.Client;
+using ClusterLog.Features.Links;
 using ClusterLog.Links.Native;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol.Links;

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Services.Links;
+using ClusterLog.Features.Links;
 using ClusterLog.Kafka.Tests;
 using ClusterLog.Links.Offsets;
 using ClusterLog.Links.Sources;

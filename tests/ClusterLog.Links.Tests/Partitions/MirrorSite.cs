@@ -1,7 +1,7 @@
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client;
+using ClusterLog.Features.Links;
 using ClusterLog.Kafka.Tests;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Replication.Foundation.Features;

@@ -1,8 +1,8 @@
 using System.Text;
-using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client;
+using ClusterLog.Features.Links;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Replication.Foundation;

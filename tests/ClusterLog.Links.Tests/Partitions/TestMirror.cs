@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text;
-using ClusterLog.Broker.Services.Links;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Features.Links;
 using ClusterLog.Kafka.Tests;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using ClusterLog.Broker.Native;
+using ClusterLog.Features;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;
@@ -16,7 +17,7 @@ internal sealed class NativeEndpoint(BrokerLife life)
     private static readonly PipeOptions OnThisThread =
         new(readerScheduler: PipeScheduler.Inline, writerScheduler: PipeScheduler.Inline, pauseWriterThreshold: 0);
 
-    private readonly RequestDispatcher _dispatcher = new(life.Services.Shared);
+    private readonly RequestDispatcher _dispatcher = new(life.Services.Shared, BrokerFeatures.All);
 
     // A connection has one request at a time, because a second reply could move its writer to the thread pool.
     private readonly Stack<(ClientConnection, PipeReader)> _idle = [];

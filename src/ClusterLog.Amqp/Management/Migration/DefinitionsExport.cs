@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Policies;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Protocol;

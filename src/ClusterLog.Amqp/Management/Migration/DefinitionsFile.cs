@@ -1,3 +1,4 @@
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Policies;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Protocol;

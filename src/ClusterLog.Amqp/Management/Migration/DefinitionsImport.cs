@@ -1,6 +1,6 @@
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Policies;
 using ClusterLog.Amqp.Topology;
-using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;

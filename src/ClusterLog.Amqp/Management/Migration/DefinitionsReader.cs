@@ -1,7 +1,7 @@
 using System.Text.Json;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Policies;
 using ClusterLog.Amqp.Topology;
-using ClusterLog.Amqp.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Text;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Policies;
-using ClusterLog.Amqp.Topology;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol.Security;

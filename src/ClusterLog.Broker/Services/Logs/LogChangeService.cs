@@ -1,4 +1,3 @@
-using ClusterLog.Broker.Services.Backups;
 using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;

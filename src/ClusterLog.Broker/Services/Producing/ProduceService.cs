@@ -1,6 +1,5 @@
 using System.Buffers;
 using ClusterLog.Broker.Controllers.Compaction;
-using ClusterLog.Broker.Services.Validation;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
@@ -29,8 +28,6 @@ internal sealed class ProduceService(ClientServices services)
     private const int SpareWorksMax = 4096;
 
     private readonly Spares<ProduceWork> _works = new(SpareWorksMax);
-
-    private SchemaValidator Validator => field ?? LazyInitializer.EnsureInitialized(ref field, () => new(services));
 
     /// <summary>Gives a producer an id that no other ever gets.</summary>
     public ProducerId InitProducer(ServiceRequest request, string name)
@@ -106,7 +103,7 @@ internal sealed class ProduceService(ClientServices services)
     {
         // Earlier batches may still be waiting after validation was turned off.
         var mayWait = work.Address.Config.ValidatesSchemas || request.Caller.Validations is not null;
-        if (!mayWait || !Validator.TryDefer(request, work, Post))
+        if (!mayWait || !services.Validator.TryDefer(request, work, Post))
         {
             Post(work, request.ProduceReply);
         }

@@ -1,6 +1,5 @@
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Services.Validation;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
@@ -144,15 +143,13 @@ internal sealed class DueRouting(ClientServices services, DeadLetterCourier cour
             return true;
         }
 
-        var check = new BatchCheck(services, partition, Build(target, [message]), trustsCopies: false);
-        check.UseCurrentMetadata();
-        check.Continue(TimeSpan.MaxValue);
-        if (check.Refusal is not null)
+        var isValid = services.Validator.Accepts(partition, Build(target, [message]));
+        if (!isValid)
         {
             _dropped.Add(_exchange, partition.Topic, DropReason.SchemaViolation);
         }
 
-        return check.Refusal is null;
+        return isValid;
     }
 
     private byte[] Build(LetterTarget target, List<DueMessage> messages)

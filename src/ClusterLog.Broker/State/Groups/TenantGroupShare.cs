@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.State.Groups;
 

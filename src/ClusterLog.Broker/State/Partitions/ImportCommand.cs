@@ -4,6 +4,7 @@ using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Partitions;
@@ -93,7 +94,9 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
         var table = new QueueTable { Freed = Queues.Freed };
         foreach (var subscription in topic.Subscriptions)
         {
-            if (Queues.Find(RestorePlan.OriginalId(topic, subscription)) is { } original)
+            // A restore derives the creation ids so that they give the id that the subscription had in the backup.
+            var originalId = new LogIndex((ulong)(subscription.CreationId ^ topic.CreationId));
+            if (Queues.Find(originalId) is { } original)
             {
                 table.Add(original.CopyFor(subscription.Id));
             }

@@ -1,5 +1,4 @@
 using ClusterLog.Protocol.Schemas;
-using ClusterLog.Schemas;
 using static ClusterLog.Broker.State.Schemas.SchemaOutcome;
 
 namespace ClusterLog.Broker.State.Schemas;

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Accounts;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.State.Transactions;
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using System.Text.Json;
+using ClusterLog.Protocol.Schemas;
 
 namespace ClusterLog.Schemas.Formats.Avro;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using ClusterLog.Protocol.Schemas;
 
 namespace ClusterLog.Schemas.Formats.Avro;
 

@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Schemas;
+
 namespace ClusterLog.Schemas.Formats.Avro;
 
 /// <summary>Applies the section "Schema Resolution" of the Avro specification to a reader and a writer.</summary>

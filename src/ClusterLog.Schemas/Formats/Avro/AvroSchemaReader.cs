@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterLog.Protocol.Schemas;
 
 namespace ClusterLog.Schemas.Formats.Avro;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
+using ClusterLog.Protocol.Schemas;
 
 namespace ClusterLog.Schemas.Formats.Avro;
 

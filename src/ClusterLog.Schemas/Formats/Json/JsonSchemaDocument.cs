@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
+using ClusterLog.Protocol.Schemas;
 using ClusterLog.Schemas.Formats.Json.Compatibility;
 using ClusterLog.Schemas.Formats.Json.Model;
 using ClusterLog.Schemas.Formats.Json.Parsing;

@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Schemas;
 using FieldType = Google.Protobuf.Reflection.FieldDescriptorProto.Type;
 
 namespace ClusterLog.Schemas.Formats.Protobuf;

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using ClusterLog.Protocol.Schemas;
 using Google.Protobuf.Reflection;
 
 namespace ClusterLog.Schemas.Formats.Protobuf;

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using ClusterLog.Protocol.Schemas;
 using FieldType = Google.Protobuf.Reflection.FieldDescriptorProto.Type;
 
 namespace ClusterLog.Schemas.Formats.Protobuf;

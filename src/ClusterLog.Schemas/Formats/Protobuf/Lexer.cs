@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Schemas;
+
 namespace ClusterLog.Schemas.Formats.Protobuf;
 
 /// <summary>Splits .proto text into tokens, drops comments and enforces the nesting limit.</summary>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using ClusterLog.Protocol.Schemas;
 using Google.Protobuf.Reflection;
 using FieldType = Google.Protobuf.Reflection.FieldDescriptorProto.Type;
 

@@ -1,4 +1,5 @@
 using System.Text.Unicode;
+using ClusterLog.Protocol.Schemas;
 using FieldType = Google.Protobuf.Reflection.FieldDescriptorProto.Type;
 
 namespace ClusterLog.Schemas.Formats.Protobuf;

@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Schemas;
+
 namespace ClusterLog.Schemas.Formats.Protobuf;
 
 /// <summary>The limits of Protobuf schemas besides <see cref="SchemaLimits"/>.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using ClusterLog.Protocol.Schemas;
 
 namespace ClusterLog.Schemas.Formats.Protobuf;
 

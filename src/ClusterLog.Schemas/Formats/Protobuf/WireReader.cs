@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using ClusterLog.Protocol.Schemas;
 
 namespace ClusterLog.Schemas.Formats.Protobuf;
 

@@ -2,6 +2,7 @@ using System.Text;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client;
+using ClusterLog.Features.Registry;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Schemas;
 using static ClusterLog.Protocol.ErrorCode;

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Features.Backups;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Replication.Foundation.Features;

@@ -2,6 +2,7 @@ using System.Reflection;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Features.Backups;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Links;

@@ -1,6 +1,7 @@
 using System.Text;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Features.Backups;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Replication.Foundation;

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Threading.Channels;
 using ClusterLog.Amqp.Connections;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Amqp.Clusters;

@@ -1,5 +1,5 @@
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Policies;
-using ClusterLog.Amqp.Wire;
 
 namespace ClusterLog.Gateways.Tests.Amqp.Policies;
 

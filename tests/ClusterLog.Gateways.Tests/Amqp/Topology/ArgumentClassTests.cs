@@ -1,6 +1,6 @@
 using System.Text;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
-using ClusterLog.Amqp.Wire;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Testing;

@@ -1,7 +1,7 @@
 using ClusterLog.Amqp;
 using ClusterLog.Amqp.Connections;
 using ClusterLog.Amqp.Messages;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Gateways.Tests.Amqp.Clusters;
 using ClusterLog.Gateways.Tests.Clusters;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,7 +1,7 @@
 using System.IO.Pipelines;
 using System.Net;
 using ClusterLog.Amqp.Connections;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Gateways.Tests.Amqp.Clusters;
 
 namespace ClusterLog.Gateways.Tests.Amqp.Wire;

@@ -1,5 +1,5 @@
 using ClusterLog.Amqp.Connections;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 using ClusterLog.Gateways.Tests.Amqp.Clusters;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,5 +1,5 @@
 using ClusterLog.Amqp.Messages;
-using ClusterLog.Amqp.Wire;
+using ClusterLog.Amqp.Model;
 
 namespace ClusterLog.Gateways.Tests.Amqp.Wire;
 

@@ -4,6 +4,7 @@ using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client.Testing.Brokers;
+using ClusterLog.Features;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Server.Configuration;
@@ -60,7 +61,8 @@ internal sealed class WebCluster : IAsyncDisposable
             RedriveHosting.AddTo(options);
             LinkHosting.AddTo(options);
             options.MapHttp += application => cluster.Services = application.Services;
-            cluster.Brokers.Add(await BrokerHost.StartAsync(options, NullLoggerFactory.Instance, TimeProvider.System, Cancellation));
+            cluster.Brokers.Add(await BrokerHost.StartAsync(
+                options, BrokerFeatures.All, NullLoggerFactory.Instance, TimeProvider.System, Cancellation));
         }
 
         foreach (var broker in cluster.Brokers)

@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Schemas;
+
 namespace ClusterLog.Schemas.Tests.Formats.Avro;
 
 public sealed class AvroResolutionTests

@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Schemas;
 using ClusterLog.Schemas.Formats.Avro;
 
 namespace ClusterLog.Schemas.Tests.Formats.Avro;

@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Schemas;
 using static ClusterLog.Schemas.Tests.Formats.Json.JsonSchemas;
 
 namespace ClusterLog.Schemas.Tests.Formats.Json;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using ClusterLog.Protocol.Schemas;
 using static ClusterLog.Schemas.Tests.Formats.Json.JsonSchemas;
 
 namespace ClusterLog.Schemas.Tests.Formats.Json;

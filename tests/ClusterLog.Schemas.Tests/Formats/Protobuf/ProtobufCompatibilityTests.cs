@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Schemas;
+
 namespace ClusterLog.Schemas.Tests.Formats.Protobuf;
 
 public class ProtobufCompatibilityTests

@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Schemas;
 using ClusterLog.Schemas.Formats.Protobuf;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Replication.Foundation.Features;
 

@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Schemas;
 using ClusterLog.Schemas.Formats.Json.Model;
 
 namespace ClusterLog.Schemas.Formats.Json.Compatibility;

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using ClusterLog.Protocol.Schemas;
 using ClusterLog.Schemas.Formats.Json.Model;
 
 namespace ClusterLog.Schemas.Formats.Json.Parsing;

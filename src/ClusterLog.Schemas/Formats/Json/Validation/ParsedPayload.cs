@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using ClusterLog.Protocol.Schemas;
 using ClusterLog.Schemas.Formats.Json.Model;
 
 namespace ClusterLog.Schemas.Formats.Json.Validation;
