@@ -14,7 +14,7 @@ internal sealed class ClockChangedWork : IShardWork
         foreach (var replica in shard.Replicas.Where(static replica => replica is { Leads: true, IsStopped: false }))
         {
             (replica.Machine as GroupCoordinator)?.OnClockChanged();
-            (replica.Machine as Partition)?.ExistingQueues?.OnChanged();
+            (replica.Machine as Partition)?.ExistingQueues?.OnMetadataChanged();
             replica.CallAt(replica.NowMilliseconds);
         }
     }

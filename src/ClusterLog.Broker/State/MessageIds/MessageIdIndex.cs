@@ -11,7 +11,7 @@ namespace ClusterLog.Broker.State.MessageIds;
 /// stored; every replica keeps it up to date with what it applies. It follows from the log, and is no part of the captured state: after a
 /// start the ids are read again, from where <see cref="MessageIdSpan"/> says. Owned by the group's shard.
 /// </summary>
-internal sealed partial class MessageIdIndex
+internal sealed partial class MessageIdIndex : IPartitionFeature
 {
     private readonly IPartitionMachine _partition;
     private readonly IMessageIdArchive? _archive;
@@ -150,7 +150,7 @@ internal sealed partial class MessageIdIndex
     }
 
     /// <summary>What was appended and not applied belongs to a term that is over.</summary>
-    public void OnLeaderChanged()
+    public void OnLeaderChanged(bool leads)
     {
         _appending.Clear();
         _appended.Clear();

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Keys;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Transactions;
@@ -13,7 +14,7 @@ namespace ClusterLog.Broker.State.Partitions;
 /// The produce path of one partition: checks sequences, message ids and depth limits, then proposes the batch.
 /// Owned by the group's shard.
 /// </summary>
-internal sealed class BatchAppender
+internal sealed class BatchAppender : IPartitionFeature
 {
     private readonly Partition _partition;
     private readonly Parking<ProduceWork> _parked;
@@ -108,7 +109,7 @@ internal sealed class BatchAppender
     public void Restore(ProducerTable producers) => (Producers, _deduplication) = (producers, new Deduplication(producers));
 
     /// <summary>Forgets the uncommitted batches, which belong to an earlier term.</summary>
-    public void OnLeaderChanged() => _deduplication.Clear();
+    public void OnLeaderChanged(bool leads) => _deduplication.Clear();
 
     /// <summary>Records a committed batch of an idempotent producer.</summary>
     public void OnCommitted(long producerId, int epoch, AppendedBatch batch)
@@ -296,4 +297,6 @@ internal sealed class BatchAppender
             OnAppended(work);
         }
     }
+
+    void IPartitionFeature.OnMetadataChanged() => Configure();
 }

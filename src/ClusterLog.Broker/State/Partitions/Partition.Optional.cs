@@ -12,6 +12,20 @@ namespace ClusterLog.Broker.State.Partitions;
 /// <content>The state that is created on first use: queues, message ids, transactions and mirroring.</content>
 internal sealed partial class Partition : ITransactionLog<HoldTrimCommand>
 {
+    /// <summary>In the order of their calls. Each is looked up in its turn: an earlier one may create it.</summary>
+    private static readonly Func<Partition, IPartitionFeature?>[] Features =
+    [
+        static one => one._appender,
+        static one => one.Transactions,
+        static one => one.Ages,
+        static one => one._retention,
+        static one => one.Trimmer,
+        static one => one._durability,
+        static one => one._queues,
+        static one => one._messageIds,
+        static one => one.Ids,
+    ];
+
     private PartitionQueues? _queues;
     private ArrivalRate? _arrivals;
     private MessageIdIndex? _messageIds;

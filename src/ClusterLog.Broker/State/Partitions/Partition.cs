@@ -53,11 +53,10 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
             _retention.LookSoon();
         }
 
-        _durability.LookSoon();
-        _queues?.OnChanged();
-        Ids?.SweepSoon();
-        _appender.Configure();
-        Ages.Configure();
+        foreach (var feature in Features)
+        {
+            feature(this)?.OnMetadataChanged();
+        }
     }
 
     /// <inheritdoc/>
@@ -234,28 +233,20 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
     /// <inheritdoc/>
     public void OnLeaderChanged(ReplicaId leader, bool leads)
     {
-        _appender.OnLeaderChanged();
-        Transactions?.OnLeaderChanged();
-        _retention.OnLeaderChanged(leads);
-        Trimmer.WatchHolds();
-        Ages.OnLeaderChanged();
-        _durability.LookSoon();
         Waits.WakeAll();
-        _queues?.OnLeaderChanged();
-        _messageIds?.OnLeaderChanged();
-        Ids?.SweepSoon();
+        foreach (var feature in Features)
+        {
+            feature(this)?.OnLeaderChanged(leads);
+        }
     }
 
     /// <inheritdoc/>
     public void OnDue(long nowMilliseconds)
     {
-        Ages.OnDue(nowMilliseconds);
-        _retention.OnDue(nowMilliseconds);
-        Trimmer.ReleaseExpiredHolds();
-        _durability.OnDue(nowMilliseconds);
-        _queues?.OnDue(nowMilliseconds);
-        _messageIds?.OnDue(nowMilliseconds);
-        Ids?.OnDue(nowMilliseconds);
+        foreach (var feature in Features)
+        {
+            feature(this)?.OnDue(nowMilliseconds);
+        }
     }
 
     /// <inheritdoc/>
@@ -263,6 +254,6 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
     {
         ServeParked(Replica.NowMilliseconds);
         Waits.WakeAll();
-        _queues?.OnLeaderChanged();
+        _queues?.OnLeaderChanged(leads: false);
     }
 }

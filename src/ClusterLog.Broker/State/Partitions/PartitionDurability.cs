@@ -21,7 +21,7 @@ namespace ClusterLog.Broker.State.Partitions;
 /// cannot be taken back. What was in a log at its start is taken for a command that has not been looked at.
 /// </para>
 /// </remarks>
-internal sealed class PartitionDurability(Partition partition)
+internal sealed class PartitionDurability(Partition partition) : IPartitionFeature
 {
     private const long ProposalTimeoutMilliseconds = 10_000;
     private const long LookAgainMilliseconds = 1_000;
@@ -114,4 +114,8 @@ internal sealed class PartitionDurability(Partition partition)
         // Until the metadata has heard, or another leads.
         replica.CallAt(nowMilliseconds + (replica.IsReadyToServe ? LookAgainMilliseconds : 1));
     }
+
+    void IPartitionFeature.OnMetadataChanged() => LookSoon();
+
+    void IPartitionFeature.OnLeaderChanged(bool leads) => LookSoon();
 }

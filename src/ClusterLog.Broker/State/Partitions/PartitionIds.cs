@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
@@ -9,7 +10,7 @@ using ClusterLog.Replication.Shards;
 namespace ClusterLog.Broker.State.Partitions;
 
 /// <summary>A partition's record ids and hidden records. Owned by the group's shard.</summary>
-internal sealed class PartitionIds(Partition partition, IdMarks marks)
+internal sealed class PartitionIds(Partition partition, IdMarks marks) : IPartitionFeature
 {
     private const long SweepDelayMs = 1_000;
     private const long SweepIntervalMs = 10_000;
@@ -148,4 +149,8 @@ internal sealed class PartitionIds(Partition partition, IdMarks marks)
         (Hidden, LastHiddenId) = (new(), stored.LastHiddenId.ToId());
         Hidden.TryAdd(stored.Hidden);
     }
+
+    void IPartitionFeature.OnMetadataChanged() => SweepSoon();
+
+    void IPartitionFeature.OnLeaderChanged(bool leads) => SweepSoon();
 }

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
@@ -14,7 +15,7 @@ namespace ClusterLog.Broker.State.Partitions;
 /// batch says so. Replicated, except for the ends that this leader has proposed. Owned by the group's shard.
 /// <code>[ledger, [gap, count ...]]     the aborted offsets</code>
 /// </summary>
-internal sealed class PartitionTransactions
+internal sealed class PartitionTransactions : IPartitionFeature
 {
     /// <summary>Aborted and pending offset ranges together. At 10 bytes each at worst, they fit a snapshot.</summary>
     public const int RangesMax = 50_000_000;
@@ -182,7 +183,7 @@ internal sealed class PartitionTransactions
 
     public void TrimTo(long start) => Aborted = Aborted.From(start);
 
-    public void OnLeaderChanged() => _ending.Clear();
+    public void OnLeaderChanged(bool leads) => _ending.Clear();
 
     private bool IsEnding(ParticipantLedger<PendingRecords>.Entry open) => _ending.GetValueOrDefault(open.Producer.Id) >= open.Number;
 

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
@@ -11,7 +12,7 @@ using ClusterLog.Storage;
 namespace ClusterLog.Broker.State.Partitions;
 
 /// <summary>Owns a partition's start offset: proposes and applies trims, and cuts the log. Owned by the group's shard.</summary>
-internal sealed class PartitionTrimmer(Partition partition)
+internal sealed class PartitionTrimmer(Partition partition) : IPartitionFeature
 {
     private const long HoldCheckMs = 10_000;
 
@@ -186,4 +187,8 @@ internal sealed class PartitionTrimmer(Partition partition)
             storage.Lane.RequestSpace(storage.Counters.SegmentQueueBytes + DiskAdmission.CheckpointOverheadBytes);
         }
     }
+
+    void IPartitionFeature.OnLeaderChanged(bool leads) => WatchHolds();
+
+    void IPartitionFeature.OnDue(long nowMilliseconds) => ReleaseExpiredHolds();
 }

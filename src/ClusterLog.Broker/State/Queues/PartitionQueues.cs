@@ -12,7 +12,7 @@ namespace ClusterLog.Broker.State.Queues;
 /// A partition's queues as its replica has them: what is replicated, who asks for something in this turn, and who waits for records.
 /// Owned by the shard of the partition's group.
 /// </summary>
-internal sealed partial class PartitionQueues
+internal sealed partial class PartitionQueues : IPartitionFeature
 {
     /// <summary>An entry with so many changes takes no further request in; the next one does.</summary>
     public const int ChangesMax = 10_000;
@@ -121,19 +121,19 @@ internal sealed partial class PartitionQueues
     }
 
     /// <summary>Another replica leads, or this one does in another term: what it knew of the order of records may be wrong.</summary>
-    public void OnLeaderChanged()
+    public void OnLeaderChanged(bool leads)
     {
         DropBacklogs();
         _notes.Clear();
         _goesBackAt = LogIndex.Zero;
-        OnChanged();
+        OnMetadataChanged();
     }
 
     /// <summary>
     /// Another replica leads, or the metadata describes the partition anew: whoever waits has to look again, and some subscriptions may
     /// be deleted.
     /// </summary>
-    public void OnChanged()
+    public void OnMetadataChanged()
     {
         _trends.Clear();
         DropChangedBacklogs();

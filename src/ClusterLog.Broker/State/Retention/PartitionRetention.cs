@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 
 namespace ClusterLog.Broker.State.Retention;
@@ -9,7 +10,7 @@ namespace ClusterLog.Broker.State.Retention;
 /// partition that nobody writes to costs nothing until then. Where records go once they are done, it looks a little after that.
 /// Owned by the group's shard.
 /// </summary>
-internal sealed class PartitionRetention(IRetentionHost partition)
+internal sealed class PartitionRetention(IRetentionHost partition) : IPartitionFeature
 {
     /// <summary>How long a trim waits for its commit before another may be proposed.</summary>
     public const long TrimTimeoutMilliseconds = 10_000;

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation.Clocks;
@@ -11,7 +12,7 @@ namespace ClusterLog.Broker.State.Retention;
 /// partition has an age limit or a backdated batch, its leader logs <see cref="AppendTimes"/>. Records stored before that age by their
 /// timestamps, but from the first mark at the latest. Owned by the group's shard.
 /// </summary>
-internal sealed class RecordAges(IRetentionHost partition)
+internal sealed class RecordAges(IRetentionHost partition) : IPartitionFeature
 {
     private const long Never = long.MaxValue;
 
@@ -68,7 +69,7 @@ internal sealed class RecordAges(IRetentionHost partition)
         MarkSoon();
     }
 
-    public void OnLeaderChanged()
+    public void OnLeaderChanged(bool leads)
     {
         (_appended, _proposal) = ((Never, Never), null);
         MarkSoon();
@@ -160,4 +161,6 @@ internal sealed class RecordAges(IRetentionHost partition)
             Replica.CallAt(Replica.NowMilliseconds);
         }
     }
+
+    void IPartitionFeature.OnMetadataChanged() => Configure();
 }
