@@ -1,9 +1,7 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
-using ClusterLog.Protocol.Naming;
-using ClusterLog.Protocol.Push;
-using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Sasl;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
@@ -94,28 +92,10 @@ internal static class AuditDetails
         (CatalogAction.Put, _) => "update",
         (CatalogAction.Delete, _) => "delete",
         _ => "check the version of",
-    } + $" {Describe(change.Entry.Key)}";
+    } + $" {Describe(change.Entry)}";
 
-    private static string Describe(CatalogKey key) => key.Kind switch
-    {
-        ExchangeDefinition.Kind => $"exchange '{key.Resource}'",
-        ExchangeDefinition.BoundKind => $"the auto-delete marker of exchange '{key.Resource}'",
-        BindingDefinition.Kind => $"binding {key.Name} of exchange '{key.Resource}'",
-        SnsTopicDefinition.Kind => SnsTopic(key),
-        SnsSubscriptionDefinition.Kind => $"subscription {key.Name} of {SnsTopic(key)}",
-        SnsSubscriptionDefinition.DetachedKind => $"the marker of detached subscription {key.Name} of {SnsTopic(key)}",
-        "amqp.queue" => $"the AMQP properties of queue '{key.Resource}'",
-        QueueNameEntry.SqsKind => $"the SQS attributes of queue '{key.Resource}'",
-        QueueNameEntry.StreamKind => $"the Redis key of topic '{key.Resource}'",
-        ExpiryEntry.Kind => $"the expiry time of topic '{key.Resource}'",
-        QueueNameEntry.Kind => $"the name of queue '{key.Resource}'",
-        DeadLetterRoute.Kind => $"the dead-letter route of queue '{key.Resource}'",
-        PushTarget.Kind => $"the push target of subscription '{key.Resource}'",
-        _ => $"the catalog entry {key}",
-    };
-
-    private static string SnsTopic(CatalogKey key) =>
-        $"SNS topic '{(key.Resource.Split('.', 2) is ["sns", var name] ? name : key.Resource)}'";
+    private static string Describe(CatalogEntry entry) =>
+        CatalogKinds.Of(entry).Audit?.Invoke(entry.Key) ?? $"the catalog entry {entry.Key}";
 
     // An unknown setting may be another product's, such as a password, so its value is omitted.
     private static string Describe(KeyValuePair<string, string> setting) =>

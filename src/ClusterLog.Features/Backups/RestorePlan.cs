@@ -4,6 +4,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Schemas;
@@ -43,8 +44,7 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
 
     /// <summary>Whether the entry makes its subscription a queue of a protocol, or the owner of its topic.</summary>
     public static bool DefinesQueue(CatalogEntry entry) =>
-        entry.Key.Kind is QueueRules.OwnershipKind or "amqp.queue" or "sqs.queue"
-        && entry.Key.Resource == entry.OwnerSubscription;
+        CatalogKinds.Of(entry).Restore == RestoreScope.Queue && entry.Key.Resource == entry.OwnerSubscription;
 
     public IEnumerable<TopicInfo> Created(MetadataSnapshot target) =>
         Topics.Select(topic => target.Topics.GetValueOrDefault(NameOf(topic.Name))).OfType<TopicInfo>().Where(topic => topic.CreationId == Id);
@@ -185,11 +185,14 @@ internal sealed record RestorePlan(long Id, MetadataSnapshot Source, IReadOnlySe
     }
 
     /// <summary>Whether a single topic brings the entry along. Under another name, none would describe it.</summary>
-    private bool IsPartOfTopic(CatalogEntry entry) => Names.Contains(NewName)
-        && (entry.OwnerTopic.Length > 0 || entry.OwnerSubscription.Length > 0)
-        && (DefinesQueue(entry)
-            || entry.Key.Kind == QueueNameEntry.Kind
-            || (StreamEntries.Includes(entry) && !ExpiryEntry.Is(entry)));
+    private bool IsPartOfTopic(CatalogEntry entry)
+    {
+        var kind = CatalogKinds.Of(entry);
+        var hasOwner = kind.Link == LinkScope.Topic
+            ? CatalogKinds.TopicOf(entry) is not null
+            : entry.OwnerTopic.Length > 0 || entry.OwnerSubscription.Length > 0;
+        return Names.Contains(NewName) && hasOwner && (kind.Restore == RestoreScope.Topic || DefinesQueue(entry));
+    }
 
     /// <summary>A single Redis stream stays one. If its new name has a hash, the client records the key.</summary>
     private IEnumerable<CatalogEntry> StreamMark()

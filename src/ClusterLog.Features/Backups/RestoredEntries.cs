@@ -1,7 +1,6 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Catalog;
-using ClusterLog.Protocol.Push;
-using ClusterLog.Protocol.Redrives;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Features.Backups;
@@ -15,26 +14,13 @@ internal static class RestoredEntries
     /// <summary>An SQS move task of release 0.2.0.</summary>
     public const string MoveTaskKind = "sqs.move";
 
-    private static readonly string[] OmittedKinds =
-    [
-        // A consumer that never comes back would time out, and take its auto-delete queue with it.
-        Attachment.Kind, LiveSessions.Kind,
-
-        // A restore must not start to deliver dead letters by itself.
-        StoredRedrive.Kind, MoveTaskKind,
-
-        // Reports on the former cluster, the throttles of its reassignments, and the state of its upgrade.
-        BackupHistory.Kind, PushFailure.Kind, BrokerThrottles.Kind, QueueSeal.Kind, UpgradeHold.Kind,
-        DivergenceMark.Kind,
-    ];
-
     /// <summary>The definitions, in the order in which to write them.</summary>
     /// <param name="hasOwner">Whether the restore brings back the topic or subscription that owns an entry.</param>
     public static IEnumerable<CatalogEntry> Of(MetadataSnapshot source, Func<CatalogEntry, bool> hasOwner)
     {
         var catalog = source.Catalog;
         var definitions = catalog.Entries
-            .Where(static entry => !OmittedKinds.Contains(entry.Key.Kind) && !BackupSecrets.IsNote(entry))
+            .Where(static entry => CatalogKinds.Of(entry).Restore != RestoreScope.Never && !BackupSecrets.IsNote(entry))
             .Where(static entry => entry.Key.Kind != ExchangeDefinition.BoundKind)
             .Where(entry => !IsOfTemporaryQueue(source, entry))
             .UnionBy(BackupSecrets.DetachedQueues(source), static entry => entry.Key);

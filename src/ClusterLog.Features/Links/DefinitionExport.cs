@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Push;
 using ClusterLog.Protocol.Redrives;
@@ -47,7 +48,7 @@ internal sealed class DefinitionExport(ServiceRequest request, MetadataSnapshot 
         var listed = CatalogFilter.Apply(_names, request.Caller.Principal.Name, entry);
 
         // The given name of a topic has the key of a subscription.
-        var type = StreamEntries.TopicOf(entry) is null ? entry.Key.Type : AclResourceType.Topic;
+        var type = CatalogKinds.TopicOf(entry) is null ? entry.Key.Type : AclResourceType.Topic;
         if (!_access.CanSee(type, entry.Key.Resource)
             || DefinitionHash.OfValue(listed) != DefinitionHash.OfValue(entry))
         {
@@ -119,7 +120,7 @@ internal sealed class DefinitionExport(ServiceRequest request, MetadataSnapshot 
         }
 
         var sources = entries
-            .Where(static one => one.Key.Type == AclResourceType.Topic && StreamEntries.TopicOf(one) is null)
+            .Where(static one => one.Key.Type == AclResourceType.Topic && CatalogKinds.TopicOf(one) is null)
             .Select(static one => one.Key.Resource)
             .ToHashSet();
         var elsewhere =

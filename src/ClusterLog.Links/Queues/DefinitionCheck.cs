@@ -3,6 +3,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
@@ -82,7 +83,7 @@ internal static class DefinitionCheck
             where own is not null && DefinitionHash.OfValue(own) != DefinitionHash.OfValue(wanted)
             let name = DefinitionHash.OfName(own.Key)
             where !Owns(name, DefinitionHash.OfValue(own))
-            let isTakenOver = QueueSelection.IsOfQueue(own) || StreamEntries.TopicOf(wanted) is not null
+            let isTakenOver = QueueSelection.IsOfQueue(own) || CatalogKinds.TopicOf(wanted) is not null
             where !isTakenOver || existing?.Definitions.ContainsKey(name) == true
             select Warn(KindOf(own), own.Key.Resource, $"{NameOf(own)} {Message}");
         return subscriptions.Concat(entries);
@@ -94,7 +95,7 @@ internal static class DefinitionCheck
     public static string KindOf(CatalogEntry entry) => entry switch
     {
         { Key.Kind: GroupSettings.Kind } => "group",
-        _ when StreamEntries.TopicOf(entry) is not null => "topic",
+        _ when CatalogKinds.TopicOf(entry) is not null => "topic",
         _ when QueueSelection.IsOfQueue(entry) => "queue",
         _ => "route",
     };

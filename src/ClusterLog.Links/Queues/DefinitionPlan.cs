@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Links.Rounds;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Routing;
 
@@ -61,7 +62,7 @@ internal sealed class DefinitionPlan
 
         // Even a partial answer has all entries of its topics. An expiry time that stayed would delete a stream.
         var missing = Owned.Keys.Except(wanted)
-            .Where(key => !_source.IsPartial || entries[key].Any(static one => StreamEntries.TopicOf(one) is not null))
+            .Where(key => !_source.IsPartial || entries[key].Any(static one => CatalogKinds.TopicOf(one) is not null))
             .ToList();
         var forgotten = Owned.Keys.Where(key => !subscriptions.Contains(key) && !entries.Contains(key)).ToList();
         foreach (var keys in forgotten.Chunk(BytesPerCommand / sizeof(long)))

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Links;
 
 namespace ClusterLog.Links.Queues;
@@ -41,13 +42,13 @@ internal sealed class DefinitionScope
 
     /// <param name="snapshot">With the subscriptions that have been copied.</param>
     public bool MayPut(CatalogEntry wanted, MetadataSnapshot snapshot) => !_frozenEntries.Contains(wanted.Key)
-        && (StreamEntries.TopicOf(wanted) is not { } topic || Follows(topic))
+        && (CatalogKinds.TopicOf(wanted) is not { } topic || Follows(topic))
         && (QueueSelection.IsOfQueue(wanted)
             ? TopicOf(wanted.Key.Resource, snapshot) is { } own && Follows(own)
             : QueueSelection.QueueBehind(wanted) is not { } queue || IsMirror(TopicOf(queue, snapshot)));
 
     public bool MayDelete(CatalogEntry local) => !_frozenEntries.Contains(local.Key)
-        && (StreamEntries.TopicOf(local) is not { } topic || Follows(topic))
+        && (CatalogKinds.TopicOf(local) is not { } topic || Follows(topic))
         && !(QueueSelection.IsOfQueue(local) && _keptSubscriptions.Contains(local.Key.Resource));
 
     public bool IsMirror(string? topic) =>

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Redrives;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
@@ -13,7 +14,6 @@ internal static class CatalogFilter
 {
     private const string Hidden = NameFilter.Hidden;
     private const string AmqpQueueKind = "amqp.queue";
-    private const string SqsQueueKind = "sqs.queue";
     private const string RedrivePolicy = "RedrivePolicy";
     private const string TargetArn = "deadLetterTargetArn";
 
@@ -70,20 +70,22 @@ internal static class CatalogFilter
     {
         ExchangeDefinition exchange => exchange.AlternateExchange == Hidden,
         SnsSubscriptionDefinition subscription => subscription.DeadLetterQueue == Hidden,
-        _ => entry.Key.Kind is AmqpQueueKind or SqsQueueKind or DeadLetterRoute.Kind
+        _ => CatalogKinds.Of(entry) is { Writers: Writers.QueueOwners, Hide: not null }
             && entry.Value.Span.IndexOf("__hidden"u8) >= 0,
     };
 
+    /// <summary>Hides the exchange in this field of a JSON value.</summary>
+    public static HideNames HideExchange(string field) =>
+        (names, entry, _) => Edit(entry, value => HideExchange(names, entry, value, field));
+
+    public static ReadOnlyMemory<byte> HideDeadLetterQueue(NameFilter names, CatalogEntry entry, bool isOwn) =>
+        Edit(entry, value => HideDeadLetterQueue(names, value));
+
+    public static ReadOnlyMemory<byte> HideInJob(NameFilter names, CatalogEntry entry, bool isOwn) =>
+        StoredRedrive.Of(entry) is { } job ? ApplyToJob(names, job, isOwn).Encode() : entry.Value;
+
     private static ReadOnlyMemory<byte> ValueOf(NameFilter names, CatalogEntry entry, bool isOwn) =>
-        entry.Value.IsEmpty ? entry.Value : entry.Key.Kind switch
-        {
-            ExchangeDefinition.Kind => Edit(entry, value => HideExchange(names, entry, value, "alternateExchange")),
-            AmqpQueueKind => Edit(entry, value => HideExchange(names, entry, value, "deadLetterExchange")),
-            DeadLetterRoute.Kind => Edit(entry, value => HideExchange(names, entry, value, "exchange")),
-            SqsQueueKind or SnsSubscriptionDefinition.Kind => Edit(entry, value => HideDeadLetterQueue(names, value)),
-            StoredRedrive.Kind when StoredRedrive.Of(entry) is { } job => ApplyToJob(names, job, isOwn).Encode(),
-            _ => entry.Value,
-        };
+        !entry.Value.IsEmpty && CatalogKinds.Of(entry).Hide is { } hide ? hide(names, entry, isOwn) : entry.Value;
 
     // The failure of another user's job can name that user and the queues that it tried to reach.
     private static StoredRedrive ApplyToJob(NameFilter names, StoredRedrive job, bool isOwn) => job with

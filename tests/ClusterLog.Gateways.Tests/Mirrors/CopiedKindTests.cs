@@ -3,6 +3,7 @@ using System.Text;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Features.Backups;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Gateways.Tests.Mirrors;
@@ -57,6 +58,12 @@ public sealed class CopiedKindTests
         Assert.Equal(Restored.Append(Own).Order(StringComparer.Ordinal), restored.Order(StringComparer.Ordinal));
         Assert.Equal(NotRestored, kinds.Except(restored).Order(StringComparer.Ordinal));
     }
+
+    [Fact]
+    public void EveryKind_HasADescriptor() => Assert.Equal(
+        // These two only name omitted secrets in a backup.
+        FindKinds().Except(["clusterlog.access-key", "clusterlog.password"]).Order(),
+        CatalogKinds.All.Select(static kind => kind.Name).Order());
 
     [Fact]
     public void EveryKind_IsCopiedByLinks_OrListedAsNotCopied()

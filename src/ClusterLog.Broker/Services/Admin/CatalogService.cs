@@ -2,8 +2,8 @@ using System.Net;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Push;
-using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Foundation.Features;
@@ -126,10 +126,7 @@ internal sealed class CatalogService(ClientServices services)
     {
         { Action: > CatalogAction.Delete } or { Expected: < CatalogChange.Any } => "known actions and versions of at least -1",
         { Entry.Value.Length: > ValueBytesMax } => $"values of at most {ValueBytesMax} bytes; found {change.Entry.Value.Length}",
-        { Entry.Key.Kind: "" or Attachment.Kind or QueueRules.OwnershipKind or LiveSessions.Kind }
-            or { Entry.Key.Kind: GroupSettings.Kind or BrokerThrottles.Kind or QueueSeal.Kind }
-            or { Action: CatalogAction.Put, Entry.Key.Kind: KinesisDefinition.ShardsKind } =>
-            $"kinds other than '{change.Entry.Key.Kind}'",
+        _ when IsReserved(change) => $"kinds other than '{change.Entry.Key.Kind}'",
         { Entry.Key: { Type: AclResourceType.Cluster, Resource: not SecurityNames.Any } } => "* as the name of the cluster",
         { Action: CatalogAction.Put } when CatalogFilter.HasPlaceholder(change.Entry) =>
             $"a real name in place of '{NameFilter.Hidden}', which stands for one that the caller may not describe",
@@ -138,13 +135,20 @@ internal sealed class CatalogService(ClientServices services)
         _ => null,
     };
 
+    private static bool IsReserved(CatalogChange change) => CatalogKinds.Of(change.Entry).Writers switch
+    {
+        Writers.Brokers => true,
+        Writers.BrokersPut => change.Action == CatalogAction.Put,
+        _ => change.Entry.Key.Kind.Length == 0,
+    };
+
     private static void Authorize(Authorizer access, CatalogChange change, bool isRenewal)
     {
         var key = change.Entry.Key;
         Require(access.Allows(key.Type, key.Resource, AclOperation.Alter) ? AclOperation.Alter : change switch
         {
             { Action: CatalogAction.Check } => AclOperation.Describe,
-            { Entry.Key.Kind: UpgradeHold.Kind } => AclOperation.Alter,
+            _ when CatalogKinds.Of(change.Entry).Writers == Writers.Administrators => AclOperation.Alter,
             { Action: CatalogAction.Delete } => AclOperation.Delete,
             { Expected: CatalogChange.Absent } => AclOperation.Create,
             _ => isRenewal ? AclOperation.Create : AclOperation.Alter,

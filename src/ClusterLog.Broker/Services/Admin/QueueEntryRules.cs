@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
@@ -15,8 +16,7 @@ internal static class QueueEntryRules
     public static void Check(Authorizer access, CatalogEntry entry, string? newQueue)
     {
         var key = entry.Key;
-        if (key.Kind is not ("amqp.queue" or DeadLetterRoute.Kind or "sqs.queue" or "sqs.move"
-            or PubSubDefinition.SubscriptionKind))
+        if (CatalogKinds.Of(entry).Writers != Writers.QueueOwners)
         {
             return;
         }

@@ -3,7 +3,7 @@ using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
-using ClusterLog.Protocol.Redrives;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -132,10 +132,10 @@ internal sealed class TenantCensus
     private static Counts Weigh(StoredSubject subject) => new(Definitions: Math.Max(
         1, subject.Versions.Sum(static version => (version.Schema.SizeBytes + DefinitionBytes - 1L) / DefinitionBytes)));
 
-    private static Counts Weigh(CatalogEntry entry) => entry.Key.Kind switch
+    private static Counts Weigh(CatalogEntry entry) => CatalogKinds.Of(entry).Tenant switch
     {
-        QueueRules.OwnershipKind => default,
-        Attachment.Kind or StoredRedrive.Kind => new(WorkingBytes: CatalogSnapshot.SizeOf(entry)),
+        TenantCharge.Free => default,
+        TenantCharge.Working or TenantCharge.Job => new(WorkingBytes: CatalogSnapshot.SizeOf(entry)),
         _ => new(Definitions: (CatalogSnapshot.SizeOf(entry) + DefinitionBytes - 1) / DefinitionBytes),
     };
 

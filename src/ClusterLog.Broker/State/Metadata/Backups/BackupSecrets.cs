@@ -1,6 +1,6 @@
-using System.Text.Json;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Push;
 using ClusterLog.Protocol.Routing;
@@ -31,7 +31,8 @@ internal static class BackupSecrets
     {
         var security = snapshot.Security;
         var users = security.Users.Values.Where(static user => !user.Verifiers.IsEmpty).ToList();
-        var entries = snapshot.Catalog.Entries.Where(HoldsSecret).Select(static entry => entry.Key).ToList();
+        var entries = snapshot.Catalog.Entries.Where(CatalogKinds.HoldsSecret)
+            .Select(static entry => entry.Key).ToList();
         List<CatalogKey> omitted =
         [
             .. users.Select(static user => new CatalogKey(PasswordKind, AclResourceType.Cluster, user.Name)),
@@ -111,24 +112,6 @@ internal static class BackupSecrets
                 + "it is subscribed. Deleting that queue or the SNS topic discards them."),
         _ => $"the secret catalog entry {key}. Put it again.",
     };
-
-    public static bool HoldsSecret(CatalogEntry entry) => entry.Key.IsSecret
-        || entry.Key.Kind == PushTarget.Kind
-        || PubSubDefinition.HoldsPushUrl(entry)
-        || (entry.Key.Kind == SnsSubscriptionDefinition.Kind && !IsToQueue(entry));
-
-    private static bool IsToQueue(CatalogEntry subscription)
-    {
-        try
-        {
-            return SnsSubscriptionDefinition.Decode(subscription).Queue is not null;
-        }
-        catch (Exception error) when (error is JsonException or FormatException)
-        {
-            // A malformed entry routes nothing, but may still hold a URL.
-            return false;
-        }
-    }
 
     // No password hashes to zeros. Without any verifier, a token with the user's name could log in as that user.
     private static UserAccount Lock(UserAccount user) => user with

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Replication.Foundation.Features;
 
@@ -163,9 +164,12 @@ internal sealed class CopiedDefinitionRules
             return Applied.Refuse(_snapshot, ErrorCode.InvalidArgument, "Links do not copy entries of this kind.");
         }
 
-        if (StreamEntries.Includes(wanted) && _snapshot.FeatureLevel < FeatureLevel.Streams)
+        // Whatever their kind, entries of topics were first copied at that level.
+        var ofTopics = CatalogKinds.TopicOf(wanted) is null ? 0 : FeatureLevel.Streams;
+        var level = Math.Max(CatalogKinds.Of(wanted).LinkLevel, ofTopics);
+        if (_snapshot.FeatureLevel < level)
         {
-            return Applied.Refuse(_snapshot, ErrorCode.FeatureLevelTooLow, "It needs feature level 30 here.");
+            return Applied.Refuse(_snapshot, ErrorCode.FeatureLevelTooLow, $"It needs feature level {level} here.");
         }
 
         // It deletes its topic without a further check, and a local topic may have just replaced the mirror.
@@ -204,7 +208,7 @@ internal sealed class CopiedDefinitionRules
     // The entries of a queue or topic differ between sites, for example by an SQS queue's creation time.
     private bool TakesOver(CatalogEntry local, CatalogEntry wanted)
     {
-        if (StreamEntries.TopicOf(wanted) is { } topic)
+        if (CatalogKinds.TopicOf(wanted) is { } topic)
         {
             return !_owned.ContainsKey(DefinitionHash.OfName(local.Key))
                 && _snapshot.Topics.GetValueOrDefault(topic)?.Config.MirrorLink == _link;

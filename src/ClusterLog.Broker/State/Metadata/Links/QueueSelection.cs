@@ -1,6 +1,6 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
-using ClusterLog.Protocol.Naming;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
@@ -13,14 +13,10 @@ internal sealed class QueueSelection
 {
     private static readonly string AmqpKind = AmqpValues.QueueKeyOf("").Kind;
 
-    private static readonly string[] QueueKinds =
-    [
-        QueueRules.OwnershipKind, AmqpKind, QueueNameEntry.SqsKind, QueueNameEntry.Kind, DeadLetterRoute.Kind,
-        PubSubDefinition.SubscriptionKind, PubSubDefinition.SnapshotKind,
-    ];
-
-    private static readonly string[] PolicyKinds =
-        [PolicyEntries.Kind, PolicyEntries.OperatorKind, PolicyEntries.HostKind];
+    private static readonly string[] QueueKinds = CatalogKinds.CopiedWith(LinkScope.Queue);
+    private static readonly string[] TopicKinds = CatalogKinds.CopiedWith(LinkScope.Topic);
+    private static readonly string[] PolicyKinds = CatalogKinds.CopiedWith(LinkScope.Policy);
+    private static readonly string[] ClusterKinds = CatalogKinds.CopiedWith(LinkScope.Cluster);
 
     private readonly CatalogSnapshot _catalog;
     private readonly HashSet<string> _queues;
@@ -41,11 +37,12 @@ internal sealed class QueueSelection
         (Subscriptions, Temporary) = ([.. all[false]], [.. all[true]]);
         _queues = [.. Subscriptions.Select(static one => one.Name)];
         List<CatalogEntry> entries = [.. OfQueues(), .. OfAmqp(allRoutes), .. OfSns(allRoutes)];
-        var detached = _catalog.List(PubSubDefinition.DetachedKind).Where(_ => allRoutes);
+        var detached = ClusterKinds.SelectMany(_catalog.List).Where(_ => allRoutes);
         Entries =
         [
-            .. StreamEntries.OfTopics(_catalog, names),
-            .. entries.Concat(detached).Where(static entry => !BackupSecrets.HoldsSecret(entry)),
+            .. TopicKinds.SelectMany(_catalog.List)
+                .Where(entry => CatalogKinds.TopicOf(entry) is { } topic && names.Contains(topic)),
+            .. entries.Concat(detached).Where(static entry => !CatalogKinds.HoldsSecret(entry)),
             .. PoliciesOf(entries, allRoutes),
         ];
     }
@@ -60,14 +57,15 @@ internal sealed class QueueSelection
 
     /// <summary>Whether the entry describes the subscription that is its resource.</summary>
     public static bool IsOfQueue(CatalogEntry entry) =>
-        QueueKinds.Contains(entry.Key.Kind) && StreamEntries.TopicOf(entry) is null;
+        QueueKinds.Contains(entry.Key.Kind) && CatalogKinds.TopicOf(entry) is null;
 
     /// <summary>Whether links copy this kind. No such entry holds a secret or makes brokers call a URL.</summary>
-    public static bool IsCopied(CatalogEntry entry) => entry.Key.Kind is var kind
-        && !BackupSecrets.HoldsSecret(entry)
-        && (IsOfQueue(entry) || StreamEntries.Includes(entry)
-            || RouteDefinition.IsKind(kind) || PolicyKinds.Contains(kind)
-            || kind is ExchangeDefinition.BoundKind or SnsSubscriptionDefinition.DetachedKind or GroupSettings.Kind);
+    public static bool IsCopied(CatalogEntry entry) => CatalogKinds.Of(entry).Link switch
+    {
+        LinkScope.None => false,
+        LinkScope.Topic when CatalogKinds.TopicOf(entry) is null => false,
+        _ => !CatalogKinds.HoldsSecret(entry),
+    };
 
     /// <summary>The subscription that a binding or an SNS subscription feeds; null for other entries.</summary>
     public static string? QueueBehind(CatalogEntry entry) => RouteDefinition.Of(entry) switch
@@ -89,7 +87,7 @@ internal sealed class QueueSelection
             .Where(static group => group.Length > 0)
             .Select(GroupSettings.KeyOf);
         return own.Union(groups).Select(_catalog.Find).OfType<CatalogEntry>()
-            .Where(static entry => StreamEntries.TopicOf(entry) is null);
+            .Where(static entry => CatalogKinds.TopicOf(entry) is null);
     }
 
     private IEnumerable<CatalogEntry> OfAmqp(bool allRoutes)

@@ -1,6 +1,6 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
-using ClusterLog.Protocol.Redrives;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Replication.Foundation.Features;
 
@@ -70,8 +70,9 @@ internal static class TenantLimitRules
         from change in changes
         where change.Action == CatalogAction.Put
         let key = change.Entry.Key
-        where key.Kind != QueueSeal.Kind || before.FeatureLevel < FeatureLevel.Failover
-        where key.Kind != StoredRedrive.Kind
+        let charge = CatalogKinds.Of(change.Entry).Tenant
+        where charge != TenantCharge.Cleanup || before.FeatureLevel < FeatureLevel.Failover
+        where charge != TenantCharge.Job
             || before.Catalog.Find(key) is null
             || change.Entry.Value.Length > 2 * TenantCensus.DefinitionBytes
         select before.Security.Tenants.Of(key.Resource);

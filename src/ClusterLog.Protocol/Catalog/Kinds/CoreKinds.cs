@@ -1,0 +1,49 @@
+using ClusterLog.Protocol.Naming;
+using ClusterLog.Protocol.Push;
+using ClusterLog.Protocol.Redrives;
+
+namespace ClusterLog.Protocol.Catalog.Kinds;
+
+/// <summary>The kinds of catalog entry that belong to no single protocol.</summary>
+internal static class CoreKinds
+{
+    public static CatalogKind[] All { get; } =
+    [
+        new(ResourceOwner.QueueKind, Writers.Brokers, TenantCharge.Free, RestoreScope.Queue,
+            LinkScope.Queue, LinkLevel: 0, Secret: null, Hide: null, Audit: null),
+        new(QueueNameEntry.Kind, Writers.Clients, TenantCharge.Definition, RestoreScope.Topic,
+            LinkScope.Queue | LinkScope.Topic, LinkLevel: 0, Secret: null, Hide: null,
+            Audit: key => $"the name of queue '{key.Resource}'"),
+        new("clusterlog.group-settings", Writers.Brokers, TenantCharge.Definition, RestoreScope.Cluster,
+            LinkScope.Related, LinkLevel: 0, Secret: null, Hide: null, Audit: null),
+
+        // A URL often holds a token.
+        new(PushTarget.Kind, Writers.Clients, TenantCharge.Definition, RestoreScope.Cluster,
+            LinkScope.None, LinkLevel: 0, Secret: _ => true, Hide: null,
+            Audit: key => $"the push target of subscription '{key.Resource}'"),
+
+        // A restored consumer would never come back, and would take its auto-delete queue with it.
+        new(Attachment.Kind, Writers.Brokers, TenantCharge.Working, RestoreScope.Never,
+            LinkScope.None, LinkLevel: 0, Secret: null, Hide: null, Audit: null),
+        new("clusterlog.broker-session", Writers.Brokers, TenantCharge.Definition, RestoreScope.Never,
+            LinkScope.None, LinkLevel: 0, Secret: null, Hide: null, Audit: null),
+
+        // A restore must not start to deliver dead letters by itself.
+        new(StoredRedrive.Kind, Writers.Clients, TenantCharge.Job, RestoreScope.Never,
+            LinkScope.None, LinkLevel: 0, Secret: null, Hide: CatalogFilter.HideInJob, Audit: null),
+
+        // These describe one cluster and its operations.
+        new(BackupHistory.Kind, Writers.Clients, TenantCharge.Definition, RestoreScope.Never,
+            LinkScope.None, LinkLevel: 0, Secret: null, Hide: null, Audit: null),
+        new(PushFailure.Kind, Writers.Clients, TenantCharge.Definition, RestoreScope.Never,
+            LinkScope.None, LinkLevel: 0, Secret: null, Hide: null, Audit: null),
+        new("clusterlog.divergence", Writers.Clients, TenantCharge.Definition, RestoreScope.Never,
+            LinkScope.None, LinkLevel: 0, Secret: null, Hide: null, Audit: null),
+        new("clusterlog.seal", Writers.Brokers, TenantCharge.Cleanup, RestoreScope.Never,
+            LinkScope.None, LinkLevel: 0, Secret: null, Hide: null, Audit: null),
+        new(UpgradeHold.Kind, Writers.Administrators, TenantCharge.Definition, RestoreScope.Never,
+            LinkScope.None, LinkLevel: 0, Secret: null, Hide: null, Audit: null),
+        new("kafka.broker.throttle", Writers.Brokers, TenantCharge.Definition, RestoreScope.Never,
+            LinkScope.None, LinkLevel: 0, Secret: null, Hide: null, Audit: null),
+    ];
+}
