@@ -23,6 +23,7 @@ internal sealed class PolicyJob(
 
     private static readonly TimeSpan RetryMin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryMax = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan PausePerTarget = TimeSpan.FromMicroseconds(100);
 
     public string Kind => PolicyEntries.VersionKind;
 
@@ -61,6 +62,8 @@ internal sealed class PolicyJob(
                 return;
             }
 
+            // A pass looks at every target. With thousands of them, one pass must cover many changes.
+            await Task.Delay(PausePerTarget * known.Count, time, cancellationToken);
             await WaitAsync(version, isSettled ? Timeout.InfiniteTimeSpan : RetryMin, cancellationToken);
         }
     }

@@ -39,7 +39,6 @@ internal sealed class SyncReporter : IAsyncDisposable
     private (BrokerFitness Fitness, int Replicas) _reported;
     private int[] _connected = [];
     private (TenantTable? Tenants, int Silent) _surveyed;
-    private (MetadataSnapshot? Snapshot, Dictionary<string, int>? ByTenant) _leaders;
     private long _reportedAt;
 
     public SyncReporter(
@@ -121,17 +120,8 @@ internal sealed class SyncReporter : IAsyncDisposable
     }
 
     /// <summary>The most brokers that can lead each tenant's partitions at once.</summary>
-    private Dictionary<string, int>? CountLeaders(MetadataSnapshot snapshot)
-    {
-        if (!ReferenceEquals(snapshot, _leaders.Snapshot) && snapshot.Security.Tenants is { IsEmpty: false } tenants)
-        {
-            var partitions = snapshot.Topics.Values.AggregateBy(
-                topic => tenants.Of(topic.Name)?.Name ?? "",
-                0,
-                (sum, topic) => Math.Min(sum + topic.Partitions.Length, snapshot.Brokers.Count));
-            _leaders = (snapshot, partitions.ToDictionary(StringComparer.Ordinal));
-        }
-
-        return _leaders.ByTenant;
-    }
+    private static Dictionary<string, int> CountLeaders(MetadataSnapshot snapshot) => snapshot.Security.Tenants.All
+        .Select(tenant => (tenant.Name, snapshot.Census.Of(tenant).Partitions))
+        .Where(static one => one.Partitions > 0)
+        .ToDictionary(static one => one.Name, one => (int)Math.Min(one.Partitions, snapshot.Brokers.Count));
 }
