@@ -1,5 +1,4 @@
 using ClusterLog.Amqp.Model;
-using ClusterLog.Amqp.Wire;
 
 namespace ClusterLog.Amqp;
 

@@ -80,8 +80,11 @@ internal sealed record AwsCall(AwsRequest Request, string Path, AwsOptions Names
     }
 
     /// <summary>Updates the pooled client if it still knows an earlier topic of this name.</summary>
-    public Task FollowAsync(string topic) =>
-        Lease.Client.RefreshIfRecreatedAsync(topic, Broker.FindTopic(topic)?.Id, Aborted);
+    public Task FollowAsync(string topic)
+    {
+        WatchedTopics.Add(Lease.Client, Broker, topic);
+        return Lease.Client.RefreshIfRecreatedAsync(topic, Broker.FindTopic(topic)?.Id, Aborted);
+    }
 
     public Task ChangeAsync(params CatalogChange[] changes) => Admin.Catalog.ChangeAsync(changes, Aborted);
 

@@ -2,7 +2,6 @@ using ClusterLog.Amqp.Consuming;
 using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Publishing;
 using ClusterLog.Amqp.Topology;
-using ClusterLog.Amqp.Wire;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Amqp.Connections;

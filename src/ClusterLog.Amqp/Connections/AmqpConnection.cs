@@ -3,7 +3,6 @@ using System.IO.Pipelines;
 using System.Net;
 using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
-using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 
 namespace ClusterLog.Amqp.Connections;

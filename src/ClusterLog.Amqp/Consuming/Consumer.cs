@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
-using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 

@@ -1,7 +1,6 @@
 using ClusterLog.Amqp.Messages;
 using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
-using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;

@@ -4,6 +4,7 @@ using ClusterLog.Amqp.Publishing;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Client;
 using ClusterLog.Client.Records;
+using ClusterLog.Gateways;
 using ClusterLog.Gateways.Jobs;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;

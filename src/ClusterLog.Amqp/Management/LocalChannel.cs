@@ -3,7 +3,6 @@ using System.IO.Pipelines;
 using ClusterLog.Amqp.Connections;
 using ClusterLog.Amqp.Messages;
 using ClusterLog.Amqp.Model;
-using ClusterLog.Amqp.Wire;
 
 namespace ClusterLog.Amqp.Management;
 

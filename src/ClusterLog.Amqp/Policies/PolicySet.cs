@@ -1,7 +1,6 @@
 using System.Net;
 using System.Runtime.CompilerServices;
 using ClusterLog.Amqp.Model;
-using ClusterLog.Amqp.Topology;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;

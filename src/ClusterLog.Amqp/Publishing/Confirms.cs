@@ -1,6 +1,5 @@
 using ClusterLog.Amqp.Messages;
 using ClusterLog.Amqp.Model;
-using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Routes;
 using ClusterLog.Protocol;

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Policies;
 using ClusterLog.Client;
+using ClusterLog.Gateways;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Naming;

@@ -1,6 +1,7 @@
 using ClusterLog.Amqp.Model;
 using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
+using ClusterLog.Gateways;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Routing;

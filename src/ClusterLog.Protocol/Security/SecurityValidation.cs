@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text;
-using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Protocol.Security;

@@ -1,4 +1,3 @@
-using System.Buffers;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;

@@ -1,5 +1,3 @@
-using ClusterLog.Broker.Foundation.Options;
-
 namespace ClusterLog.Server.Configuration;
 
 /// <summary>

@@ -55,6 +55,19 @@ public sealed class MetadataWatchTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Produce_ToATopicThatIsNoLongerWatched_WatchesItAgain()
+    {
+        await using var client = _cluster.CreateClient();
+        await using var producer = client.CreateProducer();
+        await producer.ProduceAsync(new ProducerRecord("t", new byte[1]), Cancel);
+
+        client.Access.Metadata.Unwatch("t");
+        var report = await producer.ProduceAsync(new ProducerRecord("t", new byte[1]), Cancel);
+
+        Assert.Equal(1, report.Offset.Value);
+    }
+
+    [Fact]
     public async Task Consume_OfAFurtherTopic_HearsOfItsLeadersToo()
     {
         var further = _cluster.AddTopic("u").Single();

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Policies;
-using ClusterLog.Amqp.Topology;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Routing;
 

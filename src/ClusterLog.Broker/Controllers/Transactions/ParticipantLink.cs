@@ -1,4 +1,3 @@
-using System.Buffers;
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;

@@ -3,7 +3,6 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Protocol;
-using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Partitions;
 

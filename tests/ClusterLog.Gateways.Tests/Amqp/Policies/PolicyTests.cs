@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Policies;
-using ClusterLog.Amqp.Topology;
 using ClusterLog.Protocol.Catalog;
 using static ClusterLog.Gateways.Tests.Amqp.Policies.PolicySamples;
 

@@ -3,9 +3,9 @@ using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
 using ClusterLog.Gateways.Sessions;
 
-namespace ClusterLog.Amqp.Topology;
+namespace ClusterLog.Gateways;
 
-/// <summary>A client watches a topic even after its deletion. This keeps reply queues from piling up in a pooled one. Thread safe.</summary>
+/// <summary>A client watches a topic even after its deletion. This drops those of a pooled one. Thread safe.</summary>
 internal sealed class WatchedTopics
 {
     private const int SweepEvery = 64;
