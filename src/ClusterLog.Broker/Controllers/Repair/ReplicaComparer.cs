@@ -50,20 +50,10 @@ internal sealed class ReplicaComparer(
             var asked = snapshot.Brokers.Values.Where(one => one.BrokerId != self && one.AnswersChecks);
             var answers = await Task.WhenAll(asked.Select(one => AskAsync(one.BrokerId, chunk, cancellationToken)));
             var byGroup = answers.SelectMany(static some => some).ToLookup(static one => one.Checksums.Group);
-            var differing = await JudgeAsync(byGroup, setsAside: false);
-            if (differing.Count > 0)
-            {
-                // Also before the repair, because a crash after it would lose the mark.
-                foreach (var group in differing.Except(_diverged))
-                {
-                    if (!await TryMarkAsync(group, cancellationToken))
-                    {
-                        break;
-                    }
-                }
-
-                diverged.UnionWith(await JudgeAsync(byGroup, setsAside: true));
-            }
+            var verdicts = await shards.AskAllAsync(shard => Judge(shard, byGroup));
+            var isOutvoted = verdicts.SelectMany(static some => some).ToLookup(static one => one.IsOutvoted);
+            diverged.UnionWith(isOutvoted[false].Select(static one => one.Replica.Group));
+            await Task.WhenAll(isOutvoted[true].Select(one => RepairAsync(one, cancellationToken)));
         }
 
         _diverged = diverged;
@@ -101,11 +91,21 @@ internal sealed class ReplicaComparer(
         }
     }
 
-    private async Task<List<GroupId>> JudgeAsync(
-        ILookup<GroupId, (int Broker, ReplicaChecksums Checksums)> byGroup, bool setsAside)
+    private async Task RepairAsync(Verdict verdict, CancellationToken cancellationToken)
     {
-        var kept = await shards.AskAllAsync(shard => Judge(shard, byGroup, setsAside));
-        return [.. kept.SelectMany(static some => some)];
+        // Also before the repair, because a crash right after it would lose the mark.
+        var replica = verdict.Replica;
+        await TryMarkAsync(replica.Group, cancellationToken);
+        await shards.AskAsync(replica.Group, shard =>
+        {
+            var isRunning = shard.Find(replica.Group) == replica && !replica.IsStopped;
+            if (isRunning)
+            {
+                SetAside(replica, verdict.Divergence);
+            }
+
+            return isRunning;
+        });
     }
 
     private async Task<IEnumerable<(int Broker, ReplicaChecksums Checksums)>> AskAsync(
@@ -122,11 +122,10 @@ internal sealed class ReplicaComparer(
         return answer?.Replicas.Select(one => (broker, one)) ?? [];
     }
 
-    /// <returns>The shard's replicas that differ from another, and were not set aside.</returns>
-    private List<GroupId> Judge(
-        Shard shard, ILookup<GroupId, (int Broker, ReplicaChecksums Checksums)> byGroup, bool setsAside)
+    /// <returns>The shard's replicas that differ from another.</returns>
+    private List<Verdict> Judge(Shard shard, ILookup<GroupId, (int Broker, ReplicaChecksums Checksums)> byGroup)
     {
-        List<GroupId> kept = [];
+        List<Verdict> verdicts = [];
         foreach (var others in byGroup)
         {
             var replica = shard.Find(others.Key);
@@ -138,28 +137,23 @@ internal sealed class ReplicaComparer(
             var voters = replica.Configuration.Voters.ToArray();
             var isOutvoted = 2 * voters.Count(voter => divergence.Brokers.Contains(voter.Value)) > voters.Length;
             var brokers = ReplicaText.Brokers(divergence.Brokers);
-            if (!setsAside && !_diverged.Contains(replica.Group))
+            if (!_diverged.Contains(replica.Group))
             {
                 Interlocked.Increment(ref _found);
                 _unmarked[replica.Group] = true;
                 logger.ReplicasDiverged(replica.Name, brokers, divergence.Own.Offset);
             }
 
-            if (isOutvoted && setsAside)
-            {
-                SetAside(replica, divergence, brokers);
-            }
-            else
-            {
-                kept.Add(replica.Group);
-            }
+            verdicts.Add(new(replica, divergence, isOutvoted));
         }
 
-        return kept;
+        return verdicts;
     }
 
-    private static void SetAside(Replica replica, Divergence divergence, string brokers)
+    private static void SetAside(Replica replica, Divergence divergence)
     {
+        var brokers = ReplicaText.Brokers(divergence.Brokers);
+
         // The checksum does not say where the difference begins, so no record is reused.
         var expected = $"checksum {divergence.OtherChecksum:x8} at offset {divergence.Own.Offset}, as on {brokers}";
         replica.Fail(new CorruptLogException(
@@ -168,4 +162,6 @@ internal sealed class ReplicaComparer(
             LostFrom = GroupSalvage.AllAside,
         });
     }
+
+    private sealed record Verdict(Replica Replica, Divergence Divergence, bool IsOutvoted);
 }
