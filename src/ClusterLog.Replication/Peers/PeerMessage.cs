@@ -16,10 +16,10 @@ internal interface IPeerMessage<out TSelf>
 /// <summary>Encodes a request as <c>[kind, field ...]</c>, and a response, without a kind, as its fields.</summary>
 internal static class PeerMessage
 {
-    public static ReadOnlyMemory<byte> Encode<T>(T message, int? kind = null, int capacity = 256)
+    public static ReadOnlyMemory<byte> Encode<T>(T message, int? kind = null)
         where T : IPeerMessage<T>
     {
-        var output = new ArrayBufferWriter<byte>(capacity);
+        var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
         writer.WriteArrayHeader(message.CountFields() + (kind is null ? 0 : 1));
         if (kind is { } number)

@@ -104,7 +104,7 @@ internal sealed class BatchAppender : IPartitionFeature
     }
 
     /// <summary>Reloads the depth limits.</summary>
-    public void Configure() => _gate.Configure();
+    public void OnMetadataChanged() => _gate.Configure();
 
     public void Restore(ProducerTable producers) => (Producers, _deduplication) = (producers, new Deduplication(producers));
 
@@ -297,6 +297,4 @@ internal sealed class BatchAppender : IPartitionFeature
             OnAppended(work);
         }
     }
-
-    void IPartitionFeature.OnMetadataChanged() => Configure();
 }

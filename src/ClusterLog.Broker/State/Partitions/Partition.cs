@@ -70,7 +70,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
             _retention.Configure();
             _messageIds?.Start();
             Tombstones.Publish();
-            _appender.Configure();
+            _appender.OnMetadataChanged();
             Ages.Configure();
         }
     } = null!;

@@ -73,9 +73,14 @@ public sealed class CatalogKindTests(DefaultBroker broker) : IClassFixture<Defau
         }
     }
 
-    private static CatalogEntry EntryOf(CatalogKind kind) => kind.Link == LinkScope.Topic
-        ? new(new(kind.Name, AclResourceType.Topic, Name), "{}"u8.ToArray()) { OwnerTopic = Name }
-        : new(new(kind.Name, AclResourceType.Subscription, Name), "{}"u8.ToArray()) { OwnerSubscription = Name };
+    private static CatalogEntry EntryOf(CatalogKind kind) => kind switch
+    {
+        // Only brokers write it, so they do not expect a malformed one.
+        { Name: Attachment.Kind } => new Attachment(Name, 1, AttachmentRole.Consumer, 1_000).ToEntry(),
+        { Link: LinkScope.Topic } =>
+            new(new(kind.Name, AclResourceType.Topic, Name), "{}"u8.ToArray()) { OwnerTopic = Name },
+        _ => new(new(kind.Name, AclResourceType.Subscription, Name), "{}"u8.ToArray()) { OwnerSubscription = Name },
+    };
 
     private TenantCensus.Counts Count() => _cluster.Snapshot.Census.Of(_cluster.Security.Tenants.Find("a")!);
 
