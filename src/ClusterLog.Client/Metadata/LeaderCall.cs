@@ -10,12 +10,15 @@ internal static class LeaderCall
     /// <summary>How long a broker that no longer leads may stay silent before it counts as frozen.</summary>
     public static readonly TimeSpan FormerLeaderSilenceMax = TimeSpan.FromSeconds(1);
 
+    // A mismatch passes only while the metadata or the leader lags. This many take about a second by default.
+    private const int MismatchesMax = 6;
+
     /// <summary>Asks the leader until there is an answer, as <see cref="ClusterAccess.RetryAsync"/> does.</summary>
     public static Task<TResponse> AskLeaderAsync<TRequest, TResponse>(
         this ClusterAccess access, TopicPartition partition, TRequest request, CancellationToken cancellationToken)
         where TRequest : IRequest<TRequest, TResponse>
         where TResponse : IWireFields<TResponse> =>
-        access.RetryAsync(token => AskOnceAsync<TRequest, TResponse>(access, partition, request, token), cancellationToken);
+        AskAsync<TRequest, TResponse>(access, partition, request, unknownAnswersMax: 1, cancellationToken);
 
     /// <summary>
     /// As <see cref="AskLeaderAsync"/>, but gives the leader a few seconds to learn of a new resource.
@@ -23,9 +26,20 @@ internal static class LeaderCall
     public static Task<TResponse> AskInformedLeaderAsync<TRequest, TResponse>(
         this ClusterAccess access, TopicPartition partition, TRequest request, CancellationToken cancellationToken)
         where TRequest : IRequest<TRequest, TResponse>
+        where TResponse : IWireFields<TResponse> =>
+        AskAsync<TRequest, TResponse>(access, partition, request, unknownAnswersMax: 8, cancellationToken);
+
+    private static Task<TResponse> AskAsync<TRequest, TResponse>(
+        ClusterAccess access,
+        TopicPartition partition,
+        TRequest request,
+        int unknownAnswersMax,
+        CancellationToken cancellationToken)
+        where TRequest : IRequest<TRequest, TResponse>
         where TResponse : IWireFields<TResponse>
     {
-        var failures = 0;
+        var unknownAnswers = 0;
+        var mismatches = 0;
         return access.RetryAsync(
             async token =>
             {
@@ -34,7 +48,14 @@ internal static class LeaderCall
                     return await AskOnceAsync<TRequest, TResponse>(access, partition, request, token)
                         .ConfigureAwait(false);
                 }
-                catch (ClusterLogException error) when (error.Code == ErrorCode.UnknownSubscription && ++failures < 8)
+                catch (ClusterLogException error)
+                    when (error.Code == ErrorCode.TopicIdMismatch && ++mismatches >= MismatchesMax)
+                {
+                    // The request names a deleted topic, whose name is in use again.
+                    throw new ClusterLogException(error.Code, error.Message, error) { IsTransient = false };
+                }
+                catch (ClusterLogException error)
+                    when (error.Code == ErrorCode.UnknownSubscription && ++unknownAnswers < unknownAnswersMax)
                 {
                     throw new ClusterLogException(error.Code, error.Message, error) { IsTransient = true };
                 }
