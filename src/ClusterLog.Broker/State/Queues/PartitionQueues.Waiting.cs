@@ -32,7 +32,7 @@ internal sealed partial class PartitionQueues
     public PartitionQueue QueueOf(SubscriptionInfo subscription) =>
         Table.Find(subscription.Id) ?? new PartitionQueue(subscription.Id, FirstOf(subscription)) { Freed = Table.Freed };
 
-    /// <summary>Whether nothing may be leased. A change calls <see cref="OnMetadataChanged"/>, which wakes waiters.</summary>
+    /// <summary>Whether nothing may be leased. <see cref="OnMetadataChanged"/> wakes the waiters.</summary>
     public bool IsPaused(SubscriptionInfo subscription) => _partition.Address.IsPaused(subscription);
 
     /// <summary>Whether a receive would get anything, unless the subscription is paused.</summary>
