@@ -29,7 +29,7 @@ public class LayerTests
     public void BrokerLogCategories_DoNotFollowNamespaces() => Report.None(
         "Use LogCategories, so that moving a type does not break operators' log filters:",
         from file in SourceFile.All
-        where file.Project is "ClusterLog.Broker" or "ClusterLog.Replication"
+        where file.Project is "ClusterLog.Broker" or "ClusterLog.Features" or "ClusterLog.Replication"
         from name in file.Nodes<GenericNameSyntax>()
         where name.Identifier.Text is "CreateLogger" or "ILogger"
         select file.At(name));
