@@ -2,6 +2,8 @@ using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Replication.Foundation.Threads;
 using ClusterLog.Storage.Directories;
+using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Broker.Hosting;
@@ -32,7 +34,6 @@ internal sealed class TieringParts : IAsyncDisposable
         var holder = new HolderRecord(
             _store,
             parts.Options.BrokerId,
-            metadata,
             PlaceOf(parts.Options),
             HolderFile.Read(disk),
             generation => HolderFile.Save(disk, generation));
@@ -82,7 +83,10 @@ internal sealed class TieringParts : IAsyncDisposable
         var listed = options.ListedPeerAddress;
         var advertised = options.PeerAdvertised ?? listed;
         var directory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(options.DataDirectories[0]));
-        return $"{listed.Host} {advertised.Host} {directory}";
+
+        // The data directory itself may be a mount point that many machines have from one image.
+        var identity = FolderIdentity.Of(Path.Combine(directory, StorageLayout.WalFolder));
+        return $"{listed.Host} {advertised.Host} {directory} {identity}";
     }
 
     public void Start() => Array.ForEach(_rounds, static rounds => rounds.Start());

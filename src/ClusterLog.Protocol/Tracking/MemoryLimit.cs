@@ -6,8 +6,8 @@ namespace ClusterLog.Protocol.Tracking;
 internal sealed record MemoryLimit(long HeapBytes, int Brokers = 1)
 {
     /// <summary>
-    /// The heap per broker from which every budget has its full size. They then add up to about two thirds of it, and
-    /// the rest is left for metadata and garbage.
+    /// The heap per broker from which every budget has its full size. Together they fit the heap from
+    /// <see cref="ThroughputBytes"/> on. They are rarely all in use, which leaves room for metadata and garbage.
     /// </summary>
     public const long AmpleBytes = 6L << 30;
 

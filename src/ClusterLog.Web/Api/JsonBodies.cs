@@ -16,6 +16,8 @@ internal sealed class JsonBodies
     /// <summary>Maximum bytes of the bodies of all requests in progress. Further requests get 429.</summary>
     private static readonly MemoryShare Total = new(64 << 20, BytesMin: 32 << 20);
 
+    private static readonly MemoryShare LargeTotal = Total;
+
     /// <summary>The default of Web.BodyBytesMax.</summary>
     private const int DefaultBodyBytesMax = 4 << 20;
 
@@ -25,7 +27,7 @@ internal sealed class JsonBodies
     private readonly BodyBudget _memory = new(Total.Bytes);
 
     /// <summary>The same for the part of each body beyond the default size, so that small requests still fit.</summary>
-    private readonly BodyBudget _largeMemory = new(Total.Bytes);
+    private readonly BodyBudget _largeMemory = new(LargeTotal.Bytes);
 
     /// <summary>Lets a body hold one record of this size in Base64, unless the operator has chosen a limit.</summary>
     public static void AllowRecord(HttpContext context, long recordBytes)

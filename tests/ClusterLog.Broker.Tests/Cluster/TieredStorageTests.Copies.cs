@@ -30,6 +30,42 @@ public sealed partial class TieredStorageTests
         await DeleteTopicAndObjectsAsync();
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task Clone_WithTheOriginalsHostsAndPaths_DeletesNothing(int replacedDisks)
+    {
+        await StartMountedAsync(brokers: 3);
+        await OffloadAsync(0);
+        await WaitForHoldersAsync();
+        var originals = Objects;
+        await RestartAllAsync(id =>
+        {
+            Directory.Move(DataOf(id), DataOf(id) + ".original");
+            CopyDirectory(DataOf(id) + ".original", DataOf(id));
+        });
+        foreach (var id in _cluster.Ids.Take(replacedDisks))
+        {
+            await _cluster.StopBrokerAsync(id);
+            Directory.Delete(DataOf(id), recursive: true);
+            await _cluster.StartBrokerAsync(id, Token);
+            await _cluster.WaitUntilReadyAsync(Token);
+        }
+
+        await _client.Admin.DeleteTopicAsync("t", Token);
+        await WaitForRefusalAsync(originals);
+
+        await RestartAllAsync(id =>
+        {
+            Directory.Delete(DataOf(id), recursive: true);
+            Directory.Move(DataOf(id) + ".original", DataOf(id));
+        });
+        Assert.Equal([Value(0)], await ReadAsync("t"));
+        await DeleteTopicAndObjectsAsync();
+
+        string DataOf(int id) => _cluster.OptionsOf(id).DataDirectory;
+    }
+
     [Fact]
     public async Task RestoredCopy_InTheOriginalsPlace_KeepsTheNewerObjects()
     {
@@ -45,8 +81,9 @@ public sealed partial class TieredStorageTests
 
         await RestartAllAsync(_ =>
         {
-            Directory.Delete(data, recursive: true);
-            Directory.Move(Elsewhere, data);
+            // The folders stay, as when a disk is rolled back to a snapshot.
+            Array.ForEach(Directory.GetFiles(data, "*", SearchOption.AllDirectories), File.Delete);
+            CopyDirectory(Elsewhere, data);
         });
 
         // With this upload, the original's second object looks abandoned.

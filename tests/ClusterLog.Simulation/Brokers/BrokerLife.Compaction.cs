@@ -2,6 +2,7 @@ using ClusterLog.Broker.Controllers.Compaction;
 using ClusterLog.Broker.Controllers.Compaction.Horizons;
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Simulation.Disk;
 using ClusterLog.Simulation.Worlds;
@@ -40,7 +41,6 @@ internal sealed partial class BrokerLife
     private HolderRecord HolderOf(RemoteStore store) => _holder ??= new(
         store,
         _broker.Id,
-        () => Metadata.Snapshot,
         "here",
         _world.Tiered!.Generations.GetValueOrDefault(Directories.DirectoryId),
         next => _world.Tiered!.Generations[Directories.DirectoryId] = next);
@@ -58,8 +58,28 @@ internal sealed partial class BrokerLife
         [
             new(this, BrokerStream.Compaction, uploader.RunOnceAsync),
             new(this, BrokerStream.Horizons, collector.RunOnceAsync),
-            new(this, BrokerStream.Horizons, ownership.RunOnceAsync),
+            new(this, BrokerStream.Horizons, OwnAsync),
         ];
+
+        // If most disks are replaced before they have written their records, the operator follows the warning.
+        async Task OwnAsync(CancellationToken cancellationToken)
+        {
+            await ownership.RunOnceAsync(cancellationToken);
+            var warning = store.Counters.LastFailures().FirstOrDefault(one => one.Operation == TieringOperation.Own);
+            if (warning is null || _world.Tiered!.Generations.ContainsKey(Directories.DirectoryId))
+            {
+                return;
+            }
+
+            try
+            {
+                await store.WriteTextAsync(warning.Message.Split(' ')[^1], string.Empty, cancellationToken);
+            }
+            catch (IOException)
+            {
+                // The next round tries again.
+            }
+        }
     }
 
     /// <summary>Something that a broker does again and again in the background, as long as it goes on.</summary>

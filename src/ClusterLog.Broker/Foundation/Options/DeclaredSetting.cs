@@ -25,7 +25,9 @@ internal sealed record DeclaredSetting(
     {
         if (Declaration is not { Min: { } min, Max: { } max })
         {
-            return null;
+            return Declaration is { Min: null, Max: null }
+                ? null
+                : throw new FormatException($"{Path} must have both bounds or none.");
         }
 
         if (Type == typeof(TimeSpan))

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Storage.Disk;
 
 namespace ClusterLog.Broker.Tests.Controllers.Tiering;
 
@@ -10,7 +11,7 @@ public sealed class HolderPlaceTests
     {
         var options = new BrokerOptions { BrokerId = 1, Cluster = [new(1, "b.prod", 9401)], DataDirectory = "/a" };
         var place = TieringParts.PlaceOf(options);
-        Assert.Equal($"b.prod b.prod {Path.GetFullPath("/a")}", place);
+        Assert.Equal($"b.prod b.prod {Path.GetFullPath("/a")} {FolderIdentity.Of("/a/wal")}", place);
 
         options.PeerListen = new("192.0.2.1", 9401);
         options.DataDirectory = "/a/,/b";

@@ -1,0 +1,51 @@
+using System.Runtime.InteropServices;
+
+namespace ClusterLog.Storage.Disk;
+
+/// <summary>Tells a folder from its copies, even from those that keep its path and its modification times.</summary>
+internal static partial class FolderIdentity
+{
+    private const int WorkingDirectory = -100;
+    private const uint InodeMask = 0x100;
+    private const uint BirthTimeMask = 0x800;
+
+    /// <summary>
+    /// The creation time, or the inode number where the file system has none. Some network file systems renumber their
+    /// inodes at each mount, so the time is preferred. 0 if neither is available.
+    /// </summary>
+    public static long Of(string path)
+    {
+        if (!OperatingSystem.IsLinux())
+        {
+            return Directory.GetCreationTimeUtc(path).Ticks;
+        }
+
+        // On Linux, .NET reports the last change as the creation time.
+        try
+        {
+            if (Statx(WorkingDirectory, path, flags: 0, InodeMask | BirthTimeMask, out var status) != 0)
+            {
+                return 0;
+            }
+
+            var hasBirthTime = (status.Mask & BirthTimeMask) != 0 && status.BirthSeconds != 0;
+            return hasBirthTime ? (status.BirthSeconds * 1_000_000_000) + status.BirthNanoseconds : status.Inode;
+        }
+        catch (EntryPointNotFoundException)
+        {
+            // glibc before 2.28, or musl before 1.2.5.
+            return 0;
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Statx(int directory, string path, int flags, uint mask, out Status status);
+
+    /// <summary>struct statx, which is the same on all architectures.</summary>
+    [StructLayout(LayoutKind.Explicit, Size = 256)]
+    private readonly record struct Status(
+        [field: FieldOffset(0)] uint Mask,
+        [field: FieldOffset(32)] long Inode,
+        [field: FieldOffset(80)] long BirthSeconds,
+        [field: FieldOffset(88)] uint BirthNanoseconds);
+}
