@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Client;
 using ClusterLog.Features;
 using ClusterLog.Replication.Foundation;

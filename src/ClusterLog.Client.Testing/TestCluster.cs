@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Client.Testing.Brokers;
 using ClusterLog.Replication.Foundation;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,5 @@
 using System.Collections.Frozen;
-using ClusterLog.Broker.Connections;
+using ClusterLog.Broker.Hosting.Connections;
 using ClusterLog.Broker.Services;
 using ClusterLog.Kafka.Admin;
 using ClusterLog.Kafka.Configs;

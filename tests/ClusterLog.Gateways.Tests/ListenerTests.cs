@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Server.Hosting;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;

@@ -36,7 +36,7 @@ internal sealed class ClientServices
     /// <summary>What a client is told to wait for a broker that has just started.</summary>
     private const int StartRetryMs = 100;
 
-    public required BrokerOptions Options { get; init; }
+    public required CoreOptions Options { get; init; }
 
     public required IShardSet Shards { get; init; }
 
@@ -106,6 +106,13 @@ internal sealed class ClientServices
     public IBatchValidator Validator
     {
         get => field ?? throw new InvalidOperationException("No feature has registered a batch validator.");
+        set;
+    }
+
+    /// <summary>Set by a feature before the listeners open.</summary>
+    public ICatalogRules CatalogRules
+    {
+        get => field ?? throw new InvalidOperationException("No feature has registered catalog rules.");
         set;
     }
 

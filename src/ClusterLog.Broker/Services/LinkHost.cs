@@ -54,8 +54,8 @@ internal sealed class LinkHost(ClientServices services, ILoggerFactory loggers, 
     private Func<ClientServices, ILoggerFactory, ILinkEngine>? Factory =>
         (Func<ClientServices, ILoggerFactory, ILinkEngine>?)services.Options.CreateLinkEngine;
 
-    /// <summary>Sets <see cref="BrokerOptions.CreateLinkEngine"/>.</summary>
-    public static void AddTo(BrokerOptions options, Func<ClientServices, ILoggerFactory, ILinkEngine> create) =>
+    /// <summary>Sets <see cref="CoreOptions.CreateLinkEngine"/>.</summary>
+    public static void AddTo(CoreOptions options, Func<ClientServices, ILoggerFactory, ILinkEngine> create) =>
         options.CreateLinkEngine = create;
 
     public void AddHandlers(PeerRouter router)

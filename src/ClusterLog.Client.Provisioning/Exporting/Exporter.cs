@@ -3,6 +3,7 @@ using ClusterLog.Client.Provisioning.Declarations;
 using ClusterLog.Client.Provisioning.Gateways;
 using ClusterLog.Client.Provisioning.Planning;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
@@ -40,8 +41,21 @@ internal sealed class Exporter(Admin admin, string prefix)
             }
         }
 
+        if (Sections.All.All(sections.Contains))
+        {
+            Warnings.AddRange(DescribeOmittedEntries());
+        }
+
         return document;
     }
+
+    private IEnumerable<string> DescribeOmittedEntries() =>
+        from entry in _state.Catalog.Entries
+        where CatalogKinds.Of(entry).Export == ExportScope.Reported && !entry.Key.IsSecret
+        where Includes(entry.Key.Resource)
+        group entry.Key.Resource by entry.Key.Kind into resources
+        let others = resources.Count() > 1 ? $" and {resources.Count() - 1} more" : ""
+        select $"left out the {resources.Key} of '{resources.First()}'{others}: definition files have no syntax for it";
 
     private async Task<IEnumerable<JsonObject>> ListAsync(string section, CancellationToken cancellationToken)
     {

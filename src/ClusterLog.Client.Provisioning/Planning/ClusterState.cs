@@ -10,7 +10,6 @@ namespace ClusterLog.Client.Provisioning.Planning;
 /// <summary>What a cluster has, as far as the caller may see it, and which of it ClusterLog made by itself.</summary>
 internal sealed class ClusterState
 {
-    private const string OwnershipKind = "clusterlog.topic-owner";
     private const string DeadLetterSuffix = ".dead";
 
     private HashSet<string> _snsQueues = [];
@@ -90,7 +89,7 @@ internal sealed class ClusterState
 
     /// <summary>Whether a queue and its topic were created together, and are deleted together.</summary>
     public bool OwnsTopic(string stored) =>
-        Catalog.Find(new(OwnershipKind, AclResourceType.Subscription, stored)) is not null;
+        Catalog.Find(new(ResourceOwner.QueueKind, AclResourceType.Subscription, stored)) is not null;
 
     public bool IsDeadLetterTopic(string topic) =>
         _deadLetterTopics.Contains(topic) || topic.EndsWith(DeadLetterSuffix, StringComparison.Ordinal);

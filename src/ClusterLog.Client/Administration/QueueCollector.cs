@@ -1,5 +1,6 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Routing;
 
@@ -8,12 +9,7 @@ namespace ClusterLog.Client.Administration;
 /// <summary>Joins subscriptions with their catalog entries. It sends no request per queue.</summary>
 internal static class QueueCollector
 {
-    private const string AmqpKind = "amqp.queue";
-    private const string PubSubKind = PubSubDefinition.SubscriptionKind;
-    private const string BindingKind = BindingDefinition.Kind;
-
-    private static readonly string[] Kinds =
-        [QueueNameEntry.Kind, QueueNameEntry.SqsKind, AmqpKind, Attachment.Kind, BindingKind, PubSubKind];
+    private static readonly string[] Kinds = CatalogKinds.NamesOf(static kind => kind.Listing is not null);
 
     public static async Task<QueueSummary> DescribeAsync(Admin admin, string name, CancellationToken cancellationToken)
     {
@@ -43,7 +39,7 @@ internal static class QueueCollector
     public static async Task<IReadOnlyDictionary<string, QueueName>> CollectNamesAsync(
         CatalogAdmin catalog, CancellationToken cancellationToken)
     {
-        string[] kinds = [QueueNameEntry.Kind, QueueNameEntry.SqsKind, QueueNameEntry.StreamKind, BindingKind];
+        var kinds = CatalogKinds.NamesOf(static kind => kind.Listing?.ReadName is not null);
         var names = new Dictionary<string, QueueName>(StringComparer.Ordinal);
         foreach (var entries in await ListAsync(catalog, kinds, cancellationToken).ConfigureAwait(false))
         {
@@ -63,7 +59,7 @@ internal static class QueueCollector
         return (await Task.WhenAll(lists).ConfigureAwait(false))
             .SelectMany(static list => list)
             .ToLookup(
-                static entry => entry.Key.Kind == BindingKind ? entry.OwnerSubscription : entry.Key.Resource,
+                static entry => entry.Key.Kind == BindingDefinition.Kind ? entry.OwnerSubscription : entry.Key.Resource,
                 StringComparer.Ordinal);
     }
 
@@ -74,23 +70,16 @@ internal static class QueueCollector
     private static QueueName? FindName(IEnumerable<CatalogEntry> entries) =>
         entries.Select(NameIn).FirstOrDefault(static name => name is not null);
 
-    // Version 0.2.0 kept the given name of an AMQP queue only in its bindings.
-    private static QueueName? NameIn(CatalogEntry entry) => entry.Key.Kind switch
-    {
-        QueueNameEntry.Kind or QueueNameEntry.SqsKind or QueueNameEntry.StreamKind => QueueNameEntry.Read(entry),
-        BindingKind when RouteDefinition.Of(entry) is BindingDefinition { ToExchange: false } binding
-            && binding.DestinationResource == entry.OwnerSubscription => new(binding.Destination, binding.VirtualHost),
-        _ => null,
-    };
+    private static QueueName? NameIn(CatalogEntry entry) => CatalogKinds.Of(entry).Listing?.ReadName?.Invoke(entry);
 
     private static QueueSummary Summarize(SubscriptionDescription queue, CatalogEntry[] entries)
     {
         var name = QueueNames.Parse(queue.Name) ?? FindName(entries) ?? new(queue.Name);
-        var protocol = entries.Any(static entry => entry.Key.Kind == AmqpKind) ? QueueProtocol.Amqp
-            : entries.Any(static entry => entry.Key.Kind == QueueNameEntry.SqsKind) ? QueueProtocol.Sqs
-            : entries.Any(static entry => entry.Key.Kind == PubSubKind) ? QueueProtocol.PubSub
-            : queue.Name != queue.Topic && queue.Topic == QueueNames.Of(name.VirtualHost) ? QueueProtocol.Redis
-            : QueueProtocol.Native;
+        var isStreamGroup = queue.Name != queue.Topic && queue.Topic == QueueNames.Of(name.VirtualHost);
+        var protocol = entries.Select(static entry => CatalogKinds.Of(entry).Listing?.Protocol)
+            .OfType<string>()
+            .Select(Enum.Parse<QueueProtocol>)
+            .FirstOrDefault(isStreamGroup ? QueueProtocol.Redis : QueueProtocol.Native);
         var depth = new QueueDepth(
             queue.Partitions.Sum(static one => one.Ready),
             queue.Partitions.Sum(static one => one.Delayed),

@@ -125,7 +125,7 @@ internal sealed class DefinitionExport(ServiceRequest request, MetadataSnapshot 
             .ToHashSet();
         var elsewhere =
             from route in catalog.List(BindingDefinition.Kind).Concat(catalog.List(SnsSubscriptionDefinition.Kind))
-            let queue = QueueSelection.QueueBehind(route)
+            let queue = RouteGraph.QueueBehind(route)
             where queue is not null && sources.Contains(route.Key.Resource) && !queues.Contains(queue)
             where snapshot.Subscriptions.ContainsKey(queue) && catalog.OwnerOf(queue) is null
             where _names.ShowsQueue(queue)

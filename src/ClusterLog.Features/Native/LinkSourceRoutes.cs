@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Native;
+using ClusterLog.Broker.Hosting.Native;
 using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Features.Links;
 using ClusterLog.Protocol.Messages;

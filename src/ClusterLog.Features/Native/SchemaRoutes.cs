@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Native;
+using ClusterLog.Broker.Hosting.Native;
 using ClusterLog.Features.Backups;
 using ClusterLog.Features.Registry;
 using ClusterLog.Protocol.Messages;

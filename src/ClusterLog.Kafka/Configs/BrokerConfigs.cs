@@ -22,7 +22,7 @@ internal static class BrokerConfigs
     private static ConfigDescription[] Identity(ClientServices services)
     {
         var options = services.Options;
-        var protocol = (options.Authentication.Mode, options.Tls.ClientMode) switch
+        var protocol = (options.Authentication.Mode, options.ClientTls) switch
         {
             (AuthenticationMode.Off, TlsMode.Off) => "PLAINTEXT",
             (AuthenticationMode.Off, _) => "SSL",
@@ -50,7 +50,7 @@ internal static class BrokerConfigs
         ];
     }
 
-    private static ConfigDescription[] Topics(BrokerOptions options, int brokers)
+    private static ConfigDescription[] Topics(CoreOptions options, int brokers)
     {
         var replicas = Math.Min(options.Topics.ReplicasDefault, brokers);
         var internalReplicas = Math.Min(InternalTopics.ReplicasMax, brokers);
@@ -77,7 +77,7 @@ internal static class BrokerConfigs
         ];
     }
 
-    private static ConfigDescription[] Clients(BrokerOptions options)
+    private static ConfigDescription[] Clients(CoreOptions options)
     {
         var (limits, groups) = (options.Limits, options.Groups);
         var retentionMinutes = (long)groups.OffsetsRetention.TotalMinutes;

@@ -19,7 +19,7 @@ internal static class TopicConfigs
     private static readonly SettingDescriptor<TopicConfig>[] Own =
         [.. TopicDescriptors.Table.Writable.Where(static setting => setting.Kafka is null)];
 
-    public static ConfigDescription[] Describe(TopicInfo topic, BrokerOptions options) =>
+    public static ConfigDescription[] Describe(TopicInfo topic, CoreOptions options) =>
     [
         .. from setting in KafkaTopicSettings.All
            let description = Describe(setting, topic, options)
@@ -33,11 +33,11 @@ internal static class TopicConfigs
         new(MirrorOrigin, clusterId, ConfigSource.Topic, ConfigType.String) { IsReadOnly = true };
 
     /// <summary>The same for a CreateTopics response.</summary>
-    public static ConfigEntry[] Entries(TopicInfo topic, BrokerOptions options) => Array.ConvertAll(
+    public static ConfigEntry[] Entries(TopicInfo topic, CoreOptions options) => Array.ConvertAll(
         Describe(topic, options), static one => new ConfigEntry(one.Name, one.Value, one.IsReadOnly, one.Source));
 
     /// <summary>What applies to a topic that does not have the setting.</summary>
-    public static string? DefaultOf(KafkaTopicSetting setting, int replicas, BrokerOptions options)
+    public static string? DefaultOf(KafkaTopicSetting setting, int replicas, CoreOptions options)
     {
         if (setting.Descriptor is not { } descriptor)
         {
@@ -81,7 +81,7 @@ internal static class TopicConfigs
             : throw new KafkaErrorException(KafkaError.InvalidConfig, problem);
     }
 
-    private static ConfigDescription Describe(KafkaTopicSetting setting, TopicInfo topic, BrokerOptions options)
+    private static ConfigDescription Describe(KafkaTopicSetting setting, TopicInfo topic, CoreOptions options)
     {
         var value = topic.Config.KafkaValues.FindText(setting.Name);
         if (value is null && setting.Descriptor?.Differs(topic.Config, TopicConfig.Default) == true)

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.IO.Pipelines;
-using ClusterLog.Broker.Connections;
+using ClusterLog.Broker.Hosting.Connections;
 using ClusterLog.Broker.Services;
 using ClusterLog.Kafka.Transactions;
 using ClusterLog.Kafka.Wire;

@@ -1,5 +1,5 @@
 using System.Buffers;
-using ClusterLog.Broker.Connections;
+using ClusterLog.Broker.Hosting.Connections;
 using ClusterLog.Broker.Services;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;

@@ -83,7 +83,7 @@ internal static class DefinitionCheck
             where own is not null && DefinitionHash.OfValue(own) != DefinitionHash.OfValue(wanted)
             let name = DefinitionHash.OfName(own.Key)
             where !Owns(name, DefinitionHash.OfValue(own))
-            let isTakenOver = QueueSelection.IsOfQueue(own) || CatalogKinds.TopicOf(wanted) is not null
+            let isTakenOver = CatalogKinds.IsOfQueue(own) || CatalogKinds.TopicOf(wanted) is not null
             where !isTakenOver || existing?.Definitions.ContainsKey(name) == true
             select Warn(KindOf(own), own.Key.Resource, $"{NameOf(own)} {Message}");
         return subscriptions.Concat(entries);
@@ -96,14 +96,14 @@ internal static class DefinitionCheck
     {
         { Key.Kind: GroupSettings.Kind } => "group",
         _ when CatalogKinds.TopicOf(entry) is not null => "topic",
-        _ when QueueSelection.IsOfQueue(entry) => "queue",
+        _ when CatalogKinds.IsOfQueue(entry) => "queue",
         _ => "route",
     };
 
     /// <summary>The subject of such a finding. The key of a route is a hash, so it names the queue instead.</summary>
     public static string NameOf(CatalogEntry entry)
     {
-        if (QueueSelection.QueueBehind(entry) is { } queue)
+        if (RouteGraph.QueueBehind(entry) is { } queue)
         {
             return $"The route to queue '{queue}'";
         }

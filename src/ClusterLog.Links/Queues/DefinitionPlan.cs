@@ -34,7 +34,7 @@ internal sealed class DefinitionPlan
         _sourceEntries = source.Entries.ToLookup(static entry => entry.Key);
         DeleteMissing();
         var ofQueues = source.Entries.ToLookup(
-            static entry => QueueSelection.IsOfQueue(entry) ? entry.Key.Resource : null);
+            static entry => CatalogKinds.IsOfQueue(entry) ? entry.Key.Resource : null);
         foreach (var subscription in source.Subscriptions)
         {
             Put(subscription);
@@ -186,7 +186,7 @@ internal sealed class DefinitionPlan
 
     private void Add(CopyDefinitionsCommand change)
     {
-        var continuesQueue = change.Entries is [var own] && QueueSelection.IsOfQueue(own);
+        var continuesQueue = change.Entries is [var own] && CatalogKinds.IsOfQueue(own);
         var createsQueue = change.Subscriptions is [var put]
             && _snapshot.Subscriptions[put.Name].Id == _snapshot.Version;
         if (Commands.Count == 0 || createsQueue || _room.Bytes <= 0 || (_room.Changes <= 0 && !continuesQueue))

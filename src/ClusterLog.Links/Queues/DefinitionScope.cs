@@ -1,8 +1,10 @@
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Features.Links;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Links.Queues;
 
@@ -43,13 +45,13 @@ internal sealed class DefinitionScope
     /// <param name="snapshot">With the subscriptions that have been copied.</param>
     public bool MayPut(CatalogEntry wanted, MetadataSnapshot snapshot) => !_frozenEntries.Contains(wanted.Key)
         && (CatalogKinds.TopicOf(wanted) is not { } topic || Follows(topic))
-        && (QueueSelection.IsOfQueue(wanted)
+        && (CatalogKinds.IsOfQueue(wanted)
             ? TopicOf(wanted.Key.Resource, snapshot) is { } own && Follows(own)
-            : QueueSelection.QueueBehind(wanted) is not { } queue || IsMirror(TopicOf(queue, snapshot)));
+            : RouteGraph.QueueBehind(wanted) is not { } queue || IsMirror(TopicOf(queue, snapshot)));
 
     public bool MayDelete(CatalogEntry local) => !_frozenEntries.Contains(local.Key)
         && (CatalogKinds.TopicOf(local) is not { } topic || Follows(topic))
-        && !(QueueSelection.IsOfQueue(local) && _keptSubscriptions.Contains(local.Key.Resource));
+        && !(CatalogKinds.IsOfQueue(local) && _keptSubscriptions.Contains(local.Key.Resource));
 
     public bool IsMirror(string? topic) =>
         topic is not null && _local.Topics.GetValueOrDefault(topic)?.Config.MirrorLink == _link.Name;

@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
@@ -11,17 +12,11 @@ internal static class ResourceOwner
     public const string QueueKind = "clusterlog.topic-owner";
 
     /// <summary>Whether a front end other than Kafka's has created the topic, or the queue of its name.</summary>
-    public static bool IsGateways(CatalogSnapshot catalog, string topic) =>
-        IsAmqp(catalog, topic) || IsReserved(catalog, topic) || IsKinesis(catalog, topic)
-        || catalog.Find(new(QueueNameEntry.SqsKind, AclResourceType.Subscription, topic)) is not null
-        || catalog.Find(new(PubSubDefinition.TopicKind, AclResourceType.Topic, topic)) is not null;
+    public static bool IsGateways(CatalogSnapshot catalog, string topic) => IsClaimed(catalog, topic, TopicClaim.None);
 
     /// <summary>Whether it is a Redis stream, a queue or a route's. Tags or labels give it no other owner.</summary>
     public static bool IsReserved(CatalogSnapshot catalog, string topic) =>
-        IsRedis(catalog, topic)
-        || catalog.Find(new(QueueKind, AclResourceType.Subscription, topic)) is not null
-        || catalog.Find(DeadLetterRoute.KeyOf(topic)) is not null
-        || RouteTopics.SourceOf(topic) is not null;
+        IsClaimed(catalog, topic, TopicClaim.Exclusive);
 
     public static bool IsAmqp(CatalogSnapshot catalog, string queue) =>
         catalog.Find(AmqpValues.QueueKeyOf(queue)) is not null;
@@ -39,4 +34,14 @@ internal static class ResourceOwner
     public static string DescribeForeign(string kind, string name) =>
         $"The {kind} '{name}' was created through another protocol. Delete it there, or with "
         + $"'clusterlog {kind} delete'.";
+
+    private static bool IsClaimed(CatalogSnapshot catalog, string topic, TopicClaim required)
+    {
+        var keys =
+            from kind in CatalogKinds.All
+            where kind.Claim != TopicClaim.None && kind.Claim.HasFlag(required)
+            let type = kind.Claim.HasFlag(TopicClaim.Topic) ? AclResourceType.Topic : AclResourceType.Subscription
+            select new CatalogKey(kind.Name, type, topic);
+        return RouteTopics.SourceOf(topic) is not null || keys.Any(key => catalog.Find(key) is not null);
+    }
 }

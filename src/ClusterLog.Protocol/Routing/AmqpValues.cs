@@ -8,6 +8,8 @@ namespace ClusterLog.Protocol.Routing;
 /// <summary>The JSON and the names in the catalog entries of AMQP.</summary>
 internal static class AmqpValues
 {
+    public const string QueueKind = "amqp.queue";
+
     /// <summary>A TTL of 0 means "only for a waiting consumer". Reaching one takes a commit.</summary>
     public const long ZeroTtlMs = 100;
 
@@ -29,7 +31,7 @@ internal static class AmqpValues
 
     /// <summary>The entry that a queue has if it was declared through AMQP.</summary>
     public static CatalogKey QueueKeyOf(string subscription) =>
-        new("amqp.queue", AclResourceType.Subscription, subscription);
+        new(QueueKind, AclResourceType.Subscription, subscription);
 
     /// <summary>Whether the text fits a short string of the protocol.</summary>
     public static bool IsShort(string text) => Encoding.UTF8.GetByteCount(text) <= byte.MaxValue;

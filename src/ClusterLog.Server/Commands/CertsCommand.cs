@@ -1,6 +1,6 @@
 using System.CommandLine;
-using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Foundation.Tls;
+using ClusterLog.Broker.Hosting.Options;
+using ClusterLog.Broker.Hosting.Tls;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Server.Configuration;
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.Server.Configuration;

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
-using ClusterLog.Broker.Controllers.Recovery;
-using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Hosting.Options;
+using ClusterLog.Broker.Hosting.Recovery;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Server.Configuration;

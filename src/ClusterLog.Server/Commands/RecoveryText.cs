@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Controllers.Recovery;
+using ClusterLog.Broker.Hosting.Recovery;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Storage.Foundation;

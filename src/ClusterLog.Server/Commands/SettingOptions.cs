@@ -1,5 +1,5 @@
 using System.CommandLine;
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Server.Configuration;
 
 namespace ClusterLog.Server.Commands;

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Server.Configuration;

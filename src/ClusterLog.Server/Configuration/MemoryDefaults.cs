@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Protocol.Tracking;
 using static ClusterLog.Protocol.Tracking.MemoryLimit;
 

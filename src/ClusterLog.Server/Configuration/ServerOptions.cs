@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Server.Configuration;

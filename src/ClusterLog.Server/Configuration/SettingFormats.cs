@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Replication.Foundation;
 

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Server.Hosting;

@@ -2,6 +2,7 @@ using ClusterLog.Backup;
 using ClusterLog.Backup.Scheduling;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting.Http;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.ObjectStorage;
@@ -24,7 +25,7 @@ internal sealed class BackupService(GatewayAccess access, ILoggerFactory loggers
 
     private readonly LocalBroker _broker = new(access);
 
-    private BrokerOptions Options => access.Services.Options;
+    private BrokerOptions Options => access.Options;
 
     public IBackupHost.ClusterSnapshot? Read()
     {

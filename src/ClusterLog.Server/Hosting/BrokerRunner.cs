@@ -1,7 +1,7 @@
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Foundation.Sockets;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Hosting.Options;
+using ClusterLog.Broker.Hosting.Sockets;
 using ClusterLog.Server.Logging;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Client;
 using ClusterLog.Replication.Foundation;
 

@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Foundation.Tls;
+using ClusterLog.Broker.Hosting.Options;
+using ClusterLog.Broker.Hosting.Tls;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Storage.Encryption;
 

@@ -1,6 +1,7 @@
 using ClusterLog.Amqp;
 using ClusterLog.Aws;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Gateways;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.SchemaRegistry;

@@ -48,7 +48,7 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     public bool HasTransactionalTrims => Services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Failover;
 
-    public int? DefaultDeliveryLimit => Services.Options.Amqp.DefaultDeliveryLimit is >= 0 and var limit ? limit : null;
+    public int? DefaultDeliveryLimit => broker.Options.Amqp.DefaultDeliveryLimit is >= 0 and var limit ? limit : null;
 
     public CatalogSnapshot Catalog => Services.Metadata.Snapshot.Catalog;
 
@@ -139,13 +139,13 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
     }
 
     public void CountKinesisRequest(string action, string result) =>
-        Services.Metrics.Kinesis.CountRequest(action, result);
+        broker.Metrics.Kinesis.CountRequest(action, result);
 
-    public void AddKinesisSubscriptions(int change) => Services.Metrics.Kinesis.AddSubscriptions(change);
+    public void AddKinesisSubscriptions(int change) => broker.Metrics.Kinesis.AddSubscriptions(change);
 
-    public void CountRedisCommands(string command, int count) => Services.Metrics.Redis.Received(command, count);
+    public void CountRedisCommands(string command, int count) => broker.Metrics.Redis.Received(command, count);
 
-    public void CountRedisError(string prefix) => Services.Metrics.Redis.Failed(prefix);
+    public void CountRedisError(string prefix) => broker.Metrics.Redis.Failed(prefix);
 
     public bool ValidatesSchemas(string topic) =>
         Services.Metadata.Snapshot.Topics.TryGetValue(topic, out var found) && found.Config.ValidatesSchemas;

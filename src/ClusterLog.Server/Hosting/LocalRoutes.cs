@@ -1,8 +1,8 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Services;
-using ClusterLog.Broker.Services.Routes;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client;
+using ClusterLog.Features.Forwarding;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;

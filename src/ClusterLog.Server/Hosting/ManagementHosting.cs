@@ -1,6 +1,7 @@
 using ClusterLog.Amqp.Management;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting.Http;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.Services;
 using ClusterLog.Raft;
 using ClusterLog.Storage.Foundation;

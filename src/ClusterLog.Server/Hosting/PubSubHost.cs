@@ -61,9 +61,9 @@ internal sealed class PubSubHost(GatewayAccess broker) : IPubSubHost
             : null;
     }
 
-    public void CountCall(string method, string status) => broker.Services.Metrics.PubSub.CallEnded(method, status);
+    public void CountCall(string method, string status) => broker.Metrics.PubSub.CallEnded(method, status);
 
-    public void CountStreams(int change) => broker.Services.Metrics.PubSub.StreamsChanged(change);
+    public void CountStreams(int change) => broker.Metrics.PubSub.StreamsChanged(change);
 
     private static StoredTopic Convert(TopicInfo topic) => new(topic.Name, topic.Id, topic.Partitions.Length)
     {

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.PubSub;
 using ClusterLog.PubSub.Calls;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Features;
 using ClusterLog.Kafka;
 using ClusterLog.ObjectStorage;

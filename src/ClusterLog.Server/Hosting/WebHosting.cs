@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Web;

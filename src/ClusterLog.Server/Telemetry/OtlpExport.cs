@@ -1,7 +1,7 @@
 using System.Globalization;
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Server.Configuration;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry;

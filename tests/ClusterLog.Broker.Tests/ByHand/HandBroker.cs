@@ -174,7 +174,7 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
         Time = new ClusterClock(_cluster.Time, () => !_comparesClocks),
         Raft = _cluster.Raft,
         FeatureLevel = () => _cluster.Level,
-        IsAmqpQueue = _ => _cluster.HasAmqpQueues,
+        HasExactLimits = _ => _cluster.HasAmqpQueues,
         HasSessionEnded = _cluster.EndedSessions.Contains,
         QueueRecordsMax = _cluster.QueueRecordsMax,
         AsideBytesMax = _cluster.AsideBytesMax,

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Controllers.Joining;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Hosting.Joining;
 using ClusterLog.Client;
 using ClusterLog.Features;
 using ClusterLog.Protocol;

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
 using ClusterLog.Protocol;

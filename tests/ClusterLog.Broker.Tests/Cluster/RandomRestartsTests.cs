@@ -1,5 +1,5 @@
 using System.Globalization;
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Client;
 
 namespace ClusterLog.Broker.Tests.Cluster;

@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Controllers.Joining;
 using ClusterLog.Broker.Controllers.Repair;
+using ClusterLog.Broker.Hosting.Joining;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client.Testing.Brokers;

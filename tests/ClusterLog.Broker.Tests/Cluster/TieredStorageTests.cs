@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Text;
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Client;
 using ClusterLog.Protocol;

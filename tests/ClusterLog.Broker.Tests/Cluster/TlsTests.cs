@@ -1,7 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Foundation.Tls;
+using ClusterLog.Broker.Hosting.Options;
+using ClusterLog.Broker.Hosting.Tls;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Transports;

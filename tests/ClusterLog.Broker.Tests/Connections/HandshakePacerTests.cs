@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Connections;
+using ClusterLog.Broker.Hosting.Connections;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Broker.Tests.Connections;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;

@@ -1,5 +1,5 @@
 using System.Buffers;
-using ClusterLog.Broker.Connections;
+using ClusterLog.Broker.Hosting.Connections;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Messages;

@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using ClusterLog.Broker.Connections;
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Native;
+using ClusterLog.Broker.Hosting.Connections;
+using ClusterLog.Broker.Hosting.Native;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.Services;
 using ClusterLog.Protocol.Frames;
 using Microsoft.AspNetCore.Connections;

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Connections;
+using ClusterLog.Broker.Hosting.Connections;
 
 namespace ClusterLog.Broker.Tests.Native;
 

@@ -4,6 +4,7 @@ using ClusterLog.Broker.Controllers.Auditing;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Cluster;

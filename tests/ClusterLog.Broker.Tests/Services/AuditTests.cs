@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterLog.Broker.Controllers.Auditing;
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Broker.Tests.Native;

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Controllers.Auditing;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Broker.Tests.Services.Authentication;
@@ -53,7 +54,7 @@ public sealed class AuditTextTests
     {
         var log = new Lines();
         var name = new QueueName("my queue");
-        var buffer = new AuditBuffer(AuditCategory.Change, new(), static _ => { }, TimeProvider.System, log)
+        var buffer = new AuditBuffer(AuditCategory.Change, new BrokerOptions(), static _ => { }, TimeProvider.System, log)
         {
             Names = new(_ => name),
         };
@@ -69,7 +70,7 @@ public sealed class AuditTextTests
         var log = new Lines();
         var token = TestContext.Current.CancellationToken;
         await using var cluster = await TestCluster.StartAsync(1, token);
-        var buffer = new AuditBuffer(AuditCategory.Change, new(), static _ => { }, TimeProvider.System, log);
+        var buffer = new AuditBuffer(AuditCategory.Change, new BrokerOptions(), static _ => { }, TimeProvider.System, log);
         var audit = new AuditLog(isEnabled: true, [buffer, buffer, buffer]);
         var services = LoginAvailabilityTests.LoginServicesOf(cluster[1], TimeProvider.System, audit);
         var request = new AbandonedRequest(services);

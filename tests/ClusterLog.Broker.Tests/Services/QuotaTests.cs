@@ -1,6 +1,6 @@
 using System.Net;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Native;
+using ClusterLog.Broker.Hosting.Native;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Quotas;
 using ClusterLog.Broker.Tests.ByHand;

@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Foundation.Tls;
+using ClusterLog.Broker.Hosting.Options;
+using ClusterLog.Broker.Hosting.Tls;
 using ClusterLog.Cli.Tests.Support;
 using ClusterLog.Client.Testing;
 using ClusterLog.Protocol.Links;

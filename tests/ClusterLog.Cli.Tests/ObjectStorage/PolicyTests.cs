@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Text;
 using ClusterLog.Backup;
 using ClusterLog.Backup.Scheduling;
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Client;
 using ClusterLog.Client.Testing;
 using ClusterLog.Storage.Encryption;

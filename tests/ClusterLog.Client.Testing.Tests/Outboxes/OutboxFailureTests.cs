@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Client.EntityFrameworkCore;
 using ClusterLog.Protocol.Security;
 using Microsoft.EntityFrameworkCore;

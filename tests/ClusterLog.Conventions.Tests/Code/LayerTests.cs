@@ -20,6 +20,9 @@ public class LayerTests
     public void Replication_IsLayered() => AssertLayered("ClusterLog.Replication");
 
     [Fact]
+    public void Hosting_IsLayered() => AssertLayered("ClusterLog.Broker.Hosting", Root);
+
+    [Fact]
     public void Features_AreLayered() => AssertLayered("ClusterLog.Features", Root);
 
     [Fact]
@@ -30,6 +33,7 @@ public class LayerTests
         "Use LogCategories, so that moving a type does not break operators' log filters:",
         from file in SourceFile.All
         where file.Project is "ClusterLog.Broker" or "ClusterLog.Features" or "ClusterLog.Replication"
+            or "ClusterLog.Broker.Hosting"
         from name in file.Nodes<GenericNameSyntax>()
         where name.Identifier.Text is "CreateLogger" or "ILogger"
         select file.At(name));

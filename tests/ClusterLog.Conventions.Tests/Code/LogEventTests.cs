@@ -13,6 +13,8 @@ public class LogEventTests
         ["ClusterLog.Client.Hosting"] = (2500, 2599),
         ["ClusterLog.Storage"] = (3000, 3999),
         ["ClusterLog.Broker"] = (4000, 5999),
+        ["ClusterLog.Broker.Hosting"] = (4000, 5999),
+        ["ClusterLog.Features"] = (4000, 5999),
         ["ClusterLog.Replication"] = (4000, 5999),
         ["ClusterLog.Server"] = (6000, 6999),
         ["ClusterLog.Cli"] = (7000, 7999),

@@ -36,7 +36,8 @@ public class ProjectDirectionTests
         from project in ProjectFile.InSource
         let suite = project.Name.StartsWith("ClusterLog.Client.", StringComparison.Ordinal) ? "ClusterLog.Client.Testing"
             : project.Name == "ClusterLog.ObjectStorage" ? "ClusterLog.Server"
-            : project.Name is "ClusterLog.Replication" or "ClusterLog.Features" ? "ClusterLog.Broker"
+            : project.Name is "ClusterLog.Replication" or "ClusterLog.Features" or "ClusterLog.Broker.Hosting"
+                ? "ClusterLog.Broker"
             : project.Name == "ClusterLog.Backup" ? "ClusterLog.Cli"
             : project.Name is "ClusterLog.SchemaRegistry" or "ClusterLog.Redis" or "ClusterLog.PubSub"
                 or "ClusterLog.Amqp" or "ClusterLog.Amqp.Model" or "ClusterLog.Aws" or "ClusterLog.Web"

@@ -1,6 +1,7 @@
 using System.Text;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
 using ClusterLog.Features;

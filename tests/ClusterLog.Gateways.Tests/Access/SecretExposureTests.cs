@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Amazon.Runtime;
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Client;
 using ClusterLog.Client.Testing.Tests;
 using ClusterLog.Gateways.Tests.Clusters;

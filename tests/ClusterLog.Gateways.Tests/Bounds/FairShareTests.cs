@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Protocol.Tracking;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting.Http;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol.Security;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;

@@ -1,5 +1,5 @@
 using System.Reflection;
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.PubSub.Wire;
 using ClusterLog.Server;

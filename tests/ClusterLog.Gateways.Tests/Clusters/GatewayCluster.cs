@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using ClusterLog.Broker.Connections;
-using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Hosting.Connections;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Cluster;

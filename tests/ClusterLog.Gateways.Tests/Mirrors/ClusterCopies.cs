@@ -1,6 +1,6 @@
 using ClusterLog.Backup;
 using ClusterLog.Broker.Services;
-using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Features.Links;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Links;
 using ClusterLog.Links.Control;

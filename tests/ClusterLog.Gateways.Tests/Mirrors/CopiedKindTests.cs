@@ -71,7 +71,7 @@ public sealed class CopiedKindTests
         var kinds = FindKinds();
 
         // Whether an SNS subscription is copied depends on its value.
-        var others = kinds.Where(kind => kind != "sns.subscription" && !QueueSelection.IsCopied(Entry(kind, "{}")));
+        var others = kinds.Where(kind => kind != "sns.subscription" && !CatalogKinds.IsCopied(Entry(kind, "{}")));
 
         Assert.Contains("pubsub.topic", kinds);
         Assert.Equal(NotCopied.Order(StringComparer.Ordinal), others.Order(StringComparer.Ordinal));
@@ -88,7 +88,7 @@ public sealed class CopiedKindTests
 
         var saved = BackupSecrets.Remove(snapshot).Snapshot.Catalog.Find(entry.Key);
 
-        Assert.Equal((isKept, isKept), (saved is not null, QueueSelection.IsCopied(entry)));
+        Assert.Equal((isKept, isKept), (saved is not null, CatalogKinds.IsCopied(entry)));
     }
 
     /// <summary>It finds the constants whose names end in "Kind".</summary>

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Configs;
 using ClusterLog.Testing;

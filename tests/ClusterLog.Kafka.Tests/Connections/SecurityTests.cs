@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json.Nodes;
-using ClusterLog.Broker.Foundation.Tls;
+using ClusterLog.Broker.Hosting.Tls;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Tests.Wire;
 using Confluent.Kafka;

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Client;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Data;

@@ -1,5 +1,5 @@
 using System.IO.Pipelines;
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Client;
 using ClusterLog.Kafka.Data;
 using ClusterLog.Kafka.Wire;

@@ -1,5 +1,5 @@
 using System.Text;
-using ClusterLog.Broker.Controllers.Recovery;
+using ClusterLog.Broker.Hosting.Recovery;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Features.Backups;
 using ClusterLog.Protocol;

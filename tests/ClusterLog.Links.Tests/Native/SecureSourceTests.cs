@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Foundation.Tls;
+using ClusterLog.Broker.Hosting.Options;
+using ClusterLog.Broker.Hosting.Tls;
 using ClusterLog.Broker.Tests.Services.Authentication;
 using ClusterLog.Client;
 using ClusterLog.Features.Links;

@@ -1,5 +1,6 @@
 using System.Reflection;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Server.Configuration;
 using Microsoft.Extensions.Logging;

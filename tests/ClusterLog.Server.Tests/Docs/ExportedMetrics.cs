@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Hosting.Telemetry;
 
 namespace ClusterLog.Server.Tests.Docs;
 
@@ -31,7 +32,7 @@ internal static class ExportedMetrics
     private static List<(Instrument Source, ExportedInstrument Exported)> List(bool isRuntime)
     {
         using var meters = new Meters();
-        using var metrics = new BrokerMetrics(meters);
+        using var metrics = new HostMetrics(meters, brokerId: 1);
         metrics.Observe(() => new BrokerGauges(), TimeProvider.System);
         var found = new List<(Instrument, ExportedInstrument)>();
         using var listener = new MeterListener();

@@ -1,6 +1,6 @@
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.Services.Producing;

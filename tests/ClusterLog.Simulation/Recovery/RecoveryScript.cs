@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Controllers.Recovery;
+using ClusterLog.Broker.Hosting.Recovery;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;

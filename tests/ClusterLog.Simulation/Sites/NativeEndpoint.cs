@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using ClusterLog.Broker.Native;
+using ClusterLog.Broker.Hosting.Native;
 using ClusterLog.Features;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;

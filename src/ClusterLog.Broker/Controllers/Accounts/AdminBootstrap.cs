@@ -11,7 +11,7 @@ namespace ClusterLog.Broker.Controllers.Accounts;
 
 /// <summary>At startup, creates the first admin from a file, or resets the admin's password from a file in the data directory.</summary>
 internal sealed class AdminBootstrap(
-    BrokerOptions options, IMetadataGroup metadata, MetadataService service, Action<AuditEvent> audit, TimeProvider time, ILogger logger)
+    CoreOptions options, IMetadataGroup metadata, MetadataService service, Action<AuditEvent> audit, TimeProvider time, ILogger logger)
 {
     public const string ResetFileName = "reset-admin-password";
 

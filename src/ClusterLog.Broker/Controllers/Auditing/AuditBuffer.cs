@@ -9,7 +9,7 @@ namespace ClusterLog.Broker.Controllers.Auditing;
 /// and its repeats as one more event when the window ends. Thread-safe.
 /// </summary>
 /// <param name="dropped">Counts events that will not reach the topic.</param>
-internal sealed class AuditBuffer(AuditCategory category, BrokerOptions options, Action<long> dropped, TimeProvider time, ILogger logger)
+internal sealed class AuditBuffer(AuditCategory category, CoreOptions options, Action<long> dropped, TimeProvider time, ILogger logger)
 {
     /// <summary>Maximum distinct events per window, which bounds the log volume that clients can cause.</summary>
     public const int WindowEventsMax = 1000;

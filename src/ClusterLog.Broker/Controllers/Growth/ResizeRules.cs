@@ -1,6 +1,7 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Replication.Foundation;
@@ -31,13 +32,9 @@ internal static class ResizeRules
 
         var facts = await probe.AskLeadersAsync(topic.Partitions, cancellationToken);
         var refused = $"Topic '{topic.Name}' cannot get more partitions now";
-        if (snapshot.Catalog.Find(new(KinesisDefinition.ShardsKind, AclResourceType.Topic, topic.Name)) is not null)
+        if (CatalogKinds.FindObstacle(snapshot.Catalog, topic.Name, ResourceOperation.AddPartitions) is { } reason)
         {
-            throw new BrokerException(
-                ErrorCode.InvalidArgument,
-                $"{refused}: Kinesis clients use it, and they do not notice new shards while they run. Kinesis "
-                + "producers would keep to the present shards. Accept this with --force (Admin.ForceResizeTopicAsync), "
-                + "and restart the Kinesis readers.");
+            throw new BrokerException(ErrorCode.InvalidArgument, $"{refused}: {reason}");
         }
 
         // A compacted topic has no subscriptions and takes no message ids, so its keys are the only obstacle.

@@ -12,7 +12,7 @@ namespace ClusterLog.Broker.Controllers.Queues;
 /// level, or restored from a backup of such a cluster.
 /// </summary>
 internal sealed class QueueLimitRaiser(
-    IMetadataGroup metadata, MetadataService service, BrokerOptions options, TimeProvider time, ILogger logger)
+    IMetadataGroup metadata, MetadataService service, CoreOptions options, TimeProvider time, ILogger logger)
     : IAsyncDisposable
 {
     /// <summary>The rest waits for the next round.</summary>

@@ -14,14 +14,4 @@ internal sealed class AuthenticationOptions
     public int FailuresPerMinuteMax { get; set; } = 20;
 
     public OidcOptions Oidc { get; } = new();
-
-    public static IEnumerable<OptionRule> Rules() =>
-    [
-        new("Authentication.Oidc.Issuer", o => $"\"{o.Authentication.Oidc.Issuer}\"", _ => "nothing, an https URL, or an http URL on loopback",
-            o => o.Authentication.Oidc.Issuer.Length == 0 || (Uri.TryCreate(o.Authentication.Oidc.Issuer, UriKind.Absolute, out var url)
-                && url is { Scheme: "https" } or { Scheme: "http", IsLoopback: true })),
-        new("Authentication.Oidc.Audience", _ => "nothing", _ => "a non-empty string; required with an issuer",
-            o => o.Authentication.Oidc.Issuer.Length == 0 || !string.IsNullOrWhiteSpace(o.Authentication.Oidc.Audience)),
-        new("Authentication.Oidc.UserClaim", _ => "nothing", _ => "a claim name", o => o.Authentication.Oidc.UserClaim.Length > 0),
-    ];
 }

@@ -1,5 +1,4 @@
 using ClusterLog.Storage.Objects;
-using static ClusterLog.Broker.Foundation.Options.TieredStorageOptions;
 
 namespace ClusterLog.Broker.Foundation.Options;
 
@@ -32,15 +31,4 @@ internal sealed class BackupOptions
 
     [Setting("The account whose rights scheduled backups use, if authentication is on.", Form = "a user name")]
     public string User { get; set; } = "admin";
-
-    public static IEnumerable<OptionRule> Rules() =>
-    [
-        new("Backup.Location", o => Shown(o.Backup.Location), _ => StoreLocation.Expected,
-            o => o.Backup.Location.Length == 0 || StoreLocation.IsValid(o.Backup.Location)),
-        new("Backup.Endpoint", o => Shown(o.Backup.Endpoint), _ => "an http or https URL without credentials",
-            o => o.Backup.Endpoint.Length == 0 || StoreLocation.IsEndpoint(o.Backup.Endpoint)),
-        new("Backup.KeyFile", o => o.Backup.KeyFile,
-            _ => "a key file; required with Backup.Location and Encryption.KeyFile",
-            o => o.Backup.KeyFile.Length > 0 || o.Backup.Location.Length == 0 || o.Encryption.KeyFile.Length == 0),
-    ];
 }

@@ -1,7 +1,7 @@
 namespace ClusterLog.Broker.Foundation.Options;
 
 /// <summary>
-/// Declares a broker setting. Its name is the property's path from <see cref="BrokerOptions"/>, and its default is the
+/// Declares a broker setting. Its name is the property's path from <see cref="CoreOptions"/>, and its default is the
 /// initial value. A number with "Bytes" in its name is a size.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property, AllowMultiple = true)]

@@ -34,14 +34,6 @@ internal sealed class TieredStorageOptions
     /// <summary>The number of segments in a manifest from which small ones are merged. Not a setting.</summary>
     internal int MergeFrom { get; set; } = 1024;
 
-    public static IEnumerable<OptionRule> Rules() =>
-    [
-        new("TieredStorage.Location", o => Shown(o.TieredStorage.Location), _ => StoreLocation.Expected,
-            o => o.TieredStorage.Location.Length == 0 || StoreLocation.IsValid(o.TieredStorage.Location)),
-        new("TieredStorage.Endpoint", o => Shown(o.TieredStorage.Endpoint), _ => "an http or https URL without credentials",
-            o => o.TieredStorage.Endpoint.Length == 0 || StoreLocation.IsEndpoint(o.TieredStorage.Endpoint)),
-    ];
-
     /// <summary>A URL without any credentials in it.</summary>
     public static string Shown(string url) => url.LastIndexOf('@') is >= 0 and var at ? "***" + url[at..] : url;
 }

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace ClusterLog.Broker.Foundation.Telemetry;
 
-internal sealed partial class BrokerMetrics
+internal partial class BrokerMetrics
 {
     /// <summary>
     /// Shows what the broker's parts count themselves. Called once, when they are all there.

@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 namespace ClusterLog.Broker.Foundation.Telemetry;
 
 /// <content>Work that subscriptions hand out, as the leaders of its partitions count it.</content>
-internal sealed partial class BrokerMetrics
+internal partial class BrokerMetrics
 {
     private Counter<long> _queueDelivered = null!;
     private Counter<long> _queueAcked = null!;

@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 namespace ClusterLog.Broker.Foundation.Telemetry;
 
 /// <content>Disks, and the memory before them.</content>
-internal sealed partial class BrokerMetrics
+internal partial class BrokerMetrics
 {
     public TieringCounters Tiering { get; }
 

@@ -6,7 +6,7 @@ namespace ClusterLog.Broker.Foundation.Telemetry;
 /// What is told by topic, by partition or by group: of topics the largest and busiest, of partitions those that something is wrong
 /// with, of groups those that are furthest behind. So a scrape has a bounded size, however much there is.
 /// </content>
-internal sealed partial class BrokerMetrics
+internal partial class BrokerMetrics
 {
     /// <summary>The most topics, partitions, or pairs of group and topic, that one instrument shows.</summary>
     public const int ShownMax = 100;

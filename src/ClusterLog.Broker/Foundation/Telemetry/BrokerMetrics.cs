@@ -7,12 +7,12 @@ namespace ClusterLog.Broker.Foundation.Telemetry;
 /// an error code, a reason, a listener or a peer. What is told by topic, partition or group is read at a scrape, and only the
 /// first of it (BrokerMetrics.Survey.cs).
 /// </summary>
-internal sealed partial class BrokerMetrics : IDisposable
+internal partial class BrokerMetrics : IDisposable
 {
     /// <summary>The meter's name; every instrument's begins with <see cref="Prefix"/>.</summary>
     public const string MeterName = "ClusterLog.Broker";
 
-    private const string Prefix = "clusterlog.broker.";
+    protected const string Prefix = "clusterlog.broker.";
 
     private readonly Meter _meter;
     private readonly Counter<long> _produceBatches;
@@ -73,9 +73,6 @@ internal sealed partial class BrokerMetrics : IDisposable
             "reads.paused", "{read}", "Connection reads paused by disk backpressure, by listener.");
         _stalls = Counter("stalls", "{stall}", "Operations that took at least StallThreshold, by cause.");
         _stallTime = _meter.CreateCounter<double>(Prefix + "stalled", "s", "Total duration of stalls, by cause.");
-        Kinesis = new KinesisMetrics(_meter, Prefix);
-        Redis = new RedisMetrics(_meter, Prefix);
-        PubSub = new PubSubMetrics(_meter, Prefix);
         Backups = new BackupGauges(_meter, Prefix);
         Links = new LinkMetrics(_meter, Prefix);
         Channels = new ChannelMetrics(_meter, Prefix);
@@ -84,7 +81,7 @@ internal sealed partial class BrokerMetrics : IDisposable
         _auditDropped = Counter("audit.dropped", "{event}", "Audit events not written to the audit topic, by category.");
         _quotaExceeded = Counter("quota.exceeded", "{request}", "Requests rejected by a user's quota, by quota.");
         _copiesDropped = Counter(
-            "route.copies.dropped", "{copy}", "Copies from exchanges and SNS topics that no queue stored, by reason.");
+            "route.copies.dropped", "{copy}", "Copies from exchanges and notification topics that no queue stored, by reason.");
         _elections = Counter("elections", "{election}", "Elections in which a replica of this broker was a candidate.");
         _leaderChanges = Counter("leader.changes", "{change}", "Times that a replica of this broker became leader.");
         _rebalances = Counter(
@@ -95,17 +92,13 @@ internal sealed partial class BrokerMetrics : IDisposable
         CreateQueueCounters();
     }
 
-    public KinesisMetrics Kinesis { get; }
-
-    public RedisMetrics Redis { get; }
-
     public BackupGauges Backups { get; }
-
-    public PubSubMetrics PubSub { get; }
 
     public LinkMetrics Links { get; }
 
     public ChannelMetrics Channels { get; }
+
+    protected Meter Meter => _meter;
 
     /// <summary>The tag that a broker's meter carries.</summary>
     public static KeyValuePair<string, object?> MeterTag(int brokerId) => new("clusterlog.broker", brokerId);

@@ -10,7 +10,7 @@ namespace ClusterLog.Broker.Services.Admin;
 /// <summary>Lists, drains and removes brokers. Any broker takes these: the metadata service finds the controller.</summary>
 internal sealed class BrokerService(ClientServices services)
 {
-    public BrokerOptions ReadOptions(ServiceRequest request)
+    public CoreOptions ReadOptions(ServiceRequest request)
     {
         request.Access.Cluster(AclOperation.DescribeConfigs);
         return services.Options;

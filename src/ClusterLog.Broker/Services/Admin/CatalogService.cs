@@ -41,9 +41,10 @@ internal sealed class CatalogService(ClientServices services)
             throw new BrokerException(ErrorCode.InvalidArgument, $"A catalog update must have {problem}.");
         }
 
+        var rules = request.Services.CatalogRules;
         foreach (var change in changes.Where(change => change.Entry.Key.Type != AclResourceType.Subscription || change.Entry.Key.Resource != newQueue))
         {
-            Authorize(request.Access, change, RouteRules.IsRenewal(request.Services.Metadata.Snapshot, change));
+            Authorize(request.Access, change, rules.IsRenewal(request.Services.Metadata.Snapshot, change));
         }
 
         foreach (var change in changes.Where(static change => change is { Action: CatalogAction.Put, Entry.Key.Kind: PushTarget.Kind }))
@@ -56,15 +57,10 @@ internal sealed class CatalogService(ClientServices services)
             RedriveRules.Check(request, change.Entry);
         }
 
-        foreach (var change in changes.Where(static change => change.Action == CatalogAction.Put))
-        {
-            QueueEntryRules.Check(request.Access, change.Entry, newQueue);
-        }
-
         var catalog = request.Services.Metadata.Snapshot.Catalog;
-        var stamped = PolicyRules.Admit(request, changes).Select(
+        var stamped = rules.Expand(request, changes, newQueue).Select(
             change => change with { Entry = Stamp(request, RedriveRules.KeepDestination(catalog, change.Entry)) });
-        return RouteRules.Admit(request, [.. stamped.Select(change => TopicExpiry.Admit(request, change))]);
+        return rules.Admit(request, [.. stamped.Select(change => TopicExpiry.Admit(request, change))]);
     }
 
     public async Task<long> AlterAsync(ServiceRequest request, long changeId, IReadOnlyList<CatalogChange> changes, int timeoutMs)
@@ -114,7 +110,9 @@ internal sealed class CatalogService(ClientServices services)
                 return (page, true);
             }
 
-            var shown = entry.Key.IsSecret ? entry with { Value = default } : RouteRules.Show(access, snapshot, entry);
+            var shown = entry.Key.IsSecret
+                ? entry with { Value = default }
+                : services.CatalogRules.Show(access, snapshot, entry);
             page.Add(CatalogFilter.Apply(names, request.Caller.Principal.Name, shown));
             bytes += CatalogSnapshot.SizeOf(page[^1]);
         }

@@ -7,7 +7,7 @@ using ClusterLog.Replication.Foundation.Features;
 namespace ClusterLog.Broker.Services.Admin;
 
 /// <summary>Turns the topic settings of a request into what this cluster can store and this broker can honor.</summary>
-internal sealed class TopicSettingsInput(MetadataSnapshot snapshot, BrokerOptions options)
+internal sealed class TopicSettingsInput(MetadataSnapshot snapshot, CoreOptions options)
 {
     /// <summary>The limit on all topics' <see cref="KafkaValues"/>. The metadata must fit one peer frame.</summary>
     public const int KafkaValueBytesMax = 8 << 20;

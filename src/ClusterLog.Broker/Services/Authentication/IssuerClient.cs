@@ -11,7 +11,7 @@ internal static class IssuerClient
 
     /// <summary>Run at startup, so that a wrong setting does not look like an issuer that is down.</summary>
     /// <exception cref="IOException">Tokens are accepted, and the CA file is unreadable or invalid.</exception>
-    public static void CheckCaFile(BrokerOptions options)
+    public static void CheckCaFile(CoreOptions options)
     {
         if (options.Authentication is { Mode: not AuthenticationMode.Off, Oidc: { Issuer.Length: > 0 } oidc })
         {

@@ -54,7 +54,7 @@ internal sealed class LoginSession(
         }
 
         services.Audit.Record(caller, action, "cluster", AuditOutcome.Denied, "no credentials");
-        return new(ErrorCode.AuthenticationRequired, services.Options.Tls.Login.Enabled
+        return new(ErrorCode.AuthenticationRequired, services.Options.HasCertificateLogin
             ? "The broker requires a login: a user name and password, a token or a client certificate."
             : "The broker requires a login: a user name and password, or a token. Certificate login is off.");
     }

@@ -2,6 +2,7 @@ using System.Text.Json;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
@@ -28,7 +29,7 @@ internal sealed class CountService(ClientServices services)
             request.AuditChange($"subscription:{name}", $"purge the records of {target.Topic}/{target.Partition}");
             services.RequireCaughtUp();
             FeatureGate.Require(FeatureLevel.Gateways, "purging a queue", services.Metadata);
-            RequireNoStream(name);
+            RequirePurgeable(name);
         }
 
         var found = SubscribedPartition.Find(services, name, target.Topic, target.Partition, writes: false);
@@ -55,16 +56,12 @@ internal sealed class CountService(ClientServices services)
         return (count, services.Metadata.Snapshot.Catalog.CountConsumers(name));
     }
 
-    // A stream's consumers read its topic, so purging its subscription would remove nothing.
-    private void RequireNoStream(string name)
+    private void RequirePurgeable(string name)
     {
-        if (services.Metadata.Snapshot.Catalog.Find(AmqpValues.QueueKeyOf(name)) is { } entry
-            && JsonText.Parse(entry.Value.Span, int.MaxValue) is { ValueKind: JsonValueKind.Object } queue
-            && queue.TryGetProperty("type", out var type) && type.ToString() == "stream")
+        var catalog = services.Metadata.Snapshot.Catalog;
+        if (CatalogKinds.FindObstacle(catalog, name, ResourceOperation.PurgeQueue) is { } reason)
         {
-            throw new BrokerException(
-                ErrorCode.InvalidArgument,
-                $"'{name}' is an AMQP stream, which cannot be purged. Trim its topic, or shorten its retention.");
+            throw new BrokerException(ErrorCode.InvalidArgument, reason);
         }
     }
 

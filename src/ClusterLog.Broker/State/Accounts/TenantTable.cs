@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.State.Accounts;
@@ -6,9 +7,6 @@ namespace ClusterLog.Broker.State.Accounts;
 /// <summary>The tenants. Immutable, and lookups do not allocate. Invariant: no prefix starts with another.</summary>
 internal sealed class TenantTable(IEnumerable<Tenant> tenants)
 {
-    /// <summary>ACLs name an SNS topic, and the queues of its HTTP subscriptions, with this in front.</summary>
-    public const string SnsPrefix = "sns.";
-
     public static TenantTable Empty { get; } = new([]);
 
     /// <summary>Ordered by prefix.</summary>
@@ -18,10 +16,10 @@ internal sealed class TenantTable(IEnumerable<Tenant> tenants)
 
     /// <summary>Whether a topic, subscription, group or transactional id belongs to the tenant.</summary>
     public static bool Owns(Tenant tenant, string resource) =>
-        WithoutSnsPrefix(resource).StartsWith(tenant.Prefix, StringComparison.Ordinal);
+        WithoutSourcePrefix(resource).StartsWith(tenant.Prefix, StringComparison.Ordinal);
 
     /// <summary>The tenant of a topic, subscription, group or transactional id, by its name in ACLs.</summary>
-    public Tenant? Of(string resource) => OfAccount(WithoutSnsPrefix(resource));
+    public Tenant? Of(string resource) => OfAccount(WithoutSourcePrefix(resource));
 
     /// <summary>The tenant of a user or role.</summary>
     public Tenant? OfAccount(ReadOnlySpan<char> name)
@@ -70,6 +68,8 @@ internal sealed class TenantTable(IEnumerable<Tenant> tenants)
         .Select(tenant => tenant with { Administrators = [.. tenant.Administrators.Where(one => one != principal)] })
         .Aggregate(this, static (table, tenant) => table.With(tenant));
 
-    private static ReadOnlySpan<char> WithoutSnsPrefix(string resource) =>
-        resource.AsSpan(resource.StartsWith(SnsPrefix, StringComparison.Ordinal) ? SnsPrefix.Length : 0);
+    private static ReadOnlySpan<char> WithoutSourcePrefix(string resource) =>
+        resource.StartsWith(RouteGraph.SourcePrefix, StringComparison.Ordinal)
+            ? resource.AsSpan(RouteGraph.SourcePrefix.Length)
+            : resource;
 }

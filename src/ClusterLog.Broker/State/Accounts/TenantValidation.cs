@@ -1,4 +1,5 @@
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
 
@@ -13,7 +14,7 @@ internal static class TenantValidation
     private const int AdministratorsMax = 32;
 
     // The gateways create resources under these for all of their users.
-    private static readonly string[] ReservedPrefixes = [TenantTable.SnsPrefix, "amq."];
+    private static readonly string[] ReservedPrefixes = [RouteGraph.SourcePrefix, "amq."];
 
     public static string PrefixOf(TenantChange change) => change.Prefix.Length > 0 ? change.Prefix : change.Name + ".";
 

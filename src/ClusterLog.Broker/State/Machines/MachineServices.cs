@@ -15,7 +15,7 @@ internal sealed class MachineServices : ShardServices
     public StallMonitor? Stalls { get; init; }
 
     /// <summary>Whether a subscription was declared through AMQP. Its TTL and length follow RabbitMQ's rules.</summary>
-    public Func<string, bool> IsAmqpQueue { get; init; } = static _ => false;
+    public Func<string, bool> HasExactLimits { get; init; } = static _ => false;
 
     /// <summary>Says whether a topic's queue is about to be deleted if it is empty.</summary>
     public Func<string, bool> IsSealed { get; init; } = static _ => false;

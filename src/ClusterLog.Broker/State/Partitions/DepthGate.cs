@@ -213,8 +213,8 @@ internal sealed class DepthGate(Partition partition)
     private bool IsFullBySize(Limited limited, WaitingRecords waiting) =>
         partition.Estimator.Reaches(waiting, limited.Limits)
         && (limited.Subscription is not { } queue
-            || !partition.Replica.Host().IsAmqpQueue(queue.Name)
-            || partition.AmqpLength.IsFull(queue));
+            || !partition.Replica.Host().HasExactLimits(queue.Name)
+            || partition.DueLength.IsFull(queue));
 
     private long UnixNow => partition.UnixNow;
 

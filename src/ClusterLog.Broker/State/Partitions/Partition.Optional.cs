@@ -41,7 +41,7 @@ internal sealed partial class Partition : ITransactionLog<HoldTrimCommand>
     public PartitionQueues Queues => _queues ??= new PartitionQueues(this, new QueueShedder(this));
 
     /// <inheritdoc/>
-    public AmqpLength AmqpLength => field ??= new AmqpLength(this);
+    public DueLength DueLength => field ??= new DueLength(this);
 
     /// <summary><see cref="Queues"/> if it exists, without creating it.</summary>
     public PartitionQueues? ExistingQueues => _queues;

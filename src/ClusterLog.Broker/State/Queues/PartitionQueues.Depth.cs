@@ -215,7 +215,7 @@ internal sealed partial class PartitionQueues
 
     /// <inheritdoc cref="LeaseExpiry.DueTtlMs"/>
     public long DueTtlOf(SubscriptionInfo subscription) =>
-        subscription.Settings.Policy.TtlMs is { } ttl && Replica.Host().IsAmqpQueue(subscription.Name) ? ttl : 0;
+        subscription.Settings.Policy.TtlMs is { } ttl && Replica.Host().HasExactLimits(subscription.Name) ? ttl : 0;
 
     /// <summary>Counts a subscription's records, and has the log read if that is needed for an exact count.</summary>
     public QueueCount CountOf(SubscriptionInfo subscription)

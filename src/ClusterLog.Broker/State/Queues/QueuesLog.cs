@@ -45,6 +45,6 @@ internal static partial class QueuesLog
     public static partial void ReaperFailed(this ILogger logger, Exception exception);
 
     [LoggerMessage(
-        5210, LogLevel.Error, "This broker no longer raises max.record.bytes of AMQP and SQS queues. Restart it.")]
+        5210, LogLevel.Error, "This broker no longer raises max.record.bytes of gateways' queues. Restart it.")]
     public static partial void LimitRaiserFailed(this ILogger logger, Exception exception);
 }

@@ -16,7 +16,7 @@ internal interface IRetentionHost : IQueueHost
     DelayIndex Delays { get; }
 
     /// <summary>Created on first use.</summary>
-    AmqpLength AmqpLength { get; }
+    DueLength DueLength { get; }
 
     /// <summary>The existing queues; creates none.</summary>
     IReadOnlyCollection<PartitionQueue> OpenQueues { get; }

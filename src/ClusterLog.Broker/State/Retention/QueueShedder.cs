@@ -131,7 +131,7 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
         }
 
         var (age, waiting) = (subscription.Settings.Depth.AgeMs, Queues.WaitingOf(subscription, partition.StableOffset));
-        if (partition.Delays.MayHaveFrom(waiting.First) && NeedsAmqpLength(subscription, waiting))
+        if (partition.Delays.MayHaveFrom(waiting.First) && NeedsDueLength(subscription, waiting))
         {
             // Delayed messages start to count when they are due.
             return RecheckMilliseconds;
@@ -153,9 +153,9 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
 
         var cutoff = Excess.CutoffOf(limits.AgeMs, partition.ConfirmedNow);
         var excess = new Excess(0, cutoff != Excess.NoCutoff ? partition.Ages.SkipOlder(waiting.First, cutoff) : 0, cutoff);
-        if (NeedsAmqpLength(subscription, waiting))
+        if (NeedsDueLength(subscription, waiting))
         {
-            excess = excess with { BySize = partition.AmqpLength.PassExcess(subscription) };
+            excess = excess with { BySize = partition.DueLength.PassExcess(subscription) };
             return excess.End > waiting.First ? (excess, 0) : null;
         }
 
@@ -179,10 +179,10 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
     }
 
     /// <summary>Whether an AMQP queue seems full, but perhaps only by its overhead or its delayed messages.</summary>
-    private bool NeedsAmqpLength(SubscriptionInfo subscription, WaitingRecords waiting) =>
+    private bool NeedsDueLength(SubscriptionInfo subscription, WaitingRecords waiting) =>
         (subscription.Settings.Depth.Bytes != DepthLimits.Unlimited || partition.Delays.MayHaveFrom(waiting.First))
         && partition.Estimator.Reaches(waiting, subscription.Settings.Depth)
-        && Replica.Host().IsAmqpQueue(subscription.Name);
+        && Replica.Host().HasExactLimits(subscription.Name);
 
     private void Drop(SubscriptionInfo subscription, Excess excess, List<QueueChange> changes)
     {

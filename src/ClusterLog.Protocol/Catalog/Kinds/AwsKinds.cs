@@ -11,23 +11,29 @@ internal static class AwsKinds
     [
         new(QueueNameEntry.SqsKind, Writers.QueueOwners, TenantCharge.Definition, RestoreScope.Queue,
             LinkScope.Queue, LinkLevel: 0, Secret: null, Hide: CatalogFilter.HideDeadLetterQueue,
-            Audit: key => $"the SQS attributes of queue '{key.Resource}'"),
+            Audit: key => $"the SQS attributes of queue '{key.Resource}'",
+            TopicClaim.Queue, ExportScope.Included, Listing: new("Sqs", QueueNameEntry.Read), Blocks: null),
         new(SnsTopicDefinition.Kind, Writers.Clients, TenantCharge.Definition, RestoreScope.Cluster,
-            LinkScope.Related, LinkLevel: 0, Secret: null, Hide: null, Audit: Topic),
+            LinkScope.Related, LinkLevel: 0, Secret: null, Hide: null, Audit: Topic,
+            TopicClaim.None, ExportScope.Included, Listing: null, Blocks: null),
         new(SnsSubscriptionDefinition.Kind, Writers.Clients, TenantCharge.Definition, RestoreScope.Cluster,
             LinkScope.Related, LinkLevel: 0, Secret: entry => !IsToQueue(entry),
-            Hide: CatalogFilter.HideDeadLetterQueue, Audit: key => $"subscription {key.Name} of {Topic(key)}"),
+            Hide: CatalogFilter.HideDeadLetterQueue, Audit: key => $"subscription {key.Name} of {Topic(key)}",
+            TopicClaim.None, ExportScope.Included, Listing: null, Blocks: null),
         new(SnsSubscriptionDefinition.DetachedKind, Writers.Clients, TenantCharge.Definition, RestoreScope.Cluster,
             LinkScope.Related, LinkLevel: 0, Secret: null, Hide: null,
-            Audit: key => $"the marker of detached subscription {key.Name} of {Topic(key)}"),
+            Audit: key => $"the marker of detached subscription {key.Name} of {Topic(key)}",
+            TopicClaim.None, ExportScope.None, Listing: null, Blocks: null),
 
         // Restored notifications were signed by the former brokers.
         new("sns.certificate", Writers.Clients, TenantCharge.Definition, RestoreScope.Cluster,
-            LinkScope.None, LinkLevel: 0, Secret: null, Hide: null, Audit: null),
+            LinkScope.None, LinkLevel: 0, Secret: null, Hide: null, Audit: null,
+            TopicClaim.None, ExportScope.None, Listing: null, Blocks: null),
 
         // A move task of release 0.2.0.
         new("sqs.move", Writers.QueueOwners, TenantCharge.Definition, RestoreScope.Never,
-            LinkScope.None, LinkLevel: 0, Secret: null, Hide: null, Audit: null),
+            LinkScope.None, LinkLevel: 0, Secret: null, Hide: null, Audit: null,
+            TopicClaim.None, ExportScope.None, Listing: null, Blocks: null),
     ];
 
     private static string Topic(CatalogKey key) =>

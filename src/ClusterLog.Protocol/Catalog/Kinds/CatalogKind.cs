@@ -1,3 +1,4 @@
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Protocol.Catalog.Kinds;
@@ -11,6 +12,8 @@ namespace ClusterLog.Protocol.Catalog.Kinds;
 /// <param name="Secret">Whether an entry stays out of links and unencrypted backups; null for never.</param>
 /// <param name="Hide">Removes the names that a reader may not describe from a value; null if it holds none.</param>
 /// <param name="Audit">Names an entry in the audit log; null for its key.</param>
+/// <param name="Listing">What it tells the list of queues; null for nothing.</param>
+/// <param name="Blocks">Why it prevents an operation on its resource; null if it never does.</param>
 internal sealed record CatalogKind(
     string Name,
     Writers Writers,
@@ -20,7 +23,15 @@ internal sealed record CatalogKind(
     int LinkLevel,
     Predicate<CatalogEntry>? Secret,
     HideNames? Hide,
-    Func<CatalogKey, string>? Audit);
+    Func<CatalogKey, string>? Audit,
+    TopicClaim Claim,
+    ExportScope Export,
+    QueueListing? Listing,
+    Func<CatalogEntry, ResourceOperation, string?>? Blocks);
+
+/// <param name="Protocol">The client's name for the protocol that has declared the queue, if it shows that.</param>
+/// <param name="ReadName">Reads the name that the queue was given, if it holds that.</param>
+internal sealed record QueueListing(string? Protocol, Func<CatalogEntry, QueueName?>? ReadName);
 
 /// <param name="isOwn">Whether the reader wrote the entry.</param>
 internal delegate ReadOnlyMemory<byte> HideNames(NameFilter names, CatalogEntry entry, bool isOwn);
@@ -92,4 +103,39 @@ internal enum LinkScope
 
     /// <summary>Everything.</summary>
     Cluster = 16,
+}
+
+/// <summary>Whether an entry shows that a front end has created the topic of its resource's name.</summary>
+[Flags]
+internal enum TopicClaim
+{
+    None = 0,
+
+    /// <summary>Its resource is the topic.</summary>
+    Topic = 1,
+
+    /// <summary>Its resource is the queue of that name.</summary>
+    Queue = 2,
+
+    /// <summary>Tags or labels from another front end do not make that one an owner too.</summary>
+    Exclusive = 4,
+}
+
+/// <summary>What <c>export</c> does with an entry.</summary>
+internal enum ExportScope
+{
+    /// <summary>Nothing: it is working state, or follows from what is exported.</summary>
+    None,
+
+    /// <summary>Definition files have a syntax for it.</summary>
+    Included,
+
+    /// <summary>It is left out, with a warning.</summary>
+    Reported,
+}
+
+internal enum ResourceOperation
+{
+    PurgeQueue,
+    AddPartitions,
 }

@@ -10,23 +10,40 @@ internal static class StreamKinds
     [
         new(QueueNameEntry.StreamKind, Writers.Clients, TenantCharge.Definition, RestoreScope.Topic,
             LinkScope.Topic, LinkLevel: 30, Secret: null, Hide: null,
-            Audit: key => $"the Redis key of topic '{key.Resource}'"),
+            Audit: key => $"the Redis key of topic '{key.Resource}'",
+            TopicClaim.Topic | TopicClaim.Exclusive, ExportScope.Reported, Listing: new(null, QueueNameEntry.Read),
+            Blocks: null),
         new(ExpiryEntry.Kind, Writers.Clients, TenantCharge.Definition, RestoreScope.Cluster,
             LinkScope.Topic, LinkLevel: 30, Secret: null, Hide: null,
-            Audit: key => $"the expiry time of topic '{key.Resource}'"),
+            Audit: key => $"the expiry time of topic '{key.Resource}'",
+            TopicClaim.None, ExportScope.Reported, Listing: null, Blocks: null),
         new(PubSubDefinition.TopicKind, Writers.Clients, TenantCharge.Definition, RestoreScope.Topic,
-            LinkScope.Topic, LinkLevel: 30, Secret: null, Hide: null, Audit: null),
+            LinkScope.Topic, LinkLevel: 30, Secret: null, Hide: null, Audit: null,
+            TopicClaim.Topic, ExportScope.Reported, Listing: null, Blocks: null),
         new(PubSubDefinition.SubscriptionKind, Writers.QueueOwners, TenantCharge.Definition, RestoreScope.Topic,
-            LinkScope.Queue, LinkLevel: 30, Secret: PubSubDefinition.HoldsPushUrl, Hide: null, Audit: null),
+            LinkScope.Queue, LinkLevel: 30, Secret: PubSubDefinition.HoldsPushUrl, Hide: null, Audit: null,
+            TopicClaim.None, ExportScope.Reported, Listing: new("PubSub", null), Blocks: null),
         new(PubSubDefinition.SnapshotKind, Writers.Clients, TenantCharge.Definition, RestoreScope.Topic,
-            LinkScope.Queue, LinkLevel: 30, Secret: null, Hide: null, Audit: null),
+            LinkScope.Queue, LinkLevel: 30, Secret: null, Hide: null, Audit: null,
+            TopicClaim.None, ExportScope.None, Listing: null, Blocks: null),
         new(PubSubDefinition.DetachedKind, Writers.Clients, TenantCharge.Definition, RestoreScope.Topic,
-            LinkScope.Cluster, LinkLevel: 30, Secret: PubSubDefinition.HoldsPushUrl, Hide: null, Audit: null),
+            LinkScope.Cluster, LinkLevel: 30, Secret: PubSubDefinition.HoldsPushUrl, Hide: null, Audit: null,
+            TopicClaim.None, ExportScope.Reported, Listing: null, Blocks: null),
         new(KinesisDefinition.StreamKind, Writers.Clients, TenantCharge.Definition, RestoreScope.Topic,
-            LinkScope.Topic, LinkLevel: 30, Secret: null, Hide: null, Audit: null),
+            LinkScope.Topic, LinkLevel: 30, Secret: null, Hide: null, Audit: null,
+            TopicClaim.Topic, ExportScope.Reported, Listing: null, Blocks: null),
         new(KinesisDefinition.ConsumerKind, Writers.Clients, TenantCharge.Definition, RestoreScope.Topic,
-            LinkScope.Topic, LinkLevel: 30, Secret: null, Hide: null, Audit: null),
+            LinkScope.Topic, LinkLevel: 30, Secret: null, Hide: null, Audit: null,
+            TopicClaim.None, ExportScope.Reported, Listing: null, Blocks: null),
         new(KinesisDefinition.ShardsKind, Writers.BrokersPut, TenantCharge.Definition, RestoreScope.Topic,
-            LinkScope.Topic, LinkLevel: 30, Secret: null, Hide: null, Audit: null),
+            LinkScope.Topic, LinkLevel: 30, Secret: null, Hide: null, Audit: null,
+            TopicClaim.None, ExportScope.None, Listing: null, Blocks: BlockResize),
     ];
+
+    private static string? BlockResize(CatalogEntry entry, ResourceOperation operation) =>
+        operation == ResourceOperation.AddPartitions
+            ? "Kinesis clients use it, and they do not notice new shards while they run. Kinesis producers would keep "
+                + "to the present shards. Accept this with --force (Admin.ForceResizeTopicAsync), and restart the "
+                + "Kinesis readers."
+            : null;
 }

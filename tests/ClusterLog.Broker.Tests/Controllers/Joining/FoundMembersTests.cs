@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Controllers.Joining;
+using ClusterLog.Broker.Hosting.Joining;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation;

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Controllers.Joining;
+using ClusterLog.Broker.Hosting.Joining;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.State.Metadata;
 using ClusterLog.Protocol;

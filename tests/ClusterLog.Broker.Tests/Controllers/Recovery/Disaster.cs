@@ -1,7 +1,7 @@
 using System.Text;
-using ClusterLog.Broker.Controllers.Recovery;
-using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Hosting.Options;
+using ClusterLog.Broker.Hosting.Recovery;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client;

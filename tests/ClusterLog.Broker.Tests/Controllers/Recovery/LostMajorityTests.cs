@@ -1,5 +1,5 @@
-using ClusterLog.Broker.Controllers.Recovery;
 using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Hosting.Recovery;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client;

@@ -1,6 +1,6 @@
-using ClusterLog.Broker.Foundation.Sockets;
+using ClusterLog.Broker.Hosting.Sockets;
 using Microsoft.Win32.SafeHandles;
-using static ClusterLog.Broker.Foundation.Sockets.ConnectionGate.Verdict;
+using static ClusterLog.Broker.Hosting.Sockets.ConnectionGate.Verdict;
 
 namespace ClusterLog.Broker.Tests.Foundation.Sockets;
 

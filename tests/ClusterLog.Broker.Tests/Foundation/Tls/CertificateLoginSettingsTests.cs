@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 
 namespace ClusterLog.Broker.Tests.Foundation.Tls;
 

@@ -3,6 +3,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Broker.Tests.State.Accounts;
 using ClusterLog.Features.Backups;
+using ClusterLog.Features.Links;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Routing;
@@ -38,7 +39,7 @@ public sealed class CatalogKindTests(DefaultBroker broker) : IClassFixture<Defau
         // This mark comes back only with its exchange.
         var isRestored = kind.Restore != RestoreScope.Never && name != ExchangeDefinition.BoundKind;
         Assert.Equal(isRestored, IsRestored(entry, newName: ""));
-        Assert.Equal(kind.Link != LinkScope.None && !isSecret, QueueSelection.IsCopied(entry));
+        Assert.Equal(kind.Link != LinkScope.None && !isSecret, CatalogKinds.IsCopied(entry));
         if (kind.Link != LinkScope.Related)
         {
             Assert.Equal(kind.Link != LinkScope.None, IsSelected(entry, allRoutes: true));

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Controllers.Balancing;
 using ClusterLog.Broker.Controllers.Moves;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
@@ -94,7 +95,7 @@ public sealed class KafkaAdminCommandTests
 
         void SetThree()
         {
-            var change = new TopicSettingsInput(_state, new()).ForChange("t", [new(Setting, "3")]);
+            var change = new TopicSettingsInput(_state, new BrokerOptions()).ForChange("t", [new(Setting, "3")]);
             Apply(new AlterTopicCommand("t", change));
         }
     }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.Services.Admin;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Serialization;
@@ -118,7 +119,7 @@ public sealed class KafkaValuesTests
     }
 
     private static TopicSettingsInput Input(MetadataSnapshot snapshot) =>
-        new(snapshot, new() { TieredStorage = { Location = "objects" } });
+        new(snapshot, new BrokerOptions() { TieredStorage = { Location = "objects" } });
 
     private static KeyValuePair<string, string>[] Pairs(params string[] settings) =>
         [.. settings.Select(setting => setting.Split('=', 2)).Select(parts => KeyValuePair.Create(parts[0], parts[1]))];

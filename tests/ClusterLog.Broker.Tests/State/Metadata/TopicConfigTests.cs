@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Protocol;
@@ -272,7 +273,7 @@ public sealed class TopicConfigTests
     public void RequireSupported_OfMoreThanTheBrokerTakes_SaysSo()
     {
         static void Require(long bytes) => TopicConfigText.RequireSupported(
-            new() { MaxRecordBytes = bytes }, new() { Limits = { RecordBytesMax = 1000 } });
+            new() { MaxRecordBytes = bytes }, new BrokerOptions() { Limits = { RecordBytesMax = 1000 } });
         Require(-1);
         Require(17 << 20);
         var error = Assert.Throws<BrokerException>(() => Require((17 << 20) + 1));

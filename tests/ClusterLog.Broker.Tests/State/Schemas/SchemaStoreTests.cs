@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Controllers.Recovery;
+using ClusterLog.Broker.Hosting.Recovery;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol;

@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Features.Forwarding;
 using ClusterLog.Protocol.Catalog;
 using Microsoft.Extensions.Logging;
 

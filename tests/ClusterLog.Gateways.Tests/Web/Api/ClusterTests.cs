@@ -1,4 +1,4 @@
-using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Gateways.Tests.Web.Clusters;
 
 namespace ClusterLog.Gateways.Tests.Web.Api;

@@ -3,6 +3,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Links;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -159,7 +160,7 @@ internal sealed class CopiedDefinitionRules
 
     private Applied Put(CatalogEntry wanted)
     {
-        if (!QueueSelection.IsCopied(wanted))
+        if (!CatalogKinds.IsCopied(wanted))
         {
             return Applied.Refuse(_snapshot, ErrorCode.InvalidArgument, "Links do not copy entries of this kind.");
         }
@@ -214,8 +215,8 @@ internal sealed class CopiedDefinitionRules
                 && _snapshot.Topics.GetValueOrDefault(topic)?.Config.MirrorLink == _link;
         }
 
-        var queue = QueueSelection.IsOfQueue(local) ? local.Key.Resource
-            : DefinitionHash.OfValue(local) == DefinitionHash.OfValue(wanted) ? QueueSelection.QueueBehind(local)
+        var queue = CatalogKinds.IsOfQueue(local) ? local.Key.Resource
+            : DefinitionHash.OfValue(local) == DefinitionHash.OfValue(wanted) ? RouteGraph.QueueBehind(local)
             : null;
         return queue is not null
             && !_owned.ContainsKey(DefinitionHash.OfName(local.Key))

@@ -69,18 +69,17 @@ internal static class CatalogRules
         return applied with { Snapshot = after with { Catalog = catalog } };
     }
 
-    // A new SNS topic of the same name must not take its messages for duplicates.
+    // A new source of the same name must not take its messages for duplicates.
     private static MetadataSnapshot ForgetPublished(MetadataSnapshot snapshot, CatalogChange change)
     {
         if (snapshot.FeatureLevel < FeatureLevel.Failover
-            || change is not { Action: CatalogAction.Delete, Entry.Key.Kind: SnsTopicDefinition.Kind })
+            || change.Action != CatalogAction.Delete
+            || RouteGraph.DeduplicationTopicOf(change.Entry.Key) is not { } name)
         {
             return snapshot;
         }
 
-        var key = change.Entry.Key;
-        var topic = snapshot.Topics.GetValueOrDefault(RouteTopics.PublishedOf(key.Resource));
-        return topic is { Config.IsMirror: false } && key is { Type: AclResourceType.Topic, Name: "" }
+        return snapshot.Topics.GetValueOrDefault(name) is { Config.IsMirror: false } topic
             ? RemoveOrphans(TopicRules.Delete(snapshot, topic.Name)).Snapshot
             : snapshot;
     }

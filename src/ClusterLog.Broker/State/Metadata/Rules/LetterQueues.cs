@@ -1,5 +1,6 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
@@ -8,7 +9,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// <summary>Finds where a subscription's dead letters wait. Every view of dead letters starts here. Pure.</summary>
 internal static class LetterQueues
 {
-    private static readonly string[] QueueKinds = [QueueRules.OwnershipKind, "amqp.queue", "sqs.queue"];
+    private static readonly string[] QueueKinds = CatalogKinds.NamesOf(kind => kind.Restore == RestoreScope.Queue);
 
     /// <summary>
     /// The queues behind its dead-letter exchange by topic, if it has one, and then its dead-letter topic. Empty if it

@@ -55,7 +55,7 @@ internal sealed class RouteGrants
         {
             foreach (var route in _leadingTo[target])
             {
-                if (route.Kind == SnsSubscriptionDefinition.Kind)
+                if (!RouteGraph.IsFromExchange(route))
                 {
                     yield return route.Resource;
                 }
@@ -69,7 +69,7 @@ internal sealed class RouteGrants
     }
 
     private static IEnumerable<(CatalogEntry Entry, RouteTargets Targets)> RoutesOf(MetadataSnapshot snapshot) =>
-        new[] { ExchangeDefinition.Kind, BindingDefinition.Kind, SnsSubscriptionDefinition.Kind }
+        RouteGraph.Kinds
             .SelectMany(kind => snapshot.Catalog.List(kind))
             .Select(entry => (Entry: entry, Targets: RouteTargets.Of(snapshot, entry)))
             .Where(static route => route.Targets.Names.Length > 0);

@@ -21,21 +21,10 @@ internal readonly record struct RouteTargets(string[] Names, bool AreExchanges =
         BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(',', Names)))) | 1;
 
     /// <summary>No names for other kinds, for malformed entries and for routes that lead nowhere.</summary>
-    public static RouteTargets Of(MetadataSnapshot snapshot, CatalogEntry? entry) => RouteDefinition.Of(entry) switch
-    {
-        // The default exchange has no ACLs: its messages need the publisher's own right on the queue.
-        ExchangeDefinition { AlternateExchange: { Length: > 0 } alternate } =>
-            new([AmqpValues.Sibling(entry!.Key.Resource, alternate)], AreExchanges: true),
-        BindingDefinition { ToExchange: true } binding => new([binding.DestinationResource], AreExchanges: true),
-        BindingDefinition binding => new([TopicOf(snapshot, binding.DestinationResource)]),
-        SnsSubscriptionDefinition { DeadLetterQueue: { } letters } subscription =>
-            new([TopicOf(snapshot, subscription), TopicOf(snapshot, QueueNames.Of(letters))]),
-        SnsSubscriptionDefinition subscription => new([TopicOf(snapshot, subscription)]),
-        _ => new([]),
-    };
-
-    private static string TopicOf(MetadataSnapshot snapshot, SnsSubscriptionDefinition subscription) =>
-        subscription.Queue is null ? subscription.Destination : TopicOf(snapshot, subscription.Destination);
+    public static RouteTargets Of(MetadataSnapshot snapshot, CatalogEntry? entry) =>
+        RouteGraph.ExchangeBehind(entry) is { } exchange
+            ? new([exchange], AreExchanges: true)
+            : new(RouteGraph.TopicsBehind(entry, queue => TopicOf(snapshot, queue)));
 
     // Any subscription is a queue, and its topic can have another name.
     private static string TopicOf(MetadataSnapshot snapshot, string queue) =>

@@ -46,7 +46,7 @@ internal sealed class KafkaValuesDescriptor() : SettingDescriptor<TopicConfig>("
 
     public override string? RefuseChange(TopicConfig before, TopicConfig after) => null;
 
-    public override string? RefuseOnBroker(TopicConfig owner, BrokerOptions options) => null;
+    public override string? RefuseOnBroker(TopicConfig owner, CoreOptions options) => null;
 
     public override (int Level, string What) Needed(TopicConfig owner) => owner.IsTieringOff
         ? (FeatureLevel.TieringOff, $"{KafkaTopicSettings.RemoteCopyDisable}=true")

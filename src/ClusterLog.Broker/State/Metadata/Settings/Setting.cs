@@ -21,7 +21,7 @@ internal sealed class Setting<TOwner, T>(
     public Func<T, T, string?> ChangeRule { get; init; } = static (_, _) => null;
 
     /// <summary>Why a broker cannot honor a value, or null. Checked by the broker that takes the request.</summary>
-    public Func<T, BrokerOptions, string?> BrokerRule { get; init; } = static (_, _) => null;
+    public Func<T, CoreOptions, string?> BrokerRule { get; init; } = static (_, _) => null;
 
     public override bool IsText => type is TextType;
 
@@ -52,7 +52,7 @@ internal sealed class Setting<TOwner, T>(
 
     public override string? RefuseChange(TOwner before, TOwner after) => ChangeRule(get(before), get(after));
 
-    public override string? RefuseOnBroker(TOwner owner, BrokerOptions options) => BrokerRule(get(owner), options);
+    public override string? RefuseOnBroker(TOwner owner, CoreOptions options) => BrokerRule(get(owner), options);
 
     public override (int Level, string What) Needed(TOwner owner) =>
         LevelOfValue(get(owner)) is var level && level > Level ? (level, $"{Name}={Format(owner)}") : (Level, Name);

@@ -51,7 +51,7 @@ internal abstract class SettingDescriptor<TOwner>(string name)
     public abstract string? RefuseChange(TOwner before, TOwner after);
 
     /// <summary>Why a broker with these options cannot honor the value, or null.</summary>
-    public abstract string? RefuseOnBroker(TOwner owner, BrokerOptions options);
+    public abstract string? RefuseOnBroker(TOwner owner, CoreOptions options);
 
     /// <summary>The feature level that the value needs, and the setting or value to name in an error.</summary>
     public abstract (int Level, string What) Needed(TOwner owner);

@@ -80,7 +80,7 @@ internal sealed class SettingTable<TOwner>
         FirstProblem(setting => setting.RefuseChange(before, after));
 
     /// <exception cref="BrokerException">InvalidArgument: this broker cannot honor a value.</exception>
-    public void RequireSupported(TOwner settings, BrokerOptions options) =>
+    public void RequireSupported(TOwner settings, CoreOptions options) =>
         ThrowIfInvalid(FirstProblem(setting => setting.RefuseOnBroker(settings, options)));
 
     /// <exception cref="BrokerException">InvalidArgument, unless the problem is null.</exception>

@@ -52,7 +52,7 @@ internal static class TopicConfigText
     ];
 
     /// <exception cref="BrokerException">InvalidArgument: this broker cannot honor a value.</exception>
-    public static void RequireSupported(TopicConfig config, BrokerOptions options) =>
+    public static void RequireSupported(TopicConfig config, CoreOptions options) =>
         TopicDescriptors.Table.RequireSupported(config, options);
 
     private static KeyValuePair<string, string> Normalize(KeyValuePair<string, string> given) =>

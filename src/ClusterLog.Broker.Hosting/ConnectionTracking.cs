@@ -1,0 +1,34 @@
+using ClusterLog.Broker.Hosting.Sockets;
+using ClusterLog.Broker.Services.Registry;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Tracking;
+using ClusterLog.Replication.Foundation.Sockets;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+
+namespace ClusterLog.Broker.Hosting;
+
+/// <summary>Registers the connections of the HTTP and gateway listeners, and counts their bytes.</summary>
+internal static class ConnectionTracking
+{
+    /// <summary>Call it after the connection limit and TLS are set up.</summary>
+    public static void Use(ListenOptions listen, ConnectionRegistry registry, ConnectionProtocol protocol) =>
+        listen.Use(next => async connection =>
+        {
+            var tracked = connection.Features.Get<TrackedConnection>()!;
+            var transport = connection.Transport;
+            var isEncrypted = connection.Features.Get<ITlsHandshakeFeature>() is not null;
+            connection.Transport = new DuplexPipe(
+                new CountingPipeReader(transport.Input, tracked), new CountingPipeWriter(transport.Output, tracked));
+            var registered = registry.Add(tracked, protocol, connection.RemoteEndPoint, isEncrypted);
+            try
+            {
+                await next(connection);
+            }
+            finally
+            {
+                registry.Remove(registered);
+                connection.Transport = transport;
+            }
+        });
+}

@@ -1,0 +1,19 @@
+using ClusterLog.Broker.Services.Previews;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Broker.Hosting.Native;
+
+/// <summary>The row of <see cref="ApiTable"/> for dry runs.</summary>
+internal static class PreviewRoutes
+{
+    public static ApiRoute[] Of(ChangePreviewService previews) =>
+    [
+        ApiRoute.Async<PreviewChangeRequest>(async (request, body) =>
+        {
+            var preview = await previews.PreviewAsync(
+                request, new(body.Kind, body.Name, body.Settings, body.Partitions, body.Replicas, body.ValuesOnly));
+            request.Succeed(new PreviewChangeResponse(
+                request.Caller.Principal.Name, preview.Current, preview.Result, [.. preview.Problems], preview.Denial));
+        }),
+    ];
+}

@@ -1,0 +1,128 @@
+using ClusterLog.Broker.Hosting.Options;
+using ClusterLog.Broker.Hosting.Recovery;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Storage;
+using ClusterLog.Storage.Directories;
+using ClusterLog.Storage.Disk;
+using ClusterLog.Storage.Foundation;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace ClusterLog.Broker.Hosting;
+
+/// <summary>A recovery from a lost majority on one stopped survivor. Only <see cref="ExecuteAsync"/> changes files.</summary>
+internal sealed class OfflineRecovery
+{
+    private static readonly TimeSpan FullDiskPoll = TimeSpan.FromSeconds(1);
+
+    private readonly BrokerOptions _options;
+    private readonly IReadOnlyList<SurvivorReport> _given;
+    private SurvivorReport[]? _journal;
+
+    /// <summary>Reads the broker's data directories.</summary>
+    /// <param name="given">The saved reports of all survivors; none if this is the only one.</param>
+    public OfflineRecovery(BrokerOptions options, IReadOnlyList<SurvivorReport> given)
+    {
+        (_options, _given) = (options, given);
+        var locks = new List<IDisposable?>();
+        try
+        {
+            Own = SurvivorInspector.Inspect(options.BrokerId, [.. options.ToDirectories().SelectMany(directory => Read(directory, locks))], given);
+        }
+        catch (CorruptLogException error)
+        {
+            throw new RecoveryException($"{error.Message} Start the broker once so that it isolates the corruption, stop it, and try again.");
+        }
+        finally
+        {
+            locks.ForEach(static held => held?.Dispose());
+        }
+
+        if (Own.Replicas.Count == 0)
+        {
+            throw new RecoveryException($"Broker {options.BrokerId} has no data in {options.DataDirectory}. Run this on a survivor, with its usual configuration.");
+        }
+    }
+
+    public SurvivorReport Own { get; }
+
+    /// <summary>Configured directories without data. What they held counts as lost.</summary>
+    public List<string> EmptyDirectories { get; } = [];
+
+    public bool WasInterrupted => _journal is not null;
+
+    private IReadOnlyList<SurvivorReport> Reports => _journal ?? (_given.Count > 0 ? _given : [Own]);
+
+    /// <summary>Null if no group lacks a majority, or if this recovery is already complete here.</summary>
+    /// <param name="lost">The operator's list, which must be exactly the brokers without a report.</param>
+    public RecoveryPlan? Plan(IReadOnlyCollection<int> lost)
+    {
+        if (Reports.CountBy(static report => report.BrokerId).FirstOrDefault(static broker => broker.Value > 1) is { Value: > 1 } repeated)
+        {
+            throw new RecoveryException($"There are {repeated.Value} reports of broker {repeated.Key}. Pass one for each survivor.");
+        }
+
+        var plan = RecoveryPlanner.Plan(Reports);
+        if (WasInterrupted)
+        {
+            return plan;
+        }
+
+        if (!plan.IsNeeded || (Own.Replicas[0] is { Group: 0 } metadata && MetadataSnapshotCodec.Decode(metadata.State).ClusterId == plan.After.ClusterId))
+        {
+            return null;
+        }
+
+        if (!Reports.Any(report => report.BrokerId == Own.BrokerId && report.HasSameLogs(Own)))
+        {
+            throw new RecoveryException($"The report of broker {Own.BrokerId} is missing or outdated. Save it, and use the same reports on every survivor.");
+        }
+
+        return plan.Lost.ToHashSet().SetEquals(lost) ? plan : throw new RecoveryException(
+            $"--lost must list exactly the brokers without a report: expected [{string.Join(',', plan.Lost)}], found [{string.Join(',', lost)}]. "
+            + "If several brokers have their data, run --save-report on each and pass all files with --report.");
+    }
+
+    public async Task ExecuteAsync(RecoveryPlan plan, TimeProvider time, Func<IStorageDisk, IStorageDisk>? diskLayer = null)
+    {
+        await using var storage = StorageSet.Open(
+            _options.ToDirectories(), _options.ToDirectoryIdentity(), isOnlyBroker: false, new IdRandom(), time, NullLoggerFactory.Instance, diskLayer);
+        if (storage.Closed.FirstOrDefault(closed => !EmptyDirectories.Contains(closed.Directory)) is { } failed)
+        {
+            throw new IOException($"{failed.Directory} cannot be written: {failed.Reason.Message}");
+        }
+
+        RecoveryWriter.Write(storage, _options.BrokerId, plan, ReportCodec.Encode(Reports), task =>
+        {
+            // An offline command waits for storage's own threads, in a process that does nothing else.
+#pragma warning disable RS0030
+            while (Task.WaitAny([task], FullDiskPoll) < 0)
+            {
+                if (storage.Engines.FirstOrDefault(static engine => engine.State is StorageState.Full or StorageState.Failed) is { } stuck)
+                {
+                    throw new IOException($"{stuck.Directory} cannot be written: {stuck.Failure?.Message ?? "the disk is full."}");
+                }
+            }
+
+            task.GetAwaiter().GetResult();
+#pragma warning restore RS0030
+        });
+    }
+
+    private List<StoredLog> Read(StorageOptions options, List<IDisposable?> locks)
+    {
+        var directory = options.DataDirectory;
+        var local = LocalDisk.Create(options.IsPortable, directory, WalSyncMode.None);
+        if (!local.Exists(StorageLayout.IdentityFile))
+        {
+            EmptyDirectories.Add(directory);
+            return [];
+        }
+
+        locks.Add(local.LockForReading());
+        var disk = DirectoryEncryption.Unlock(local, options).Disk;
+        IdentityFile.Check(disk, directory, _options.ToDirectoryIdentity());
+        RecoveryFiles.RequireUnfenced(disk, directory);
+        _journal ??= RecoveryFiles.LoadJournal(disk) is { } bytes ? ReportCodec.Decode(bytes, $"The recovery journal in {directory}") : null;
+        return StoredLog.OpenAll(disk, options);
+    }
+}

@@ -1,0 +1,131 @@
+using ClusterLog.Broker.State.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation;
+
+namespace ClusterLog.Features.Forwarding;
+
+/// <summary>
+/// Stores one buffer's letters in the queues behind its exchange. A queue that refuses a letter gets no later ones
+/// until the next pass, which keeps its order, and does not hold up the other queues. One call at a time.
+/// </summary>
+/// <param name="append">Appends a batch to a partition, using the disk reserve.</param>
+/// <param name="batchBytesMax">A larger batch is compressed.</param>
+/// <param name="time">The cluster time.</param>
+internal sealed class LetterForwarding(
+    Func<GroupId, Memory<byte>, CancellationToken, Task<(ErrorCode Error, string Message)>> append,
+    int batchBytesMax,
+    TimeProvider time)
+{
+    /// <summary>
+    /// By queue, the letters that it has but that wait for another queue, so that a retry skips them.
+    /// </summary>
+    private readonly Dictionary<string, OffsetSet> _stored = [];
+    private readonly Dictionary<string, string> _refusals = [];
+
+    /// <summary>Those of them whose letter is stored, so that a new binding does not get a second one.</summary>
+    private readonly OffsetSet _held = new();
+
+    /// <summary>Why letters of this pass stay in the buffer; null if none do.</summary>
+    public string? Refusal => _refusals.Values.FirstOrDefault();
+
+    public void BeginPass()
+    {
+        if (_refusals.Count == 0)
+        {
+            _stored.Clear();
+            _held.Remove(0, long.MaxValue);
+        }
+
+        _refusals.Clear();
+    }
+
+    /// <returns>The offsets of the letters that some queue lacks.</returns>
+    public async Task<SortedSet<long>> ForwardAsync(
+        IEnumerable<BatchRecord> records,
+        DeadLetterRoute route,
+        LetterRouter router,
+        CancellationToken cancellationToken)
+    {
+        SortedSet<long> kept = [];
+        List<Copy> copies = [];
+        foreach (var record in records)
+        {
+            var letter = new RoutedLetter(record, route);
+            var routed = router.Route(route, letter);
+            var holder = _held.Contains(record.Offset)
+                ? null
+                : letter.ChooseHolder(routed.ConvertAll(static one => one.Target));
+            foreach (var (target, refusal) in routed)
+            {
+                if (_stored.GetValueOrDefault(target.Queue)?.Contains(record.Offset) == true)
+                {
+                    continue;
+                }
+
+                if ((refusal ?? _refusals.GetValueOrDefault(target.Queue)) is { } reason)
+                {
+                    _refusals[target.Queue] = reason;
+                    kept.Add(record.Offset);
+                }
+                else
+                {
+                    copies.Add(new(target, record.Offset, letter, IsLetter: target == holder));
+                }
+            }
+        }
+
+        var batches = copies.GroupBy(static copy => copy.Target).ToArray();
+        var errors = await Task.WhenAll(batches.Select(batch => SendAsync(batch.Key, batch, cancellationToken)));
+        foreach (var (batch, error) in batches.Zip(errors).Where(static pair => pair.Second is not null))
+        {
+            _refusals[batch.Key.Queue] = error!;
+            kept.UnionWith(batch.Select(static copy => copy.Offset));
+        }
+
+        var stored = batches.Where((_, i) => errors[i] is null).SelectMany(static batch => batch);
+        foreach (var (target, offset, _, isLetter) in stored.Where(copy => kept.Contains(copy.Offset)))
+        {
+            _stored.TryAdd(target.Queue, new OffsetSet());
+            _stored[target.Queue].Add(offset, offset + 1);
+            if (isLetter)
+            {
+                _held.Add(offset, offset + 1);
+            }
+        }
+
+        return kept;
+    }
+
+    /// <returns>Why the letters may not be stored; null if they are.</returns>
+    private async Task<string?> SendAsync(
+        LetterTarget target, IEnumerable<Copy> copies, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var (error, message) = await append(target.Partition.Group, Build(target, copies), cancellationToken);
+            return error == ErrorCode.None ? null : message;
+        }
+        catch (Exception error) when (error is BrokerException or Replication.Peers.PeerUnavailableException)
+        {
+            return error.Message;
+        }
+    }
+
+    private byte[] Build(LetterTarget target, IEnumerable<Copy> copies)
+    {
+        var now = time.GetUtcNow().ToUnixTimeMilliseconds();
+        using var batch = new RecordBatchBuilder();
+        foreach (var copy in copies)
+        {
+            copy.Message.AppendTo(batch, target, copy.IsLetter, now);
+        }
+
+        batch.Compress(batch.SizeBytes > batchBytesMax ? CompressionType.Gzip : CompressionType.None);
+        return batch.Build().ToArray();
+    }
+
+    private readonly record struct Copy(LetterTarget Target, long Offset, RoutedLetter Message, bool IsLetter);
+}
