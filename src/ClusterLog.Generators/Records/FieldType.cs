@@ -60,11 +60,12 @@ internal sealed record OmittedNullType(FieldType Value, bool IsStruct) : FieldTy
         Value.Write(code, IsStruct ? $"{value}!.Value" : $"{value}!", owner);
 }
 
-/// <summary>An array of any length.</summary>
+/// <summary>An array of any length. Inline elements take several values each.</summary>
 internal sealed record ListType(FieldType Element, string ElementName, bool IsImmutable) : FieldType
 {
-    public override string Read =>
-        $"WireList.{(IsImmutable ? "ReadImmutable" : "Read")}<{ElementName}>(ref reader, {Lambda(Element.Read)})";
+    public override string Read => Element.Width > 1
+        ? $"WireList.ReadFlat<{ElementName}>(ref reader, {Element.Width}, {Lambda(Element.Read)})"
+        : $"WireList.{(IsImmutable ? "ReadImmutable" : "Read")}<{ElementName}>(ref reader, {Lambda(Element.Read)})";
 
     // By index, because the enumerator of an IReadOnlyList is allocated.
     public override void Write(CodeWriter code, string value, string owner)
@@ -72,7 +73,7 @@ internal sealed record ListType(FieldType Element, string ElementName, bool IsIm
         var (list, index, element) = (code.NewVariable("list"), code.NewVariable("i"), code.NewVariable("element"));
         var count = $"{list}.{(IsImmutable ? "Length" : "Count")}";
         code.Line($"var {list} = {value};");
-        code.Line($"writer.WriteArrayHeader({count});");
+        code.Line($"writer.WriteArrayHeader({(Element.Width > 1 ? $"{Element.Width} * {count}" : count)});");
         code.Open($"for (var {index} = 0; {index} < {count}; {index}++)");
         code.Line($"var {element} = {list}[{index}];");
         Element.Write(code, element, owner);

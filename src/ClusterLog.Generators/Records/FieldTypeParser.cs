@@ -45,10 +45,13 @@ internal sealed class FieldTypeParser(ISymbol member, AttributeData? options, Co
             .OrderBy(static m => m.Parameters.Length);
         var readArguments = Arguments(reader.FirstOrDefault()?.Parameters.Skip(1), earlier, Field.Variable);
         var writeArguments = Arguments(writer.FirstOrDefault()?.Parameters.Skip(2), earlier, name => $"{{1}}.{name}");
+        var writesItself = codec.GetMembers(write).Any(static method => !method.IsStatic);
         return new(
             attribute.Named<string>("WireName") ?? type.Name,
             $"{codec.FullName()}.{read}(ref reader{readArguments})!",
-            $"{codec.FullName()}.{write}(ref writer, {{0}}{writeArguments})");
+            writesItself
+                ? $"{{0}}.{write}(ref writer)"
+                : $"{codec.FullName()}.{write}(ref writer, {{0}}{writeArguments})");
     }
 
     private FieldType Of(ITypeSymbol type)
@@ -151,8 +154,13 @@ internal sealed class FieldTypeParser(ISymbol member, AttributeData? options, Co
         return settable.All(property => property.Name == field.Name) ? new(new(type, [field], false, false)) : null;
     }
 
-    private InlineType Inline(ITypeSymbol type)
+    private FieldType Inline(ITypeSymbol type)
     {
+        if (type is INamedTypeSymbol { Name: "IReadOnlyList" or "ImmutableArray", Arity: 1 } list)
+        {
+            return new ListType(Inline(list.TypeArguments[0]), list.TypeArguments[0].FullName(), list.IsValueType);
+        }
+
         if (type is not INamedTypeSymbol named || type.WithoutNull() is not null || Scalar(type) is not null)
         {
             throw InvalidOption("Inline", "only a record that is not nullable can be inlined");

@@ -102,6 +102,11 @@ internal static class RecordParser
             : optional is not null && ifNull != WriteNil && type.WithoutNull() is { } value
                 ? new OmittedNullType(parser.Parse(value), value.IsValueType)
                 : parser.Parse(type);
+        if (format is CallType && ifNull == WriteNil)
+        {
+            format = new NilableType(format, type.FullName());
+        }
+
         var field = new Field(property, (member as IParameterSymbol)?.Name, format, null);
         if (optional is null)
         {

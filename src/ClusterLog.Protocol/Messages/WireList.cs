@@ -57,6 +57,24 @@ internal static class WireList
         return ImmutableCollectionsMarshal.AsImmutableArray(entries);
     }
 
+    /// <summary>Reads a list whose entries take <paramref name="width"/> values each.</summary>
+    public static ImmutableArray<T> ReadFlat<T>(ref WireReader reader, int width, ReadEntry<T> read)
+    {
+        var count = reader.ReadArrayHeader();
+        if (count % width != 0)
+        {
+            reader.Fail($"{width} values for each entry", $"{count} values");
+        }
+
+        var entries = ImmutableArray.CreateBuilder<T>();
+        for (var i = 0; i < count && reader.Ok; i += width)
+        {
+            entries.Add(read(ref reader));
+        }
+
+        return entries.DrainToImmutable();
+    }
+
     /// <summary>Reads a list of integers of 64 bits.</summary>
     public static IReadOnlyList<long> ReadLongs(ref WireReader reader) =>
         Read(ref reader, static (ref WireReader entry) => entry.ReadInt64());

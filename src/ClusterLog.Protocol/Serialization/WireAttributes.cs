@@ -27,7 +27,10 @@ internal class WireFieldAttribute : Attribute
     /// <summary>The integer type of an enum on the wire, if that is not its underlying type.</summary>
     public Type? As { get; set; }
 
-    /// <summary>Whether the value's fields are elements of the enclosing array, instead of a nested array.</summary>
+    /// <summary>
+    /// Whether the value's fields are elements of the enclosing array, instead of a nested array. In a list, it applies
+    /// to each element.
+    /// </summary>
     public bool Inline { get; set; }
 
     /// <summary>Whether a string is read through the <see cref="NameCache"/>, which avoids allocating it.</summary>
@@ -74,7 +77,7 @@ internal sealed class WireIgnoreAttribute : Attribute;
 /// <summary>
 /// Encodes a field, or every field of a type, as one value with the hand-written static methods
 /// <c>Read(ref WireReader)</c> and <c>Write(ref WireWriter, T)</c>. A field's methods can take earlier fields as
-/// further parameters of the same name.
+/// further parameters of the same name. <c>Write</c> can also be an instance method of the value.
 /// </summary>
 [AttributeUsage(
     AttributeTargets.Parameter | AttributeTargets.Property | AttributeTargets.Class | AttributeTargets.Struct

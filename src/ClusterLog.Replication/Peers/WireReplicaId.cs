@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 
@@ -10,6 +12,11 @@ namespace ClusterLog.Replication.Peers;
 internal static class WireReplicaId
 {
     public static void Write(ref WireWriter writer, ReplicaId replica) => writer.Write(ToNumber(replica));
+
+    public static void Write(ref WireWriter writer, ImmutableArray<ReplicaId> replicas) =>
+        WireList.Write(ref writer, replicas, Write);
+
+    public static ImmutableArray<ReplicaId> ReadAll(ref WireReader reader) => WireList.ReadImmutable(ref reader, Read);
 
     /// <summary>Reads an identity; a broker's id above int.MaxValue fails the reader.</summary>
     public static ReplicaId Read(ref WireReader reader)

@@ -25,11 +25,11 @@ public sealed class CopiedTransactionTests
     {
         var bytes = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(bytes);
-        (MirrorProgress.Initial with { Transactions = [.. Three.Take(count)] }).Write(ref writer);
+        MirrorProgress.Write(ref writer, MirrorProgress.Initial with { Transactions = [.. Three.Take(count)] });
         writer.Flush();
         var reader = new WireReader(new ReadOnlySequence<byte>(bytes.WrittenMemory));
 
         Assert.Equal(expected, Convert.ToHexString(bytes.WrittenSpan));
-        Assert.Equal(Three[..count], MirrorProgress.Read(ref reader, highWatermark: 11).Transactions.ToArray());
+        Assert.Equal(Three[..count], MirrorProgress.Read(ref reader).Transactions.ToArray());
     }
 }

@@ -11,25 +11,15 @@ namespace ClusterLog.Broker.State.Groups;
 /// end; a reader skips those that it does not know.
 /// <code>
 /// [assignedAt, [group ...], retiredGeneration?, transactions?]
-/// group      [name, epoch, changedAt, plannedAt, metadataAt, usedAt, [departed ...], [member ...], [topic ...], classic?]
-///            then isShare?, isPaused? and isPauseCopied?, with nil for a missing classic
-/// member     [number, epoch, subscribedAt, <see cref="MemberInfo"/>, joinedAt?]
-/// topic      [name, createdAt, plannedCount, [partition ...], firstAdded?]
-/// partition  nil where nothing is known of it, else
-///            [owner, target, grantedAt, revokedAt, offset, note, committedAt, leaderEpoch?]    members by their places, from 1; 0 = none
-///            then isCopied?
 /// </code>
+/// Each group is converted to a <see cref="StoredGroup"/> in its turn, so that the whole table is never copied.
 /// </summary>
-internal static partial class GroupTableCodec
+internal static class GroupTableCodec
 {
     /// <summary>The version of the layout; raised when old fields change their meaning.</summary>
     public const byte Version = 1;
 
     private const int FieldCount = 2;
-    private const int GroupFieldCount = 9;
-    private const int MemberFieldCount = 4;
-    private const int TopicFieldCount = 4;
-    private const int PartitionFieldCount = 7;
 
     public static ReadOnlyMemory<byte> Encode(GroupTable table)
     {
@@ -41,7 +31,7 @@ internal static partial class GroupTableCodec
         writer.WriteArrayHeader(table.Groups.Count);
         foreach (var group in table.Groups.Values.OrderBy(static group => group.Name, StringComparer.Ordinal))
         {
-            Write(ref writer, group);
+            StoredGroup.Write(ref writer, StoredGroup.Of(group));
         }
 
         if (optional > 0)
@@ -67,7 +57,7 @@ internal static partial class GroupTableCodec
         var table = new GroupTable { NotedAssignment = new LogIndex(reader.ReadUInt64()) };
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
         {
-            var group = ReadGroup(ref reader);
+            var group = StoredGroup.Read(ref reader);
             if (reader.Ok && table.Groups.ContainsKey(group.Name))
             {
                 reader.Fail("each group once", $"'{group.Name}' twice");
@@ -75,7 +65,7 @@ internal static partial class GroupTableCodec
 
             if (reader.Ok)
             {
-                table.Restore(group);
+                table.Restore(group.ToGroup());
             }
         }
 
@@ -86,122 +76,7 @@ internal static partial class GroupTableCodec
         }
 
         StateFields.SkipRest(ref reader, count, FieldCount + 2);
-        if (reader.Ok && !reader.End)
-        {
-            reader.Fail("the end of the state", $"{reader.Remaining} more bytes");
-        }
-
-        return reader.Ok
-            ? table
-            : throw new InvalidDataException($"The captured state of a coordinator cannot be read. {reader.Error}");
-    }
-
-    private static void Write(ref WireWriter writer, ConsumerGroup group)
-    {
-        var optional = group.IsPauseCopied ? 4 : group.IsPaused ? 3 : group.IsShare ? 2 : group.Classic is null ? 0 : 1;
-        writer.WriteArrayHeader(GroupFieldCount + optional);
-        writer.Write(group.Name);
-        writer.Write(group.Epoch);
-        writer.Write(group.ChangedAt);
-        writer.Write(group.PlannedAt);
-        writer.Write(group.MetadataAt);
-        writer.Write(group.UsedAt);
-        writer.WriteArrayHeader(group.Departed.Count);
-        foreach (var id in group.Departed)
-        {
-            writer.Write(id);
-        }
-
-        var places = new Dictionary<Member, int>();
-        writer.WriteArrayHeader(group.Members.Count);
-        foreach (var member in group.Members.Values.OrderBy(static member => member.Info.Id, StringComparer.Ordinal))
-        {
-            places.Add(member, places.Count + 1);
-            writer.WriteArrayHeader(MemberFieldCount + (member.JoinedAt > 0 ? 1 : 0));
-            writer.Write(member.Number);
-            writer.Write(member.Epoch);
-            writer.Write(member.SubscribedAt);
-            MemberInfo.Write(ref writer, member.Info);
-            if (member.JoinedAt > 0)
-            {
-                writer.Write(member.JoinedAt);
-            }
-        }
-
-        writer.WriteArrayHeader(group.Topics.Count);
-        foreach (var topic in group.Topics.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal))
-        {
-            Write(ref writer, topic, places);
-        }
-
-        WriteOptional(ref writer, group, optional);
-    }
-
-    private static void WriteOptional(ref WireWriter writer, ConsumerGroup group, int count)
-    {
-        if (group.Classic is { } classic)
-        {
-            ClassicGroupCodec.Write(ref writer, classic);
-        }
-        else if (count > 0)
-        {
-            writer.WriteNil();
-        }
-
-        if (count > 1)
-        {
-            writer.Write(group.IsShare);
-        }
-
-        if (count > 2)
-        {
-            writer.Write(group.IsPaused);
-        }
-
-        if (count > 3)
-        {
-            writer.Write(group.IsPauseCopied);
-        }
-    }
-
-    private static void Write(ref WireWriter writer, GroupTopic topic, Dictionary<Member, int> places)
-    {
-        writer.WriteArrayHeader(TopicFieldCount + (topic.FirstAdded is null ? 0 : 1));
-        writer.Write(topic.Name);
-        writer.Write(topic.CreatedAt);
-        writer.Write(topic.PlannedCount);
-        writer.WriteArrayHeader(topic.Partitions.Count);
-        foreach (var partition in topic.Partitions)
-        {
-            if (partition.IsBlank)
-            {
-                writer.WriteNil();
-                continue;
-            }
-
-            var optional = partition.IsCopied ? 2 : partition.LeaderEpoch < 0 ? 0 : 1;
-            writer.WriteArrayHeader(PartitionFieldCount + optional);
-            writer.Write(partition.Owner is { } owner ? places[owner] : 0);
-            writer.Write(partition.Target is { } target ? places[target] : 0);
-            writer.Write(partition.GrantedAt);
-            writer.Write(partition.RevokedAt);
-            writer.Write(partition.Offset);
-            writer.Write(partition.Note);
-            writer.Write(partition.CommittedAt);
-            if (optional > 0)
-            {
-                writer.Write(partition.LeaderEpoch);
-            }
-
-            if (optional > 1)
-            {
-                writer.Write(partition.IsCopied);
-            }
-        }
-
-        if (topic.FirstAdded is { } firstAdded)
-        {
-            writer.Write(firstAdded);
-        }
+        StateCodec.RequireEnd(ref reader, "state of a coordinator");
+        return table;
     }
 }

@@ -11,15 +11,11 @@ namespace ClusterLog.Broker.State.Partitions;
 
 /// <summary>
 /// The part of a partition's state that a backup keeps, and the command that installs it after the records.
-/// <code>[27, startOffset, expiredTo, sizeBytes, queues, [gap, count ...], sortedFrom, times?, mirror?, ids?]</code>
-/// The ranges are the freed offsets. The times have the format of the state in <see cref="RetentionCodec"/>.
 /// </summary>
 [Command(27, Capacity = 256)]
 internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, long SizeBytes, QueueTable Queues)
     : IPartitionCommand
 {
-    private const int FieldCount = 6;
-
     /// <summary><see cref="Partition.DeliveriesFrom"/> at the end of the backup's log.</summary>
     public long SortedFrom { get; init; } = long.MaxValue;
 
@@ -50,43 +46,20 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
     // Hand-written, because the queues take two fields.
     public static ImportCommand ReadFields(ref WireReader reader, int count)
     {
-        TransactionCodec.RequireFields(ref reader, count, Math.Clamp(count, FieldCount, FieldCount + 3));
-        var (start, expiredTo) = (ReadNumber(ref reader, "startOffset"), ReadNumber(ref reader, "expiredTo"));
-        var sizeBytes = ReadNumber(ref reader, "sizeBytes");
-        var queues = QueueTableCodec.Read(ref reader, start);
-        var freed = QueueRangesCodec.Read(ref reader, start);
-        queues.Freed = reader.Ok ? new(freed) : FreedOffsets.None;
-        return new(start, expiredTo, sizeBytes, queues)
+        var stored = StoredImport.ReadFields(ref reader, count);
+        stored.Queues.Freed = reader.Ok ? new([.. stored.Freed]) : FreedOffsets.None;
+        return new(stored.StartOffset, stored.ExpiredTo, stored.SizeBytes, stored.Queues)
         {
-            SortedFrom = ReadNumber(ref reader, "sortedFrom"),
-            Times = count > FieldCount ? RetentionCodec.ReadState(ref reader, long.MaxValue).Times : null,
-            Mirror = count > FieldCount + 1 && !(count > FieldCount + 2 && reader.TryReadNil())
-                ? MirrorProgress.Read(ref reader, long.MaxValue)
-                : null,
-            Ids = count > FieldCount + 2 ? StoredIds.Read(ref reader) : null,
+            SortedFrom = stored.SortedFrom,
+            Times = reader.Ok ? stored.Retention.ToTimes() : null,
+            Mirror = stored.Mirror,
+            Ids = stored.Ids,
         };
-
-        static long ReadNumber(ref WireReader reader, string field) =>
-            WireCheck.InRange(ref reader, reader.ReadInt64(), 0, long.MaxValue, field);
     }
 
-    public int CountFields() => FieldCount + (Ids is not null ? 3 : Mirror is not null ? 2 : Times is not null ? 1 : 0);
+    public int CountFields() => ToStored().CountFields();
 
-    public void WriteFields(ref WireWriter writer)
-    {
-        writer.Write(StartOffset);
-        writer.Write(ExpiredTo);
-        writer.Write(SizeBytes);
-        QueueTableCodec.Write(ref writer, Queues);
-        QueueRangesCodec.Write(ref writer, Queues.Freed.Ranges, StartOffset);
-        writer.Write(SortedFrom);
-        if (CountFields() > FieldCount)
-        {
-            RetentionCodec.WriteState(ref writer, expiredTo: 0, Times, expiriesEnd: 0);
-        }
-
-        PartitionStateCodec.WriteMirrorAndIds(ref writer, Mirror, Ids);
-    }
+    public void WriteFields(ref WireWriter writer) => ToStored().WriteFields(ref writer);
 
     /// <summary>Gives the queues to a restored topic's subscriptions. Leased records become ready, without counting a failure.</summary>
     public ImportCommand For(TopicInfo topic)
@@ -138,4 +111,30 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
 
         return times;
     }
+
+    private StoredImport ToStored() => new(StartOffset, ExpiredTo, SizeBytes, Queues, Queues.Freed.Ranges, SortedFrom)
+    {
+        Retention = Times is null ? StoredRetention.None : StoredRetention.Of(expiredTo: 0, Times, expiriesEnd: 0),
+        Mirror = Mirror,
+        Ids = Ids,
+    };
+}
+
+[WireRecord(Exact = true)]
+internal sealed partial record StoredImport(
+    [WireField(Min = 0)] long StartOffset,
+    [WireField(Min = 0)] long ExpiredTo,
+    [WireField(Min = 0)] long SizeBytes,
+    [WireCodec(typeof(QueueTableCodec))] QueueTable Queues,
+    [WireCodec(typeof(FreedRangesCodec))] IReadOnlyList<(long First, long End)> Freed,
+    [WireField(Min = 0)] long SortedFrom)
+{
+    [WireOptional]
+    public StoredRetention Retention { get; init; } = StoredRetention.None;
+
+    [WireOptional(IfNull = NullField.WriteNil)]
+    public MirrorProgress? Mirror { get; init; }
+
+    [WireOptional]
+    public StoredIds? Ids { get; init; }
 }

@@ -12,20 +12,6 @@ namespace ClusterLog.Broker.State.Partitions;
 /// <content>The state that is created on first use: queues, message ids, transactions and mirroring.</content>
 internal sealed partial class Partition : ITransactionLog<HoldTrimCommand>
 {
-    /// <summary>In the order of their calls. Each is looked up in its turn: an earlier one may create it.</summary>
-    private static readonly Func<Partition, IPartitionFeature?>[] Features =
-    [
-        static one => one._appender,
-        static one => one.Transactions,
-        static one => one.Ages,
-        static one => one._retention,
-        static one => one.Trimmer,
-        static one => one._durability,
-        static one => one._queues,
-        static one => one._messageIds,
-        static one => one.Ids,
-    ];
-
     private PartitionQueues? _queues;
     private ArrivalRate? _arrivals;
     private MessageIdIndex? _messageIds;
@@ -179,35 +165,6 @@ internal sealed partial class Partition : ITransactionLog<HoldTrimCommand>
         if (Admits(proposal))
         {
             Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, command.Encode());
-        }
-    }
-
-    private void RestoreQueues(QueueTable? table)
-    {
-        if (table is not null || _queues is not null)
-        {
-            Queues.Restore(table ?? new QueueTable());
-        }
-
-        if (DeliveriesFrom < HighWatermark)
-        {
-            Queues.Priorities.AddUnknown(HighWatermark);
-        }
-    }
-
-    private void RestoreMirror(MirrorProgress? progress)
-    {
-        if (progress is not null || _mirror is not null)
-        {
-            Mirror.Progress = progress;
-        }
-    }
-
-    private void RestoreMessageIds(MessageIdSpan? span)
-    {
-        if (span is not null || _messageIds is not null)
-        {
-            _messageIds = Begin(span ?? new MessageIdSpan());
         }
     }
 

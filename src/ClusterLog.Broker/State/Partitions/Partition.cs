@@ -55,7 +55,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
 
         foreach (var feature in Features)
         {
-            feature(this)?.OnMetadataChanged();
+            feature.Find(this)?.OnMetadataChanged();
         }
     }
 
@@ -163,30 +163,18 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
     public void TrimLog(PartitionLog log) => Trimmer.TrimLog(log);
 
     /// <inheritdoc/>
-    public ReadOnlyMemory<byte> Capture() =>
-        PartitionStateCodec.Encode(new PartitionState(
-            HighWatermark,
-            StartOffset,
-            Checksum,
-            SizeBytes,
-            _appender.Producers,
-            Tombstones.Horizon,
-            _notedAssignment,
-            _durability.Noted,
-            _queues?.Table,
-            DeliveriesFrom,
-            _messageIds?.Span)
+    public ReadOnlyMemory<byte> Capture()
+    {
+        var log = new PartitionState
         {
-            ExpiredTo = ExpiredTo,
-            Remote = Remote,
-            Holds = Trimmer.Holds.IsEmpty ? null : Trimmer.Holds,
-            AppendTimes = Ages.Times,
-            Empty = Records.Empty,
-            Mirror = MirrorProgress,
-            Terms = Terms,
-            Ids = Ids?.Capture(),
-            Transactions = Transactions is { Ledger.IsEmpty: false } used ? used : null,
-        });
+            HighWatermark = HighWatermark,
+            Checksum = Checksum,
+            SizeBytes = SizeBytes,
+            AssignedAt = _notedAssignment,
+            DeliveriesFrom = DeliveriesFrom,
+        };
+        return PartitionStateCodec.Encode(Features.Aggregate(log, (state, feature) => feature.Capture(this, state)));
+    }
 
     /// <inheritdoc/>
     public void Restore(RaftSnapshot snapshot)
@@ -201,18 +189,9 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
 
         (HighWatermark, _, Checksum, SizeBytes, _, _, _notedAssignment, _, _, DeliveriesFrom, _) = state;
         _trail = default;
-        Trimmer.Restore(state);
-        _durability.Restore(state.Durability);
-        (Transactions, Records.Empty) = (state.Transactions, state.Empty);
-        RestoreQueues(state.Queues);
-        RestoreMessageIds(state.MessageIds);
-        RestoreMirror(state.Mirror);
-        Terms = state.Terms;
-        Ids = state.Ids is { } ids ? PartitionIds.Restore(this, ids) : null;
-        (Ages.Times, Delays) = (state.AppendTimes, new DelayIndex(this));
-        state.Producers.Capacity = _appender.Producers.Capacity;
-        _appender.Restore(state.Producers);
-        Tombstones.Restore(state.Horizon);
+        state.Producers.Capacity = Producers.Capacity;
+        Array.ForEach(Features, feature => feature.Restore(this, state));
+        Delays = new DelayIndex(this);
     }
 
     /// <inheritdoc/>
@@ -236,7 +215,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         Waits.WakeAll();
         foreach (var feature in Features)
         {
-            feature(this)?.OnLeaderChanged(leads);
+            feature.Find(this)?.OnLeaderChanged(leads);
         }
     }
 
@@ -245,7 +224,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
     {
         foreach (var feature in Features)
         {
-            feature(this)?.OnDue(nowMilliseconds);
+            feature.Find(this)?.OnDue(nowMilliseconds);
         }
     }
 

@@ -38,6 +38,14 @@ internal sealed class PartitionTrimmer(Partition partition) : IPartitionFeature
 
     private PartitionInfo Address => partition.Address;
 
+    public PartitionState Capture(in PartitionState state) => state with
+    {
+        StartOffset = StartOffset,
+        ExpiredTo = ExpiredTo,
+        Remote = Remote,
+        Holds = Holds.IsEmpty ? null : Holds,
+    };
+
     public void Restore(in PartitionState state) =>
         (StartOffset, ExpiredTo, Remote, Holds) = (state.StartOffset, state.ExpiredTo, state.Remote, state.Holds ?? BackupHolds.None);
 

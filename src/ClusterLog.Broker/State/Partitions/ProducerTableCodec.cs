@@ -4,137 +4,108 @@ using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Partitions;
 
-/// <summary>
-/// The producers in <see cref="PartitionStateCodec"/>.
-/// <code>
-/// [[producerId, epoch, [batch ...],
-///   [batch ...],       the large batches; absent if there are none, or nil where more follows
-///   resumedAt] ...]    absent unless <see cref="ProducerTable.TracksResumed"/>
-/// batch  [baseSequence, recordCount, baseOffset, skippedCount]     skippedCount is absent where it is 0
-/// </code>
-/// </summary>
+/// <summary>A partition's producers, as a list of <see cref="StoredProducer"/> with the least recent first.</summary>
 internal static class ProducerTableCodec
 {
-    private const int ProducerFieldCount = 3;
-    private const int ProducerFieldCountWithResumed = 5;
-    private const int BatchFieldCount = 3;
-    private const int BatchFieldCountWithSkipped = 4;
-
     public static void Write(ref WireWriter writer, ProducerTable producers)
     {
         writer.WriteArrayHeader(producers.Count);
+        List<StoredBatch> batches = [];
         foreach (var producer in producers.OldestFirst)
         {
-            WriteProducer(ref writer, producer, producers.TracksResumed);
+            batches.Clear();
+            for (var i = 0; i < producer.BatchCount; i++)
+            {
+                batches.Add(StoredBatch.Of(producer.Batch(i)));
+            }
+
+            var large = producer.Large?.Select(StoredBatch.Of).ToList();
+            int? resumedAt = producers.TracksResumed ? producer.ResumedAt : null;
+            StoredProducer.Write(ref writer, new(producer.ProducerId, producer.Epoch, batches, large, resumedAt));
         }
     }
 
-    /// <summary>Fills the empty table of a state.</summary>
-    public static void Read(ref WireReader reader, in PartitionState state)
+    public static ProducerTable Read(ref WireReader reader, long highWatermark)
     {
-        var producers = reader.ReadArrayHeader();
-        if (producers > ProducerTable.ProducersMax)
+        var producers = new ProducerTable();
+        var count = reader.ReadArrayHeader();
+        if (count > ProducerTable.ProducersMax)
         {
-            reader.Fail($"at most {ProducerTable.ProducersMax} producers", $"{producers}");
+            reader.Fail($"at most {ProducerTable.ProducersMax} producers", $"{count}");
         }
 
-        for (var i = 0; i < producers && reader.Ok; i++)
+        for (var i = 0; i < count && reader.Ok; i++)
         {
-            var count = reader.ReadArrayHeader();
-            StateFields.Require(ref reader, count, ProducerFieldCount, "a producer");
-            var (id, epoch) = (reader.ReadInt64(), reader.ReadInt32());
-            if (reader.Ok && (id < 0 || state.Producers.Find(id) is not null))
+            var stored = StoredProducer.Read(ref reader);
+            if (stored.Id < 0 || producers.Find(stored.Id) is not null)
             {
-                reader.Fail("a producer's id that is not negative and has not come before", $"{id}");
+                reader.Fail("a producer's id that is not negative and has not come before", $"{stored.Id}");
             }
 
-            ReadBatches(ref reader, state, id, epoch, areLarge: false);
-            if (count > ProducerFieldCount && !(count >= ProducerFieldCountWithResumed && reader.TryReadNil()))
+            Check(ref reader, stored.Id, stored.Batches, ProducerState.BatchesRemembered, highWatermark);
+            Check(ref reader, stored.Id, stored.Large, LargeBatches.Remembered, highWatermark);
+            if (reader.Ok)
             {
-                ReadBatches(ref reader, state, id, epoch, areLarge: true);
+                stored.AddTo(producers);
             }
-
-            if (count >= ProducerFieldCountWithResumed && state.Producers.Find(id) is { } producer)
-            {
-                (producer.ResumedAt, state.Producers.TracksResumed) = (reader.ReadInt32(), true);
-            }
-
-            StateFields.SkipRest(ref reader, count, Math.Min(count, ProducerFieldCountWithResumed));
         }
+
+        return producers;
     }
 
-    private static void WriteProducer(ref WireWriter writer, ProducerState producer, bool tracksResumed)
+    private static void Check(ref WireReader reader, long id, IReadOnlyList<StoredBatch>? batches, int max, long end)
     {
-        var fieldsWithoutResumed = ProducerFieldCount + (producer.Large is null ? 0 : 1);
-        writer.WriteArrayHeader(tracksResumed ? ProducerFieldCountWithResumed : fieldsWithoutResumed);
-        writer.Write(producer.ProducerId);
-        writer.Write(producer.Epoch);
-        writer.WriteArrayHeader(producer.BatchCount);
-        for (var i = 0; i < producer.BatchCount; i++)
+        if (batches?.Count < 1 || batches?.Count > max)
         {
-            WriteBatch(ref writer, producer.Batch(i));
+            reader.Fail($"1 to {max} batches of producer {id}", $"{batches.Count}");
         }
 
-        if (producer.Large is { } large)
+        // A batch of which nothing was stored stands where it would have been, which can be the end.
+        foreach (var batch in batches?.Select(static stored => stored.ToBatch()) ?? [])
         {
-            writer.WriteArrayHeader(large.Count);
-            foreach (var batch in large)
+            if (batch is not { BaseSequence: >= 0, RecordCount: >= 1, BaseOffset: >= 0, SkippedCount: >= 0 }
+                || batch.BaseOffset > end
+                || batch.SkippedCount > batch.RecordCount)
             {
-                WriteBatch(ref writer, batch);
+                reader.Fail($"a batch of producer {id} up to offset {end}", batch.ToString());
             }
         }
-        else if (tracksResumed)
-        {
-            writer.WriteNil();
-        }
-
-        if (tracksResumed)
-        {
-            writer.Write(producer.ResumedAt);
-        }
     }
+}
 
-    private static void WriteBatch(ref WireWriter writer, AppendedBatch batch)
+[WireRecord]
+internal readonly partial record struct StoredProducer(
+    long Id,
+    int Epoch,
+    IReadOnlyList<StoredBatch> Batches,
+    [WireOptional(IfNull = NullField.WriteNil)] IReadOnlyList<StoredBatch>? Large,
+    [WireOptional] int? ResumedAt)
+{
+    public void AddTo(ProducerTable producers)
     {
-        writer.WriteArrayHeader(batch.SkippedCount > 0 ? BatchFieldCountWithSkipped : BatchFieldCount);
-        writer.Write(batch.BaseSequence);
-        writer.Write(batch.RecordCount);
-        writer.Write(batch.BaseOffset);
-        if (batch.SkippedCount > 0)
+        foreach (var batch in Batches)
         {
-            writer.Write(batch.SkippedCount);
+            producers.Append(Id, Epoch, batch.ToBatch());
+        }
+
+        foreach (var batch in Large ?? [])
+        {
+            producers.AppendLarge(Id, batch.ToBatch());
+        }
+
+        if (ResumedAt is { } sequence)
+        {
+            producers.Find(Id)!.ResumedAt = sequence;
+            producers.TracksResumed = true;
         }
     }
+}
 
-    private static void ReadBatches(ref WireReader reader, in PartitionState state, long id, int epoch, bool areLarge)
-    {
-        var (batches, batchesMax) = (reader.ReadArrayHeader(), areLarge ? LargeBatches.Remembered : ProducerState.BatchesRemembered);
-        if (reader.Ok && (batches < 1 || batches > batchesMax))
-        {
-            reader.Fail($"1 to {batchesMax} batches of producer {id}", $"{batches}");
-        }
+[WireRecord]
+internal readonly partial record struct StoredBatch(int Sequence, int Count, long Offset, [WireOptional] int Skipped)
+{
+    public static StoredBatch Of(AppendedBatch batch) =>
+        new(batch.BaseSequence, batch.RecordCount, batch.BaseOffset, batch.SkippedCount);
 
-        for (var i = 0; i < batches && reader.Ok; i++)
-        {
-            var count = reader.ReadArrayHeader();
-            StateFields.Require(ref reader, count, BatchFieldCount, "a batch");
-            var batch = new AppendedBatch(reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt64(), count > BatchFieldCount ? reader.ReadInt32() : 0);
-            StateFields.SkipRest(ref reader, count, Math.Min(count, BatchFieldCountWithSkipped));
-            if (reader.Ok && (batch.BaseSequence < 0 || batch.RecordCount < 1 || batch.BaseOffset < 0
-                || batch.BaseOffset > state.HighWatermark || batch.SkippedCount < 0 || batch.SkippedCount > batch.RecordCount))
-            {
-                // Of a batch less may be stored than was sent, or nothing: then it stands where it would have been.
-                reader.Fail($"a batch of producer {id} up to offset {state.HighWatermark}", batch.ToString());
-            }
-
-            if (reader.Ok && areLarge)
-            {
-                state.Producers.AppendLarge(id, batch);
-            }
-            else if (reader.Ok)
-            {
-                state.Producers.Append(id, epoch, batch);
-            }
-        }
-    }
+    public AppendedBatch ToBatch() => new(Sequence, Count, Offset, Skipped);
 }

@@ -30,7 +30,7 @@ internal sealed class EmptyOffsets(int rangesMax = EmptyOffsets.RangesMax)
     public long Revision { get; private set; }
 
     /// <summary>Reads ranges that end at or before an offset. The reader fails if they do not.</summary>
-    public static EmptyOffsets Read(ref WireReader reader, long end)
+    public static EmptyOffsets Read(ref WireReader reader, long highWatermark)
     {
         var (read, start) = (new EmptyOffsets(), 0L);
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left -= 3)
@@ -38,10 +38,11 @@ internal sealed class EmptyOffsets(int rangesMax = EmptyOffsets.RangesMax)
             var (gap, length, records) = left > 2
                 ? (reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64())
                 : default;
-            if (gap < 0 || records < 0 || length <= records || gap > end - start || length > end - start - gap)
+            if (gap < 0 || records < 0 || length <= records
+                || gap > highWatermark - start || length > highWatermark - start - gap)
             {
                 reader.Fail(
-                    $"ranges of empty offsets up to offset {end}",
+                    $"ranges of empty offsets up to offset {highWatermark}",
                     $"a gap of {gap} after {start}, then {length} offsets with {records} records");
                 break;
             }

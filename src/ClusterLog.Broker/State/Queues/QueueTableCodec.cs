@@ -10,16 +10,13 @@ namespace ClusterLog.Broker.State.Queues;
 /// appended at the end; a reader skips those that it does not know.
 /// <code>
 /// [[subscription, next, nextLetter, [run ...], aside?, pending?] ...]                         by subscription
-/// run = [gap, count, state, token, at, deliveries, failures, failedSince, reason?, key?, earlierReasons?, priority?,
-///        expiries?, isIsolated?, previousToken?, session?]                                    by offset
 /// </code>
-/// The gap is that to the end of the run before, or to 0. Aside is an <see cref="OffsetSetCodec"/>'s, and pending a
+/// Each run is a <see cref="StoredRun"/>, by offset. Aside is an <see cref="OffsetSetCodec"/>'s, and pending a
 /// <see cref="PendingSetCodec"/>'s. The optional fields are left out from the end on, as long as they are 0 or empty.
 /// </summary>
 internal static class QueueTableCodec
 {
     private const int QueueFieldCount = 4;
-    private const int RunFieldCount = 8;
 
     /// <summary>Writes a table as one MessagePack value.</summary>
     public static void Write(ref WireWriter writer, QueueTable table)
@@ -36,7 +33,7 @@ internal static class QueueTableCodec
             var end = 0L;
             foreach (var run in queue.Runs.InOrder)
             {
-                Write(ref writer, run, end);
+                StoredRun.Write(ref writer, StoredRun.Of(run, end));
                 end = run.End;
             }
 
@@ -91,68 +88,14 @@ internal static class QueueTableCodec
         return table;
     }
 
-    private static void Write(ref WireWriter writer, QueueRun run, long before)
-    {
-        var optional = run.Session != 0 ? 8 : run.PreviousToken != 0 ? 7 : run.IsIsolated ? 6 : run.Expiries > 0 ? 5
-            : run.Priority > 0 ? 4 : run.EarlierReasons.Length > 0 ? 3 : run.Key != 0 ? 2 : run.Reason.Length > 0 ? 1 : 0;
-        writer.WriteArrayHeader(RunFieldCount + optional);
-        writer.Write(run.First - before);
-        writer.Write(run.Count);
-        writer.Write((byte)run.State);
-        writer.Write(run.Token);
-        writer.Write(run.At);
-        writer.Write(run.Deliveries);
-        writer.Write(run.Failures);
-        writer.Write(run.FailedSince);
-        if (optional > 0)
-        {
-            writer.Write(run.Reason);
-        }
-
-        if (optional > 1)
-        {
-            writer.Write(run.Key);
-        }
-
-        if (optional > 2)
-        {
-            writer.Write(run.EarlierReasons);
-        }
-
-        if (optional > 3)
-        {
-            writer.Write(run.Priority);
-        }
-
-        if (optional > 4)
-        {
-            writer.Write(run.Expiries);
-        }
-
-        if (optional > 5)
-        {
-            writer.Write(run.IsIsolated);
-        }
-
-        if (optional > 6)
-        {
-            writer.Write(run.PreviousToken);
-        }
-
-        if (optional > 7)
-        {
-            writer.Write(run.Session);
-        }
-    }
-
     private static void ReadRuns(ref WireReader reader, PartitionQueue queue, long startOffset)
     {
         var end = 0L;
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
         {
-            var fields = reader.ReadArrayHeader();
-            StateFields.Require(ref reader, fields, RunFieldCount, "a run of records");
-            var (gap, count) = (reader.ReadInt64(), reader.ReadInt64());
+            var stored = StoredRun.Read(ref reader);
+            var gap = stored.Gap;
+            var count = stored.Count;
             if (reader.Ok && (gap < 0 || count < 1 || gap > queue.Next - end - count || end + gap < startOffset))
             {
                 reader.Fail(
@@ -161,7 +104,7 @@ internal static class QueueTableCodec
                 return;
             }
 
-            var run = ReadRest(ref reader, fields, new QueueRun(end + gap, end + gap + count, RunState.Leased));
+            var run = stored.ToRun(end);
             if (reader.Ok && Refuse(run, queue) is { } found)
             {
                 reader.Fail("leased, waiting, dead or parked records, the dead with letters of their own", found);
@@ -182,29 +125,6 @@ internal static class QueueTableCodec
         {
             reader.Fail("records aside that are in no run", $"some in {run}");
         }
-    }
-
-    private static QueueRun ReadRest(ref WireReader reader, int fields, QueueRun run)
-    {
-        run = run with
-        {
-            State = (RunState)reader.ReadByte(),
-            Token = reader.ReadUInt64(),
-            At = reader.ReadInt64(),
-            Deliveries = reader.ReadInt32(),
-            Failures = reader.ReadInt32(),
-            FailedSince = reader.ReadInt64(),
-            Reason = fields > RunFieldCount ? reader.ReadString() : string.Empty,
-            Key = fields > RunFieldCount + 1 ? reader.ReadUInt64() : 0,
-            EarlierReasons = fields > RunFieldCount + 2 ? reader.ReadString() : string.Empty,
-            Priority = fields > RunFieldCount + 3 ? QueueRangesCodec.ReadPriority(ref reader) : default,
-            Expiries = fields > RunFieldCount + 4 ? reader.ReadInt32() : 0,
-            IsIsolated = fields > RunFieldCount + 5 && reader.ReadBoolean(),
-            PreviousToken = fields > RunFieldCount + 6 ? reader.ReadUInt64() : 0,
-            Session = fields > RunFieldCount + 7 ? reader.ReadInt64() : 0,
-        };
-        StateFields.SkipRest(ref reader, fields, RunFieldCount + 8);
-        return run;
     }
 
     private static string? Refuse(QueueRun run, PartitionQueue queue)

@@ -2,20 +2,12 @@ using System.Buffers;
 using ClusterLog.Broker.State.Keys;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Raft;
 using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Transactions;
 
-/// <summary>
-/// A coordinator's commands and checkpoints, as MessagePack. A producer is two fields: id and epoch.
-/// <code>
-/// state    [notedAssignment, [id ...], archive]    without the archive before it is enabled
-/// id       [name, producer, timeoutMs, nonce, keepsEpoch, usedAt, lastProducer, lastIsCommitted, active or nil,
-///           tenant]    only for a tenant's id
-/// archive  [tableIdsMax, hasDropped, [digestHigh, digestLow, id with an empty name ...]]
-/// active   <see cref="ActiveTransaction"/>
-/// </code>
-/// </summary>
+/// <summary>A coordinator's commands and checkpoints. A producer is two fields: id and epoch.</summary>
 internal static class TransactionCodec
 {
     private const byte Version = 1;
@@ -39,39 +31,25 @@ internal static class TransactionCodec
 
     public static ReadOnlyMemory<byte> Encode(TransactionTable table)
     {
-        var output = new StateWriter();
-        var writer = new WireWriter(output);
-        writer.WriteArrayHeader(table.Archive is null ? 2 : 3);
-        writer.Write(table.NotedAssignment.Value);
-        writer.WriteArrayHeader(table.Ids.Count);
-        foreach (var state in table.Ids.Values)
-        {
-            Write(ref writer, state);
-        }
-
-        if (table.Archive is { } archive)
-        {
-            Write(ref writer, archive);
-        }
-
-        writer.Flush();
-        return output.Seal(StateEnvelope.Transactions, Version);
+        var archive = table.Archive is null ? null : StoredArchive.Of(table.Archive);
+        var stored = new StoredTransactions(table.NotedAssignment, [.. table.Ids.Values], archive);
+        return StateCodec.Encode(stored, StateEnvelope.Transactions, Version);
     }
 
     /// <exception cref="InvalidDataException">The state is corrupt.</exception>
     public static TransactionTable DecodeTable(ReadOnlyMemory<byte> bytes)
     {
         var reader = new WireReader(StateEnvelope.Open(bytes, StateEnvelope.Transactions, Version));
-        var fields = reader.ReadArrayHeader();
-        RequireFields(ref reader, fields, Math.Clamp(fields, 2, 3));
-        var table = new TransactionTable { NotedAssignment = new(reader.ReadUInt64()) };
-        foreach (var state in WireList.Read(ref reader, ReadState))
+        var stored = StoredTransactions.Read(ref reader);
+        StateCodec.RequireEnd(ref reader, "state of a transaction coordinator");
+        var table = new TransactionTable { NotedAssignment = stored.NotedAssignment };
+        foreach (var state in stored.Ids)
         {
             table.Ids[state.Id] = state;
         }
 
-        table.Archive = fields > 2 ? ReadArchive(ref reader) : null;
-        return reader.Ok ? table : throw new InvalidDataException($"The state of a transaction coordinator cannot be read. {reader.Error}");
+        table.Archive = stored.Archive?.ToArchive();
+        return table;
     }
 
     public static void Write(ref WireWriter writer, ProducerEpoch producer)
@@ -92,71 +70,32 @@ internal static class TransactionCodec
             reader.Fail($"{fields} fields", $"{found}");
         }
     }
+}
 
-    private static void Write(ref WireWriter writer, IdArchive archive)
-    {
-        writer.WriteArrayHeader(3);
-        writer.Write(archive.TableIdsMax);
-        writer.Write(archive.HasDropped);
-        writer.WriteArrayHeader(3 * archive.OldestFirst.Count);
-        foreach (var (digest, state) in archive.OldestFirst)
-        {
-            writer.Write(digest.High);
-            writer.Write(digest.Low);
-            Write(ref writer, state);
-        }
-    }
+[WireRecord(Exact = true)]
+internal sealed partial record StoredTransactions(
+    LogIndex NotedAssignment, IReadOnlyList<TransactionState> Ids, [WireOptional] StoredArchive? Archive);
 
-    private static IdArchive ReadArchive(ref WireReader reader)
+[WireRecord(Exact = true)]
+internal sealed partial record StoredArchive(
+    int TableIdsMax, bool HasDropped, [WireField(Inline = true)] IReadOnlyList<StoredArchive.Entry> OldestFirst)
+{
+    public static StoredArchive Of(IdArchive archive) => new(
+        archive.TableIdsMax,
+        archive.HasDropped,
+        [.. archive.OldestFirst.Select(one => new Entry(one.Digest, one.State))]);
+
+    public IdArchive ToArchive()
     {
-        ReadHeader(ref reader, 3);
-        var archive = new IdArchive(reader.ReadInt32()) { HasDropped = reader.ReadBoolean() };
-        for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left -= 3)
+        var archive = new IdArchive(TableIdsMax) { HasDropped = HasDropped };
+        foreach (var (digest, state) in OldestFirst)
         {
-            archive.Restore(new KeyDigest(reader.ReadUInt64(), reader.ReadUInt64()), ReadState(ref reader));
+            archive.Restore(digest, state);
         }
 
         return archive;
     }
 
-    private static void Write(ref WireWriter writer, TransactionState state)
-    {
-        writer.WriteArrayHeader(state.Tenant == 0 ? 11 : 12);
-        writer.Write(state.Id);
-        Write(ref writer, state.Producer);
-        writer.Write(state.TimeoutMs);
-        writer.Write(state.Nonce);
-        writer.Write(state.KeepsEpoch);
-        writer.Write(state.UsedAt);
-        Write(ref writer, state.Last.Producer);
-        writer.Write(state.Last.IsCommitted);
-        Write(ref writer, state.Active);
-        if (state.Tenant != 0)
-        {
-            writer.Write(state.Tenant);
-        }
-    }
-
-    private static void Write(ref WireWriter writer, ActiveTransaction? active)
-    {
-        if (active is null)
-        {
-            writer.WriteNil();
-            return;
-        }
-
-        ActiveTransaction.Write(ref writer, active);
-    }
-
-    private static TransactionState ReadState(ref WireReader reader)
-    {
-        var fields = reader.ReadArrayHeader();
-        RequireFields(ref reader, fields, Math.Clamp(fields, 11, 12));
-        return new(reader.ReadString(), ReadProducer(ref reader), reader.ReadInt32(), reader.ReadInt64(), reader.ReadBoolean(), reader.ReadInt64())
-        {
-            Last = (ReadProducer(ref reader), reader.ReadBoolean()),
-            Active = reader.TryReadNil() ? null : ActiveTransaction.Read(ref reader),
-            Tenant = fields > 11 ? reader.ReadUInt64() : 0,
-        };
-    }
+    /// <param name="State">Its id is empty.</param>
+    internal readonly record struct Entry([WireField(Inline = true)] KeyDigest Digest, TransactionState State);
 }

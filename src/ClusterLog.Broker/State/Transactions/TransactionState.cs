@@ -9,16 +9,28 @@ namespace ClusterLog.Broker.State.Transactions;
 /// <param name="Nonce">Identifies the last initialization, so that a retry of it changes nothing.</param>
 /// <param name="KeepsEpoch">True for Kafka clients, which get a new epoch only if they ask for one.</param>
 /// <param name="UsedAt">Unix ms.</param>
-internal sealed record TransactionState(string Id, ProducerEpoch Producer, int TimeoutMs, long Nonce, bool KeepsEpoch, long UsedAt)
+[WireRecord(Exact = true)]
+internal sealed partial record TransactionState(
+    string Id,
+    [WireField(Inline = true)] ProducerEpoch Producer,
+    int TimeoutMs,
+    long Nonce,
+    bool KeepsEpoch,
+    long UsedAt)
 {
+    /// <summary>The latest decision, for a client that asks again.</summary>
+    [WireField(Inline = true)]
+    public Decision Last { get; init; } = new(ProducerEpoch.None, false);
+
     /// <summary>The transaction that is open, or whose participants are still being told its outcome.</summary>
+    [WireField]
     public ActiveTransaction? Active { get; init; }
 
-    /// <summary>The latest decision, for a client that asks again.</summary>
-    public (ProducerEpoch Producer, bool IsCommitted) Last { get; init; } = (ProducerEpoch.None, false);
-
     /// <summary>The <see cref="IdOwner.Tenant"/> of the last command that used the id.</summary>
+    [WireOptional]
     public ulong Tenant { get; init; }
+
+    internal readonly record struct Decision([WireField(Inline = true)] ProducerEpoch Producer, bool IsCommitted);
 }
 
 /// <param name="Producer">As participants know it: a logged-in user's id is hashed.</param>

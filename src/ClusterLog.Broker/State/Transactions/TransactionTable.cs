@@ -230,7 +230,7 @@ internal sealed class TransactionTable
     {
         Producer = bumpsEpoch ? state.Producer with { Epoch = state.Producer.Epoch + 1 } : state.Producer,
         Active = state.Active is { IsCommitted: null } open ? open with { IsCommitted = commits } : state.Active,
-        Last = (state.Producer, commits),
+        Last = new(state.Producer, commits),
     };
 
     private static TransactionResult Stale(TransactionState state, ProducerEpoch producer) =>

@@ -13,12 +13,12 @@ public sealed class SubscriptionCodecTests
         var subscription = new SubscriptionInfo("mails", "orders", new LogIndex(1), 1, 1, [], new SubscriptionSettings { Filter = "a = 1" });
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
-        SubscriptionCodec.Write(ref writer, MetadataSnapshot.Empty.Subscriptions.Add("mails", subscription));
+        StoredSubscription.Write(ref writer, StoredSubscription.Of(subscription));
         writer.Flush();
         var bytes = output.WrittenSpan.ToArray();
         bytes[bytes.AsSpan().IndexOf("a = 1"u8) + 4] = (byte)'=';
         var reader = new WireReader(bytes);
-        SubscriptionCodec.Read(ref reader, MetadataSnapshot.Empty);
+        StoredSubscription.Read(ref reader);
         Assert.Contains("that of 'mails', where filter must have", reader.Error, StringComparison.Ordinal);
     }
 }

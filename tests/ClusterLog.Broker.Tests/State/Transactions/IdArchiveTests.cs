@@ -35,7 +35,7 @@ public sealed class IdArchiveTests
         Assert.Equal(ErrorCode.ProducerFenced, Add("app", zombie).Error);
         Assert.Equal(ErrorCode.ProducerFenced, InitAgain("app", zombie).Error);
         Assert.Equal(ErrorCode.None, Add("app", holder).Error);
-        Assert.Equal((holder, true), Apply(new(TransactionVerb.Commit, "app", holder)).State!.Last);
+        Assert.Equal(new(holder, true), Apply(new(TransactionVerb.Commit, "app", holder)).State!.Last);
         Assert.Equal(KeptMax, _table.Ids.Count + _table.Archive!.OldestFirst.Count);
     }
 
@@ -45,7 +45,7 @@ public sealed class IdArchiveTests
         var producer = Init("app");
         Apply(new(TransactionVerb.Commit, "app", producer));
         InitOthers(IdsMax);
-        Assert.Equal((producer, true), Apply(new(TransactionVerb.Abort, "app", producer)).State!.Last);
+        Assert.Equal(new(producer, true), Apply(new(TransactionVerb.Abort, "app", producer)).State!.Last);
     }
 
     [Fact]

@@ -37,7 +37,7 @@ public sealed class TransactionCodecTests
             var table = new TransactionTable { NotedAssignment = new((ulong)Number()) };
             Array.ForEach(Some(Name), id => table.Ids[id] = new(id, Producer(), _random.Next(), Number(), Outcome() is null, Number())
             {
-                Last = (Producer(), Outcome() is null),
+                Last = new(Producer(), Outcome() is null),
                 Active = Outcome() is null ? null : new(Producer(), Number(), Number(), [.. Some(Group)], Outcome()),
                 Tenant = Outcome() is null ? 0 : (ulong)Number(),
             });

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Replication.Shards;
 
@@ -21,7 +22,7 @@ internal static class TopicStartsCodec
         {
             writer.WriteArrayHeader(FieldCount);
             writer.Write(topic);
-            SubscriptionCodec.WriteStarts(ref writer, offsets);
+            WireList.WriteLongs(ref writer, offsets);
         }
     }
 
@@ -32,7 +33,7 @@ internal static class TopicStartsCodec
         {
             var count = reader.ReadArrayHeader();
             StateFields.Require(ref reader, count, FieldCount, "the starts of a topic");
-            var (topic, offsets) = (reader.ReadString(), SubscriptionCodec.ReadStarts(ref reader));
+            var (topic, offsets) = (reader.ReadString(), WireList.ReadLongs(ref reader).ToImmutableArray());
             StateFields.SkipRest(ref reader, count, FieldCount);
             if (reader.Ok && !starts.TryAdd(topic, offsets))
             {
