@@ -1,16 +1,13 @@
-using System.Globalization;
 using System.Text.Json;
 using System.Text.Unicode;
 using ClusterLog.Amqp.Model;
+using ClusterLog.Gateways;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Amqp.Management;
 
-/// <summary>
-/// A JSON object in a request. A field of the wrong type is a bad request, and null counts as absent. As in RabbitMQ,
-/// booleans and integers may be strings, which is how rabbitmqadmin sends them.
-/// </summary>
-internal readonly record struct JsonBody(JsonElement Element)
+/// <summary>A JSON object in a request. A field of the wrong type is a bad request.</summary>
+internal sealed class JsonBody(JsonElement element) : RequestFields(element)
 {
     /// <summary>More than a table has that fits an AMQP frame.</summary>
     public const int TokensMax = 150_000;
@@ -39,26 +36,11 @@ internal readonly record struct JsonBody(JsonElement Element)
         }
     }
 
-    public JsonElement? Find(string name) =>
-        Element.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null ? value : null;
-
-    public string? Text(string name) => Find(name) switch
-    {
-        null => null,
-        { ValueKind: JsonValueKind.String } value => value.GetString(),
-        _ => throw Invalid(name, "a string"),
-    };
-
     public string RequiredText(string name) => Text(name) ?? throw Missing(name);
 
-    public bool Flag(string name, bool fallback) => Find(name) is not { } value ? fallback
-        : bool.TryParse(value.ToString(), out var flag) ? flag
-        : throw Invalid(name, "true or false");
+    public bool Flag(string name, bool fallback) => Flag(name) ?? fallback;
 
-    public long? Integer(string name) => Find(name) is not { } value ? null
-        : long.TryParse(value.ToString(), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
-            ? number
-            : throw Invalid(name, "an integer");
+    public long? Integer(string name) => Parse<long>(name, "an integer");
 
     /// <summary>Empty if absent. Erlang tools write an empty object as <c>[]</c>.</summary>
     public JsonBody Child(string name) =>
@@ -69,18 +51,15 @@ internal readonly record struct JsonBody(JsonElement Element)
     public FieldTable Table(string name) => FieldJson.ToTable(Child(name).Element);
 
     /// <summary>The items of an array of objects; none if it is absent.</summary>
-    public IEnumerable<JsonBody> Objects(string name) => Find(name) switch
-    {
-        null => [],
-        { ValueKind: JsonValueKind.Array } array =>
-            [.. array.EnumerateArray().Select(item => Of($"each item of '{name}'", item))],
-        _ => throw Invalid(name, "an array"),
-    };
+    public IEnumerable<JsonBody> Objects(string name) =>
+        [.. Items(name).Select(item => Of($"each item of '{name}'", item))];
 
     public static ManagementException Missing(string name) => ManagementException.BadRequest($"'{name}' is missing");
 
     public static ManagementException Invalid(string name, string expected) =>
         ManagementException.BadRequest($"'{name}' must be {expected}");
+
+    protected override Exception InvalidField(string name, string expected) => Invalid(name, expected);
 
     private static JsonBody Of(string what, JsonElement value) => value.ValueKind == JsonValueKind.Object
         ? new(value)

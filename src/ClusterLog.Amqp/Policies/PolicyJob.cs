@@ -29,7 +29,8 @@ internal sealed class PolicyJob(
 
     public async Task RunAsync(CatalogEntry entry, ClientLease lease, CancellationToken cancellationToken)
     {
-        Dictionary<CatalogKey, Target> known = [];
+        Dictionary<CatalogKey, Target> pending = [];
+        CatalogSnapshot? seen = null;
         while (true)
         {
             var (version, catalog) = (broker.Version, broker.Catalog);
@@ -39,14 +40,22 @@ internal sealed class PolicyJob(
                 return;
             }
 
-            known = new PolicyPlanner(broker, policies).Targets(catalog).ToDictionary(
-                static key => key,
-                key => known.TryGetValue(key, out var old) && ReferenceEquals(old.Entry, catalog.Find(key))
-                    ? old
-                    : new Target(key, catalog.Find(key)));
+            var planner = new PolicyPlanner(broker, policies);
+            var changed = seen is null ? planner.Targets(catalog) : catalog.ChangesSince(seen).Select(one => one.Key);
+            foreach (var key in changed)
+            {
+                pending.Remove(key);
+                if (planner.IsTarget(catalog, key))
+                {
+                    pending[key] = new(key);
+                }
+            }
+
+            seen = catalog;
+            var open = pending.Values.Where(one => !planner.IsMirrored(one.Key)).ToList();
             var writer = new PolicyWriter(broker, callers, cache, entry);
             await Parallel.ForEachAsync(
-                known.Values.Where(one => !one.IsSettled && one.RetryAt <= time.GetTimestamp()),
+                open.Where(one => one.RetryAt <= time.GetTimestamp()),
                 new ParallelOptions
                 {
                     MaxDegreeOfParallelism = ParallelChangesMax,
@@ -54,7 +63,8 @@ internal sealed class PolicyJob(
                 },
                 (target, token) => ReconcileAsync(target, policies, writer, token));
 
-            var isSettled = known.Values.All(static one => one.IsSettled);
+            open.FindAll(static one => one.IsSettled).ForEach(one => pending.Remove(one.Key));
+            var isSettled = open.TrueForAll(static one => one.IsSettled);
             if (isSettled && policies.VirtualHost is null)
             {
                 await lease.Client.Admin.Catalog.ChangeAsync(
@@ -62,8 +72,8 @@ internal sealed class PolicyJob(
                 return;
             }
 
-            // A pass looks at every target. With thousands of them, one pass must cover many changes.
-            await Task.Delay(PausePerTarget * known.Count, time, cancellationToken);
+            // A pass looks at every mirrored or postponed target. With thousands, one pass must cover many changes.
+            await Task.Delay(PausePerTarget * pending.Count, time, cancellationToken);
             await WaitAsync(version, isSettled ? Timeout.InfiniteTimeSpan : RetryMin, cancellationToken);
         }
     }
@@ -124,7 +134,7 @@ internal sealed class PolicyJob(
     }
 
     /// <summary>What is known of one version of a queue's or exchange's entry.</summary>
-    private sealed record Target(CatalogKey Key, CatalogEntry? Entry)
+    private sealed record Target(CatalogKey Key)
     {
         public bool IsSettled { get; set; }
 

@@ -17,20 +17,25 @@ internal sealed class PolicyPlanner(ILocalBroker broker, PolicySet policies)
     /// <summary>The last matching policy that was passed over because its author lacks a right.</summary>
     public StoredPolicy? Denied { get; private set; }
 
-    /// <summary>The keys of the virtual host's queues and exchanges. A mirrored queue follows its source.</summary>
+    /// <summary>The keys of the virtual host's queues and exchanges.</summary>
     public IEnumerable<CatalogKey> Targets(CatalogSnapshot catalog)
     {
         var prefix = PolicyEntries.PrefixOf(policies.Scope);
-        var builtIn = ExchangeDefinition.BuiltInNames.Select(name => ExchangeDefinition.KeyOf(prefix + name));
-        var queues = From(QueueDefinition.KeyOf(prefix)).Where(key => !broker.IsMirror(key.Resource));
-        return queues.Concat(From(ExchangeDefinition.KeyOf(prefix)).Union(builtIn));
+        return From(QueueDefinition.KeyOf(prefix)).Concat(From(ExchangeDefinition.KeyOf(prefix)).Union(BuiltInKeys()));
 
         IEnumerable<CatalogKey> From(CatalogKey first) => catalog.From(first)
             .Select(static entry => entry.Key)
             .TakeWhile(key => key.Kind == first.Kind && key.Resource.StartsWith(prefix, StringComparison.Ordinal))
-            .Where(key => key == first with { Resource = key.Resource }
-                && PolicyEntries.ScopeOfResource(key.Resource) == policies.Scope);
+            .Where(key => IsTarget(catalog, key));
     }
+
+    public bool IsTarget(CatalogSnapshot catalog, CatalogKey key) =>
+        (key == QueueDefinition.KeyOf(key.Resource) || key == ExchangeDefinition.KeyOf(key.Resource))
+        && PolicyEntries.ScopeOfResource(key.Resource) == policies.Scope
+        && (catalog.Find(key) is not null || BuiltInKeys().Contains(key));
+
+    /// <summary>A mirrored queue follows its source until it is promoted.</summary>
+    public bool IsMirrored(CatalogKey key) => key.Kind != ExchangeDefinition.Kind && broker.IsMirror(key.Resource);
 
     /// <summary>Null if the queue or exchange has what its policies say, or does not exist.</summary>
     /// <exception cref="System.Text.RegularExpressions.RegexMatchTimeoutException">A pattern is too slow.</exception>
@@ -111,4 +116,7 @@ internal sealed class PolicyPlanner(ILocalBroker broker, PolicySet policies)
         Denied = isAllowed ? Denied : policy;
         return isAllowed;
     }
+
+    private IEnumerable<CatalogKey> BuiltInKeys() => ExchangeDefinition.BuiltInNames.Select(
+        name => ExchangeDefinition.KeyOf(PolicyEntries.PrefixOf(policies.Scope) + name));
 }

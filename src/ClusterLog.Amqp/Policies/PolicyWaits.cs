@@ -29,7 +29,9 @@ internal static class PolicyWaits
 
         try
         {
-            foreach (var key in target is { } one ? [one] : new PolicyPlanner(broker, first).Targets(broker.Catalog))
+            var all = new PolicyPlanner(broker, first);
+            var keys = target is { } one ? [one] : all.Targets(broker.Catalog).Where(key => !all.IsMirrored(key));
+            foreach (var key in keys)
             {
                 using var timeout = new CancellationTokenSource(WaitMax, broker.Clock);
                 using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);

@@ -82,9 +82,7 @@ internal static class MoveTask
 
     /// <summary>The reason that SQS gives for a failed task.</summary>
     public static string ReasonOf(ClusterLogException error) =>
-        error.Message.EndsWith(StoredRedrive.NoSourceFailure, StringComparison.Ordinal)
-            ? "CouldNotDetermineMessageSource"
-            : AwsException.From(error).Code(isSns: false);
+        error.LacksSource ? "CouldNotDetermineMessageSource" : AwsException.From(error).Code(isSns: false);
 
     private static Queue Find(AwsCall call, string name, AclOperation right) =>
         Queue.Find(call, name, right)
@@ -113,6 +111,8 @@ internal static class MoveTask
         [Rate] = (long?)job.Rate,
         [Moved] = job.Redriven,
         [ToMove] = job.Total,
-        ["FailureReason"] = job.Error is { } code ? ReasonOf(new(code, job.Failure ?? "")) : null,
+        ["FailureReason"] = job.Error is { } code
+            ? ReasonOf(new(code, job.Failure ?? "") { LacksSource = job.LacksSource })
+            : null,
     };
 }

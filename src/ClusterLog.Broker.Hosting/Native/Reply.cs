@@ -41,16 +41,23 @@ internal sealed class ErrorReply(
     ClientRequest request, ErrorCode code, string message, int retryAfterMs, LeaderHint? leader)
     : Reply(request)
 {
+    // Released clients cannot read nil in place of a leader, and ignore one without a term.
+    private static readonly LeaderHint NoLeader = new(BrokerId: -1, Term: 0, Host: "", Port: 0);
+
     // Released clients do not know SchemaViolation, but their spools and redrives set aside what gets InvalidBatch.
     private readonly ErrorCode _code = code == ErrorCode.SchemaViolation ? ErrorCode.InvalidBatch : code;
 
-    private readonly ErrorBody _body = new(PrintableText.ForError(message), retryAfterMs)
-    {
-        // They also cannot read nil in place of a leader, and ignore one without a term.
-        Leader = code == ErrorCode.SchemaViolation ? new(BrokerId: -1, Term: 0, Host: "", Port: 0) : leader,
-        Violations = code == ErrorCode.SchemaViolation ? request.ProduceReply.Violations : [],
-    };
+    private readonly ErrorBody _body =
+        WithDetails(new(PrintableText.ForError(message), retryAfterMs) { Leader = leader }, code, request);
 
     public override void Write(IBufferWriter<byte> output, FrameBuffer scratch) =>
         ResponseFrame.WriteError(output, scratch, Request.CorrelationId, _code, _body);
+
+    private static ErrorBody WithDetails(ErrorBody body, ErrorCode code, ClientRequest request) => code switch
+    {
+        ErrorCode.SchemaViolation => body with { Leader = NoLeader, Violations = request.ProduceReply.Violations },
+        ErrorCode.InvalidBatch or ErrorCode.RecordTooLarge when request.ProduceReply.TakeLimits() is { } limits =>
+            body with { Leader = NoLeader, Limits = limits },
+        _ => body,
+    };
 }

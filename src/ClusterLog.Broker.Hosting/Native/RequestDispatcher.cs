@@ -22,6 +22,9 @@ internal sealed class RequestDispatcher : IClientProtocol
     /// <summary>The most elements of a list in a request: partitions of a fetch, topics of a metadata request.</summary>
     private const int CollectionCountMax = 10_000;
 
+    /// <summary>A client names every topic that it has used, including deleted ones.</summary>
+    private const int WatchedTopicsMax = 100_000;
+
     /// <summary>The most entries and fields of a request. Lists within lists would multiply the limit above.</summary>
     private const int ElementsMax = 1_000_000;
 
@@ -96,6 +99,12 @@ internal sealed class RequestDispatcher : IClientProtocol
                 $"This broker does not support API {(int)header.Api} version {header.Version}. The handshake response "
                 + "lists the supported versions.");
             return true;
+        }
+
+        if (header.Api == ApiKey.WatchMetadata)
+        {
+            reader = new WireReader(frame, _limits with { CollectionCountMax = WatchedTopicsMax }) { Names = _names };
+            RequestFrame.TryReadHeader(ref reader, out _);
         }
 
         return StartWithinQuota(ref reader, request, frame.Length);

@@ -3,6 +3,7 @@ using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Text;
@@ -28,6 +29,7 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
     private ProduceShare.Entry _inWindow;
     private TopicTraffic? _traffic;
     private Partition? _partition;
+    private RecordLimits? _limits;
 
     public int RecordCount { get; set; }
 
@@ -36,6 +38,9 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
 
     /// <summary>The first records that fail schema validation.</summary>
     public IReadOnlyList<SchemaViolation> Violations { get; set; } = [];
+
+    /// <summary>What a check found in the batch. A retry of a stored batch succeeds despite it.</summary>
+    public BatchValidation? Refusal { get; set; }
 
     private ClientServices Services => request.Services;
 
@@ -46,11 +51,20 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
     {
         (_bytes, _traffic, RecordCount, _response) = (bytes, traffic, 0, new(BaseOffset: -1, Duplicate: false, Backlog: null, Offsets: []));
         (InvalidTimestamps, Violations) = (null, []);
+        Refusal = null;
         _inWindow = request.Caller.ProduceShare.Enter(bytes);
         if (bytes > ProtocolLimits.LargeBytesMin)
         {
             Services.Large.Commits.Add(_largeBytes = bytes);
         }
+    }
+
+    /// <summary>Returns the limit behind the failure that is being reported, once.</summary>
+    public RecordLimits? TakeLimits()
+    {
+        var limits = _limits;
+        _limits = null;
+        return limits;
     }
 
     public void Succeed(long baseOffset, bool isDuplicate)
@@ -102,6 +116,7 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
             ReportViolations();
         }
 
+        _limits = Refusal?.Error == code ? Refusal.Value.Limits : null;
         request.Fail(code, message, RetryAfterMs(code));
     }
 

@@ -69,6 +69,7 @@ internal abstract class PendingRequest
         return new ClusterLogException(code, $"{detail} ({api}, broker {broker}).")
         {
             Violations = body?.Violations ?? [],
+            Limits = body?.Limits,
             RetryAfter = TimeSpan.FromMilliseconds(body?.RetryAfterMs ?? 0),
             Leader = body?.Leader,
         };

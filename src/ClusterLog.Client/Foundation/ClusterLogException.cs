@@ -1,4 +1,5 @@
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Schemas;
 
@@ -57,6 +58,12 @@ public class ClusterLogException : Exception
 
     /// <summary>The records for which a broker refused a batch, if they fail schema validation.</summary>
     internal IReadOnlyList<SchemaViolation> Violations { get; init; } = [];
+
+    /// <summary>The limit on single records for which a batch was refused.</summary>
+    internal RecordLimits? Limits { get; init; }
+
+    /// <summary>Whether a move failed on a record that names no source queue.</summary>
+    internal bool LacksSource { get; init; }
 
     /// <summary>Whether all it says is that no answer arrived, as when the bootstrap addresses are wrong.</summary>
     internal bool IsUnanswered { get; init; }

@@ -67,7 +67,13 @@ internal sealed class RedriveRunner
                 var mayPass = error is LeaseLostException or { IsTransient: true, Code: not ErrorCode.QueueFull };
                 if (!mayPass || attempt > AttemptsMax)
                 {
-                    Report(_job with { State = RedriveState.Failed, Error = error.Code, Failure = error.Message });
+                    Report(_job with
+                    {
+                        State = RedriveState.Failed,
+                        Error = error.Code,
+                        Failure = error.Message,
+                        LacksSource = error.LacksSource,
+                    });
                     return;
                 }
             }

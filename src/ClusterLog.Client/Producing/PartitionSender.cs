@@ -275,7 +275,10 @@ internal sealed partial class PartitionSender
             // The broker would close the connection, which other partitions share.
             exchange.Fail(new ClusterLogException(
                 ErrorCode.FrameTooLarge,
-                $"A frame has at most {frameBytesMax} bytes, but a batch for {_partition} has {batch.Bytes.Length}."));
+                $"A frame has at most {frameBytesMax} bytes, but a batch for {_partition} has {batch.Bytes.Length}.")
+            {
+                Limits = new(frameBytesMax),
+            });
             return;
         }
 

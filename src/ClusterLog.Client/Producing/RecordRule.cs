@@ -16,11 +16,18 @@ internal sealed partial record RecordRule(int BytesMax = int.MaxValue, bool Need
     /// <summary>The records that the broker has named, for a rule that only it can check.</summary>
     public IReadOnlyList<SchemaViolation> Violations { get; init; } = [];
 
-    /// <summary>The rule behind a refusal; null if it is not about single records. Brokers state the details only in the message.</summary>
+    /// <summary>The rule behind a refusal; null if it is not about single records.</summary>
     public static RecordRule? Of(ClusterLogException error) => error.Code switch
     {
         ErrorCode.SchemaViolation => new() { Violations = error.Violations },
         ErrorCode.KeyRequired => new(NeedsKey: true),
+        _ when error.Limits is { } limits => new(limits.BytesMax, ForbidsDelivery: limits.ForbidsDelivery)
+        {
+            TimestampMin = limits.TimestampMin,
+            TimestampMax = limits.TimestampMax,
+        },
+
+        // Brokers up to 0.3.0 state the limit only in the message.
         ErrorCode.InvalidBatch when error.Message.Contains("the topic is compacted", StringComparison.Ordinal) => new(ForbidsDelivery: true),
         ErrorCode.InvalidBatch when TimestampRange().Match(error.Message) is { Success: true, Groups: var range }
             && long.TryParse(range[1].ValueSpan, CultureInfo.InvariantCulture, out var from)

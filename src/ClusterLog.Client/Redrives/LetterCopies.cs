@@ -96,7 +96,8 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
         {
             batch.Gone += letters.Length;
             Refusal ??= !redrive.IsMove ? null
-                : topic is null ? Refuse(letters[0], ErrorCode.InvalidArgument, StoredRedrive.NoSourceFailure)
+                : topic is null
+                    ? Refuse(letters[0], ErrorCode.InvalidArgument, StoredRedrive.NoSourceFailure, lacksSource: true)
                 : Refuse(letters[0], ErrorCode.UnknownSubscription, $"queue '{topic}' does not exist.");
             return;
         }
@@ -251,8 +252,12 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
         }
     }
 
-    private static ClusterLogException Refuse(LeasedRecord letter, ErrorCode code, string reason) => new(
+    private static ClusterLogException Refuse(
+        LeasedRecord letter, ErrorCode code, string reason, bool lacksSource = false) => new(
         code,
         $"The dead letter at offset {letter.Record.Offset} of {letter.Record.Partition} was kept, "
-        + $"because it cannot be redriven as a copy: {reason}");
+        + $"because it cannot be redriven as a copy: {reason}")
+        {
+            LacksSource = lacksSource,
+        };
 }

@@ -47,10 +47,14 @@ public sealed record RedriveJob(string Subscription, long Id, RedriveState State
     /// <summary>Whether the job has not finished yet.</summary>
     public bool IsActive => State <= RedriveState.Cancelling;
 
+    /// <inheritdoc cref="StoredRedrive.LacksSource"/>
+    internal bool LacksSource { get; init; }
+
     /// <summary>Null if the entry is malformed.</summary>
     internal static RedriveJob? Of(CatalogEntry entry) => StoredRedrive.Of(entry) is { } job
         ? new(entry.Key.Resource, StoredRedrive.IdOf(entry.Key), job.State, job.Total, job.Redriven, job.Gone)
         {
+            LacksSource = job.LacksSource,
             Held = job.Held,
             User = entry.Writer,
             StartedAt = DateTimeOffset.FromUnixTimeMilliseconds(job.StartedMs),

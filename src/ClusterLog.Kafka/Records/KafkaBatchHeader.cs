@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using static ClusterLog.Kafka.Records.WireBatch;
 
 namespace ClusterLog.Kafka.Records;
 
@@ -26,19 +27,9 @@ internal readonly record struct KafkaBatchHeader(
     /// </summary>
     public const int CreatedEmptySequence = -2;
 
-    private const sbyte Magic = 2;
     private const int LengthAt = 8;
-    private const int EpochAt = 12;
-    private const int CrcAt = 17;
-    private const int AttributesAt = 21;
-    private const int LastDeltaAt = 23;
     private const int ProducerAt = 43;
     private const int ProducerEpochAt = 51;
-    private const int CountAt = 57;
-    private const int CodecBits = 0x07;
-    private const int AppendTimeBit = 0x08;
-    private const int TransactionalBit = 0x10;
-    private const int ControlBit = 0x20;
 
     public static bool IsCompressed(ReadOnlySpan<byte> batch) => batch.Length >= Size && (batch[AttributesAt + 1] & CodecBits) != 0;
 
@@ -51,26 +42,32 @@ internal readonly record struct KafkaBatchHeader(
     /// <summary>Validates the one batch that a producer may send per partition.</summary>
     public static KafkaBatchHeader Read(ReadOnlyMemory<byte> batch)
     {
-        var reader = new KafkaReader(batch);
-        var (_, length, _, magic) = (reader.ReadInt64(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt8());
-        if (magic != Magic || length != batch.Length - EpochAt)
+        var rest = batch;
+        if (batch.Length < Size || batch.Span[MagicAt] != Magic || !TryTake(ref rest, out _) || !rest.IsEmpty)
         {
             throw new InvalidDataException("expected exactly one batch of message format 2");
         }
 
-        if ((uint)reader.ReadInt32() != Crc32C.Compute(reader.Rest.Span))
+        var wire = new WireBatch(batch);
+        if (!wire.HasValidCrc)
         {
             throw new KafkaErrorException(KafkaError.CorruptMessage, "The batch's CRC does not match its contents.");
         }
 
-        var (attributes, lastDelta, timestamp, _) = (reader.ReadInt16(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt64());
+        if (wire.IsControl)
+        {
+            throw new InvalidDataException("only brokers write control batches");
+        }
+
+        if (wire.Count < 1 || wire.LastOffsetDelta != wire.Count - 1)
+        {
+            throw new InvalidDataException($"{wire.Count} records end at delta {wire.LastOffsetDelta}");
+        }
+
+        var (id, epoch) = ProducerOf(batch.Span);
         var header = new KafkaBatchHeader(
-            (CompressionType)(attributes & CodecBits), (attributes & TransactionalBit) != 0,
-            timestamp, reader.ReadInt64(), reader.ReadInt16(), reader.ReadInt32(), reader.ReadInt32());
-        return (attributes & ControlBit) != 0 ? throw new InvalidDataException("only brokers write control batches")
-            : header.Count < 1 || lastDelta != header.Count - 1 ? throw new InvalidDataException($"{header.Count} records end at delta {lastDelta}")
-            : header.ProducerId < 0 ? header with { ProducerId = -1, ProducerEpoch = -1, BaseSequence = -1 }
-            : header;
+            wire.Compression, wire.IsTransactional, wire.BaseTimestamp, id, epoch, wire.BaseSequence, wire.Count);
+        return id < 0 ? header with { ProducerId = -1, ProducerEpoch = -1, BaseSequence = -1 } : header;
     }
 
     /// <summary>Writes the header for a stored batch, uncompressed. Only a marker names its producer. <see cref="Seal"/> completes it.</summary>
@@ -80,7 +77,7 @@ internal readonly record struct KafkaBatchHeader(
         writer.Write(stored.BaseOffset);
         writer.Write(0);
         writer.Write(int.CreateSaturating(stored.Term));
-        writer.Write(Magic);
+        writer.Write((sbyte)Magic);
         writer.Write(0);
         writer.Write((short)(isMarker ? TransactionalBit | ControlBit : hasAppendTime ? AppendTimeBit : 0));
         writer.Write(stored.LastOffsetDelta);
@@ -103,7 +100,7 @@ internal readonly record struct KafkaBatchHeader(
     /// <summary>Sets the length, the record count and the CRC.</summary>
     public static void Seal(Span<byte> batch, int count)
     {
-        BinaryPrimitives.WriteInt32BigEndian(batch[LengthAt..], batch.Length - EpochAt);
+        BinaryPrimitives.WriteInt32BigEndian(batch[LengthAt..], batch.Length - PrefixBytes);
         BinaryPrimitives.WriteInt32BigEndian(batch[CountAt..], count);
         BinaryPrimitives.WriteUInt32BigEndian(batch[CrcAt..], Crc32C.Compute(batch[AttributesAt..]));
     }

@@ -1,4 +1,5 @@
 using ClusterLog.Kafka.Data;
+using ClusterLog.Kafka.Records;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Links.Sources;
 using ClusterLog.Protocol;

@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using ClusterLog.Kafka.Records;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 

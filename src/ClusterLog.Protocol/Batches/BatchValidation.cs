@@ -10,4 +10,14 @@ internal readonly record struct BatchValidation(ErrorCode Error, string Message)
 
     /// <summary>Whether the batch may be appended.</summary>
     public bool IsValid => Error == ErrorCode.None;
+
+    /// <summary>The limit that single records exceed, if that is the reason.</summary>
+    public RecordLimits? Limits { get; init; }
+
+    /// <summary>Producers up to 0.3.0 parse "has at most N bytes" to find the records that are too large.</summary>
+    public static BatchValidation TooLarge(int bytesMax, string detail, string prefix = "") =>
+        new(ErrorCode.RecordTooLarge, $"{prefix}a record has at most {bytesMax} bytes{detail}")
+        {
+            Limits = new(bytesMax),
+        };
 }

@@ -155,10 +155,7 @@ internal static class RecordBatchValidator
         }
 
         return recordsBytes > (long)count * recordBytesMax
-            ? new(
-                ErrorCode.RecordTooLarge,
-                // Producers, released ones too, parse "has at most N bytes" to find the records that are too large.
-                $"a record has at most {recordBytesMax} bytes; found {recordsBytes} bytes in {count} records")
+            ? BatchValidation.TooLarge(recordBytesMax, $"; found {recordsBytes} bytes in {count} records")
             : null;
     }
 

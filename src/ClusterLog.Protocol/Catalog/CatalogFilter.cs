@@ -92,8 +92,7 @@ internal static class CatalogFilter
     {
         Destination = job.Destination.Length == 0 || names.ShowsQueue(job.Destination) ? job.Destination : Hidden,
         Failure = isOwn || job.Failure.Length == 0 ? job.Failure
-            : job.Failure.EndsWith(StoredRedrive.NoSourceFailure, StringComparison.Ordinal)
-                ? $"A message cannot be moved: {StoredRedrive.NoSourceFailure}"
+            : job.LacksSource ? $"A message cannot be moved: {StoredRedrive.NoSourceFailure}"
             : $"The job failed with {job.Error}. Its user can see the details.",
     };
 

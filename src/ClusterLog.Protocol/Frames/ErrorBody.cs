@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Serialization;
 
@@ -9,11 +10,15 @@ namespace ClusterLog.Protocol.Frames;
 [WireRecord]
 internal sealed partial record ErrorBody(string Message, int RetryAfterMs)
 {
-    /// <summary>With NotLeader: where to send the request instead, if known. With violations: a placeholder.</summary>
+    /// <summary>With NotLeader: where to send the request instead, if known. Otherwise a placeholder.</summary>
     [WireOptional(IfNull = NullField.OmitRest)]
     public LeaderHint? Leader { get; init; }
 
     /// <summary>With InvalidBatch only: the first records that fail schema validation, in order.</summary>
     [WireOptional]
     public IReadOnlyList<SchemaViolation> Violations { get; init; } = [];
+
+    /// <summary>With InvalidBatch or RecordTooLarge: the limit that some of the records exceed.</summary>
+    [WireOptional]
+    public RecordLimits? Limits { get; init; }
 }

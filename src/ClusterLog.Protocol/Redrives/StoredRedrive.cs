@@ -1,65 +1,77 @@
 using System.Buffers;
 using System.Globalization;
 using ClusterLog.Protocol.Catalog;
-using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Protocol.Redrives;
 
-/// <summary>
-/// A redrive job as a catalog entry, owned by its subscription and named by its number.
-/// <code>
-/// [state, startedMs, limit, rate, copies, isMove, destination, {header: value},
-///  runs, total, redriven, gone, error, failure, held, [lastBatch]]
-/// </code>
-/// </summary>
-internal sealed record StoredRedrive
+/// <summary>A redrive job as a catalog entry, owned by its subscription and named by its number.</summary>
+[WireRecord]
+internal sealed partial record StoredRedrive
 {
     public const string Kind = "clusterlog.redrive";
 
     /// <summary>How the failure of a move ends if a record is no dead letter and there is no destination.</summary>
     public const string NoSourceFailure = "it names no source queue.";
 
-    private const int FieldCount = 16;
-
+    [WireField(As = typeof(byte))]
     public RedriveState State { get; init; }
 
     /// <summary>When it was requested, in Unix milliseconds.</summary>
+    [WireField]
     public long StartedMs { get; init; }
 
+    [WireField]
     public long Limit { get; init; } = long.MaxValue;
 
     /// <summary>Letters per second; 0 for no limit.</summary>
+    [WireField]
     public double Rate { get; init; }
 
+    [WireField]
     public bool Copies { get; init; }
 
     /// <summary>Whether the subscription is itself a dead-letter queue, whose own records are moved.</summary>
+    [WireField]
     public bool IsMove { get; init; }
 
     /// <summary>The queue that a move fills; empty for each record's source.</summary>
+    [WireField]
     public string Destination { get; init; } = string.Empty;
 
+    [WireField]
     public IReadOnlyList<KeyValuePair<string, string>> Headers { get; init; } = [];
 
     /// <summary>How often a broker has taken the job. Only the latest run may record progress.</summary>
+    [WireField]
     public long Runs { get; init; }
 
+    [WireField]
     public long Total { get; init; }
 
+    [WireField]
     public long Redriven { get; init; }
 
+    [WireField]
     public long Gone { get; init; }
 
+    [WireField(As = typeof(int))]
+    public ErrorCode Error { get; init; }
+
+    [WireField]
+    public string Failure { get; init; } = string.Empty;
+
+    [WireField]
     public long Held { get; init; }
 
     /// <summary>The positions of letters that <see cref="Redriven"/> counts, but that may not be removed yet.</summary>
+    [WireField]
     public IReadOnlyList<long> LastBatch { get; init; } = [];
 
-    public ErrorCode Error { get; init; }
-
-    public string Failure { get; init; } = string.Empty;
+    /// <summary>Whether a move failed on a record that names no source queue.</summary>
+    [WireOptional]
+    public bool LacksSource { get; init; }
 
     public bool IsActive => State <= RedriveState.Cancelling;
 
@@ -80,26 +92,14 @@ internal sealed record StoredRedrive
         }
 
         var reader = new WireReader(entry.Value);
-        WireArray.ReadHeader(ref reader, FieldCount);
-        var job = new StoredRedrive
+        var job = Read(ref reader);
+
+        // Release 0.3.0 stores this cause only in the text.
+        if (job.Failure.EndsWith(NoSourceFailure, StringComparison.Ordinal))
         {
-            State = (RedriveState)reader.ReadByte(),
-            StartedMs = reader.ReadInt64(),
-            Limit = reader.ReadInt64(),
-            Rate = reader.ReadDouble(),
-            Copies = reader.ReadBoolean(),
-            IsMove = reader.ReadBoolean(),
-            Destination = reader.ReadString(),
-            Headers = WireMap.Read(ref reader),
-            Runs = reader.ReadInt64(),
-            Total = reader.ReadInt64(),
-            Redriven = reader.ReadInt64(),
-            Gone = reader.ReadInt64(),
-            Error = (ErrorCode)reader.ReadInt32(),
-            Failure = reader.ReadString(),
-            Held = reader.ReadInt64(),
-            LastBatch = ReadPositions(ref reader),
-        };
+            job = job with { LacksSource = true };
+        }
+
         return reader.Ok && job.IsValid() ? job : null;
     }
 
@@ -109,41 +109,9 @@ internal sealed record StoredRedrive
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
-        writer.WriteArrayHeader(FieldCount);
-        writer.Write((long)State);
-        writer.Write(StartedMs);
-        writer.Write(Limit);
-        writer.Write(Rate);
-        writer.Write(Copies);
-        writer.Write(IsMove);
-        writer.Write(Destination);
-        WireMap.Write(ref writer, Headers);
-        writer.Write(Runs);
-        writer.Write(Total);
-        writer.Write(Redriven);
-        writer.Write(Gone);
-        writer.Write((long)Error);
-        writer.Write(Failure);
-        writer.Write(Held);
-        writer.WriteArrayHeader(LastBatch.Count);
-        foreach (var position in LastBatch)
-        {
-            writer.Write(position);
-        }
-
+        Write(ref writer, this);
         writer.Flush();
         return output.WrittenMemory;
-    }
-
-    private static List<long> ReadPositions(ref WireReader reader)
-    {
-        List<long> positions = [];
-        for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
-        {
-            positions.Add(reader.ReadInt64());
-        }
-
-        return positions;
     }
 
     private bool IsValid() => Enum.IsDefined(State) && Held >= 0

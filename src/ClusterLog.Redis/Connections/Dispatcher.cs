@@ -45,7 +45,7 @@ internal sealed class Dispatcher(RedisSession session)
             session.EndReply();
         }
         else if ((_batchBytes += arguments.Size)
-            > (session.Gateway.Budget.IsShort ? MemoryBudget.AllowanceBytes : BatchBytesMax))
+            > (session.Gateway.Budget.IsTight ? MemoryBudget.AllowanceBytes : BatchBytesMax))
         {
             await FlushAsync();
         }

@@ -140,7 +140,7 @@ internal sealed class RedisConnection(IDuplexPipe transport, RedisSession sessio
         while (!session.IsQuitting)
         {
             session.Closing.ThrowIfCancellationRequested();
-            var hasRoom = IsTrusted && !_gateway.Budget.IsShort;
+            var hasRoom = IsTrusted && !_gateway.Budget.IsTight;
             var unsentMax = hasRoom ? Options.UnsentBytesMax : MemoryBudget.AllowanceBytes;
             if (session.Outbox.Length > unsentMax)
             {
@@ -184,7 +184,7 @@ internal sealed class RedisConnection(IDuplexPipe transport, RedisSession sessio
 
     private void Tick()
     {
-        var (outbox, isShort) = (session.Outbox, _gateway.Budget.IsShort);
+        var (outbox, isShort) = (session.Outbox, _gateway.Budget.IsTight);
         var unread = _reading.Advance(outbox.Length > 0, outbox.SentBytes);
         var unsent = _sending.Advance(_awaitsLargeCommand, _receivedBytes);
         var holdsReplies = outbox.Length > MemoryBudget.AllowanceBytes;

@@ -192,7 +192,7 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
         (_keptLength, IsInsideReply) = (0, true);
         await Outbox.KeepPaceAsync(PartBytesMax, Gateway.Time, Closing);
         await Outbox.DrainAsync(
-            Gateway.Budget.IsShort ? MemoryBudget.AllowanceBytes : Gateway.Options.UnsentBytesMax, Closing);
+            Gateway.Budget.IsTight ? MemoryBudget.AllowanceBytes : Gateway.Options.UnsentBytesMax, Closing);
     }
 
     /// <summary>Begins to close the connection. The first reason counts.</summary>

@@ -20,7 +20,7 @@ internal static class EntryRange
         var pages = new Queue<RecordPage>([first]);
         try
         {
-            for (; rest is not null && held < BufferBytesMax && !budget.IsShort; rest = pages.Last().Rest)
+            for (; rest is not null && held < BufferBytesMax && !budget.IsTight; rest = pages.Last().Rest)
             {
                 var page = await log.ReadPageAsync(rest, session.Abandoned);
                 pages.Enqueue(page);

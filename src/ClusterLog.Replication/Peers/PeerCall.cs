@@ -20,7 +20,7 @@ internal sealed class PeerCall<TRequest, TResponse>(int kind, ResponseLayout lay
 
     private int? ResponseKind => layout == ResponseLayout.AfterKind ? kind : null;
 
-    /// <summary>Null if the response is malformed, as that of a release that does not know this call is.</summary>
+    /// <summary>Null if the response is malformed. Ask only brokers whose feature level has this call.</summary>
     /// <exception cref="PeerUnavailableException">The peer did not answer.</exception>
     public async Task<TResponse?> AskAsync(
         IPeerRequests peers, ReplicaId peer, TRequest request, TimeSpan timeout, CancellationToken cancellationToken) =>

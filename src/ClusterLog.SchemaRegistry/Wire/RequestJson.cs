@@ -1,5 +1,5 @@
-using System.Globalization;
 using System.Text.Json;
+using ClusterLog.Gateways;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.SchemaRegistry.Wire;
@@ -7,7 +7,7 @@ namespace ClusterLog.SchemaRegistry.Wire;
 /// <summary>
 /// A JSON object of a request. As at Confluent, a null field counts as absent and unknown fields are ignored.
 /// </summary>
-internal readonly struct RequestJson(JsonElement element)
+internal sealed class RequestJson(JsonElement element) : RequestFields(element)
 {
     public const int DepthMax = 64;
 
@@ -35,45 +35,13 @@ internal readonly struct RequestJson(JsonElement element)
         }
     }
 
-    public string? Text(string name) => Find(name) switch
-    {
-        null => null,
-        { ValueKind: JsonValueKind.String } value => value.GetString(),
-        _ => throw WrongType($"'{name}'", "a string"),
-    };
-
-    public int? Number(string name) => Find(name) switch
-    {
-        null => null,
-        { ValueKind: JsonValueKind.Number } value when value.TryGetInt32(out var number) => number,
-        { ValueKind: JsonValueKind.String } value
-            when int.TryParse(value.GetString(), CultureInfo.InvariantCulture, out var number) => number,
-        _ => throw WrongType($"'{name}'", "a whole number"),
-    };
-
-    public bool? Flag(string name) => Find(name) switch
-    {
-        null => null,
-        { ValueKind: JsonValueKind.True or JsonValueKind.False } value => value.GetBoolean(),
-        { ValueKind: JsonValueKind.String } value when bool.TryParse(value.GetString(), out var flag) => flag,
-        _ => throw WrongType($"'{name}'", "true or false"),
-    };
+    public int? Number(string name) => Parse<int>(name, "a whole number");
 
     /// <summary>The JSON text of an object; empty if the field is absent.</summary>
-    public string RawObject(string name) => Find(name) switch
-    {
-        null => "",
-        { ValueKind: JsonValueKind.Object } value => value.GetRawText(),
-        _ => throw WrongType($"'{name}'", "an object"),
-    };
+    public string RawObject(string name) => Find(name, JsonValueKind.Object, "an object")?.GetRawText() ?? "";
 
-    public IEnumerable<RequestJson> Objects(string name) => Find(name) switch
-    {
-        null => [],
-        { ValueKind: JsonValueKind.Array } value =>
-            value.EnumerateArray().Select(item => ObjectOf(item, $"Each item of '{name}'")),
-        _ => throw WrongType($"'{name}'", "an array"),
-    };
+    public IEnumerable<RequestJson> Objects(string name) =>
+        Items(name).Select(item => ObjectOf(item, $"Each item of '{name}'"));
 
     /// <summary>Fails if one of the fields asks for something. Clients also send them with empty values.</summary>
     public void Refuse(int code, string reason, params ReadOnlySpan<string> names)
@@ -86,6 +54,8 @@ internal readonly struct RequestJson(JsonElement element)
             }
         }
     }
+
+    protected override Exception InvalidField(string name, string expected) => WrongType($"'{name}'", expected);
 
     private static bool IsEmpty(JsonElement value) => value.ValueKind switch
     {
@@ -100,7 +70,4 @@ internal readonly struct RequestJson(JsonElement element)
         value.ValueKind == JsonValueKind.Object ? new(value) : throw WrongType(what, "a JSON object");
 
     private static RegistryException WrongType(string what, string expected) => new(400, $"{what} must be {expected}.");
-
-    private JsonElement? Find(string name) =>
-        element.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null ? value : null;
 }

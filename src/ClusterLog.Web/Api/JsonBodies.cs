@@ -14,9 +14,9 @@ namespace ClusterLog.Web.Api;
 internal sealed class JsonBodies
 {
     /// <summary>Maximum bytes of the bodies of all requests in progress. Further requests get 429.</summary>
-    private static readonly MemoryShare Total = new(64 << 20, BytesMin: 32 << 20);
+    private static readonly MemoryShare Total = new(64 << 20, BytesMin: 24 << 20);
 
-    private static readonly MemoryShare LargeTotal = Total;
+    private static readonly MemoryShare LargeTotal = new(64 << 20, BytesMin: 32 << 20);
 
     /// <summary>The default of Web.BodyBytesMax.</summary>
     private const int DefaultBodyBytesMax = 4 << 20;
@@ -43,20 +43,12 @@ internal sealed class JsonBodies
     public async Task ReadAsync(HttpContext context, IAcceptsMetadata? accepts)
     {
         var request = context.Request;
-        using var body = new MemoryStream();
-        for (var isComplete = false; !isComplete;)
+        var received = 0L;
+        var body = await RequestBody.ReadAsync(context, bytes =>
         {
-            // Only bytes that have arrived count, so a slow sender cannot reserve the budget.
-            var read = await request.BodyReader.ReadAtLeastAsync(16 << 10, context.RequestAborted);
-            foreach (var segment in read.Buffer)
-            {
-                body.Write(segment.Span);
-            }
-
-            (isComplete, var length) = (read.IsCompleted, (int)read.Buffer.Length);
-            request.BodyReader.AdvanceTo(read.Buffer.End);
-            Reserve(context, body.Length > DefaultBodyBytesMax ? _largeMemory : _memory, length);
-        }
+            received += bytes;
+            Reserve(context, received > DefaultBodyBytesMax ? _largeMemory : _memory, bytes);
+        });
 
         if (body.Length == 0 ? accepts is { IsOptional: false } : accepts is null)
         {
@@ -104,10 +96,10 @@ internal sealed class JsonBodies
 
     private static void Reserve(HttpContext context, BodyBudget memory, int bytes)
     {
-        if (bytes > 0 && !memory.TryReserve(context, bytes))
+        if (!memory.TryReserve(context, bytes))
         {
             throw new ClusterLogException(
-                ErrorCode.TooManyRequests, $"Requests in progress hold {Total.Bytes >> 20} MiB of bodies.");
+                ErrorCode.TooManyRequests, $"Requests in progress hold at least {Total.Bytes >> 20} MiB of bodies.");
         }
     }
 }

@@ -51,6 +51,12 @@ internal static partial class GoldenMessages
                 12,
                 new("m", 0) { Leader = new(-1, 0, "", 0), Violations = [new(2, 3, "r")] },
                 ErrorCode.InvalidBatch),
+            new GoldenResponse<ErrorBody>(
+                "ErrorBody.Leader.Violations.Limits",
+                null,
+                12,
+                new("m", 0) { Leader = new(-1, 0, "", 0), Limits = new(9, true, 1, 2) },
+                ErrorCode.InvalidBatch),
             new GoldenRequest<RestoreClusterRequest>(
                 "RestoreClusterRequest.Schemas", 60, new(7, new(one), ["t"], "u", 3, true) { RestoresSchemas = true }),
             new GoldenRequest<RestoreClusterRequest>(

@@ -353,6 +353,7 @@ for key, (api, request, response) in enumerate([
     FRAMES[f"{api}Response"] = [key, 0, *response]
 FRAMES["RegisterSchemaRequest.Guid"] = FRAMES["RegisterSchemaRequest"] + [b"\xff" * 16]
 FRAMES["ErrorBody.Leader.Violations"] = [12, 21, "m", 0, [-1, 0, "", 0], [[2, 3, "r"]]]
+FRAMES["ErrorBody.Leader.Violations.Limits"] = [12, 21, "m", 0, [-1, 0, "", 0], [], [9, True, 1, 2]]
 FRAMES["RestoreClusterRequest.Schemas"] = FRAMES["RestoreClusterRequest"] + [True]
 FRAMES["RestoreClusterRequest.Schemas.Ends"] = FRAMES["RestoreClusterRequest.Schemas"] + [[[[5]]]]
 

@@ -35,10 +35,8 @@ internal static class KeyCheck
 
             if (!DeadLetter.Fits(record, reader.NativeBytes, recordBytesMax))
             {
-                return new(
-                    ErrorCode.RecordTooLarge,
-                    $"a record has at most {recordBytesMax} bytes; record {i} of {reader.Header.RecordCount} has "
-                    + $"{reader.NativeBytes}");
+                return BatchValidation.TooLarge(
+                    recordBytesMax, $"; record {i} of {reader.Header.RecordCount} has {reader.NativeBytes}");
             }
         }
 

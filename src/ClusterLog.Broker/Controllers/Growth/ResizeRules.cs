@@ -2,8 +2,6 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog.Kinds;
-using ClusterLog.Protocol.Routing;
-using ClusterLog.Protocol.Security;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Foundation.Features;
 

@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Raft;
 using ClusterLog.Replication.Peers;
 using ClusterLog.Replication.Shards;
 
@@ -22,15 +21,11 @@ internal sealed class GroupLagSurvey(
     public async Task<(IReadOnlyList<GroupLag> Lags, int Hidden)> LookAsync(CancellationToken cancellationToken)
     {
         var found = await shards.AskAllAsync(GroupPosition.Of);
-        var questions = found
-            .SelectMany(static shard => shard.Positions)
-            .GroupBy(position => leaders.LeaderOf(position.Partition).Leader)
-            .Where(static led => !led.Key.IsNone)
-            .SelectMany(led => led.Chunk(LagQuestion.CountMax).Select(some => AskAsync(led.Key, some, cancellationToken)));
-        var answers = await Task.WhenAll(questions);
+        var positions = found.SelectMany(static shard => shard.Positions).ToList();
+        var answers = await AskAsync(positions, cancellationToken);
         var now = time.GetUtcNow().ToUnixTimeMilliseconds();
-        var lags = answers
-            .SelectMany(static some => some)
+        var lags = positions
+            .Zip(answers, static (position, lag) => (Position: position, Lag: lag))
             .Where(static answer => answer.Lag != OffsetLag.NotLed)
             .GroupBy(static answer => (answer.Position.Name, answer.Position.Topic))
             .Select(partitions => Sum(partitions.Key.Name, partitions.Key.Topic, partitions, now))
@@ -63,12 +58,12 @@ internal sealed class GroupLagSurvey(
         };
     }
 
-    private async Task<IEnumerable<(GroupPosition Position, OffsetLag Lag)>> AskAsync(
-        ReplicaId leader, GroupPosition[] positions, CancellationToken cancellationToken)
-    {
-        var asked = Array.ConvertAll(positions, static at => new AskedOffset(at.Partition, Math.Max(0, at.Offset)));
-        var call = new LeaderPaths(broker, leaders, peers).For(LagQuestion.Call, reader.AnswerAsync, AskTimeout);
-        var response = await call.TryAskAsync(leader, new(asked), cancellationToken);
-        return positions.Zip(response?.Lags ?? []);
-    }
+    private Task<OffsetLag[]> AskAsync(List<GroupPosition> positions, CancellationToken cancellationToken) =>
+        new LeaderPaths(broker, leaders, peers).For(LagQuestion.Call, reader.AnswerAsync, AskTimeout).AskEachAsync(
+            positions.ConvertAll(static at => new AskedOffset(at.Partition, Math.Max(0, at.Offset))),
+            static asked => asked.Group,
+            static led => led.Chunk(LagQuestion.CountMax).Select(some => (new LagRequest(some), some.Length)),
+            static response => response.Lags,
+            OffsetLag.NotLed,
+            cancellationToken);
 }

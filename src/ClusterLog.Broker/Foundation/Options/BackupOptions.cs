@@ -1,5 +1,3 @@
-using ClusterLog.Storage.Objects;
-
 namespace ClusterLog.Broker.Foundation.Options;
 
 /// <summary>

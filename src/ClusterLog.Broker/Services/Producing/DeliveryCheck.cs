@@ -47,6 +47,9 @@ internal static class DeliveryCheck
                 ErrorCode.InvalidBatch,
                 "the topic is compacted, so its records cannot have expiry times, key hashes, message ids, priorities, "
                 + "delays or routing keys")
+            {
+                Limits = new(ForbidsDelivery: true),
+            }
             : BatchValidation.Valid;
     }
 }

@@ -81,6 +81,7 @@ internal sealed class ProduceService(ClientServices services)
             PayloadSlice.Discard(batch);
             var isStale = refused.Error is ErrorCode.FeatureLevelTooLow or ErrorCode.UnsupportedCompression
                 && (!hasCaughtUp || FeatureGate.IsAboutToRise(FeatureLevel.Spoken.Highest, metadata));
+            reply.Refusal = refused;
             reply.Fail(isStale ? ErrorCode.MetadataNotAvailable : refused.Error, $"{partition}: {refused.Message}");
             return;
         }
@@ -91,6 +92,7 @@ internal sealed class ProduceService(ClientServices services)
         work.IsTransactional = isTransactional;
         work.DeadlineMilliseconds = Deadline(timeoutMs);
         work.Refusal = CheckTopicLimits(partition, batch, mayExpand, summary, reply);
+        reply.Refusal = work.Refusal;
         work.MessageIds = BatchMessageIds.TryRead(batch.Span, header);
         work.TellsBacklog = backlog;
         work.Tenant = tenant;
@@ -135,7 +137,7 @@ internal sealed class ProduceService(ClientServices services)
     {
         if (!mayExpand && RecordSizeCheck.Check(partition, batch, summary) is { } tooLarge)
         {
-            return new(ErrorCode.RecordTooLarge, tooLarge);
+            return tooLarge;
         }
 
         if (!TimestampCheck.AppliesTo(partition.Config))

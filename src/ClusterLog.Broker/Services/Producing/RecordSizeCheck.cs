@@ -32,8 +32,9 @@ internal static class RecordSizeCheck
         return fits && hasLetter && reader.Error is null ? BatchValidation.Valid : strict;
     }
 
-    /// <summary>What is too large, in words; null where nothing is. Dead letters are exempt. The batch was validated.</summary>
-    public static string? Check(PartitionInfo partition, ReadOnlyMemory<byte> batch, KafkaBatchSummary? summary = null)
+    /// <summary>Null if no record is too large. Dead letters are exempt. The batch was validated.</summary>
+    public static BatchValidation? Check(
+        PartitionInfo partition, ReadOnlyMemory<byte> batch, KafkaBatchSummary? summary = null)
     {
         var max = partition.Config.MaxRecordBytes;
         if (max == TopicConfig.Unlimited
@@ -53,9 +54,11 @@ internal static class RecordSizeCheck
         {
             if (reader.NativeBytes > max && !DeadLetter.Is(record))
             {
-                // Producers, released ones too, parse "has at most N bytes" to find the records that are too large.
-                return $"{partition}: a record has at most {max} bytes (the topic's max.record.bytes), but record {i} "
-                    + $"of {reader.Header.RecordCount} has {reader.NativeBytes}.";
+                return BatchValidation.TooLarge(
+                    (int)max,
+                    $" (the topic's max.record.bytes), but record {i} of {reader.Header.RecordCount} has "
+                    + $"{reader.NativeBytes}.",
+                    prefix: $"{partition}: ");
             }
         }
 

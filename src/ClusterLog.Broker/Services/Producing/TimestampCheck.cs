@@ -57,10 +57,13 @@ internal static class TimestampCheck
             }
         }
 
-        // Producers parse "timestamp must be from X to Y" to find the records that are out of range.
+        // Producers up to 0.3.0 parse "timestamp must be from X to Y" to find the records that are out of range.
         return invalid is null ? null : new(ErrorCode.InvalidBatch, string.Create(
             CultureInfo.InvariantCulture,
-            $"{partition}: a timestamp must be from {min} to {max} (Unix ms), but record {invalid[0]} has {found}."));
+            $"{partition}: a timestamp must be from {min} to {max} (Unix ms), but record {invalid[0]} has {found}."))
+        {
+            Limits = new(TimestampMin: min, TimestampMax: max),
+        };
     }
 
     private static bool IsExempt(in BatchRecord record) =>

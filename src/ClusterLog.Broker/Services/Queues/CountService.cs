@@ -1,11 +1,8 @@
-using System.Text.Json;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog.Kinds;
-using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
-using ClusterLog.Protocol.Text;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Replication.Shards;

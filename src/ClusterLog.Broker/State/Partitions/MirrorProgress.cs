@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
-using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Partitions;
 

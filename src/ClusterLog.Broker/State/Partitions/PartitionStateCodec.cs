@@ -1,5 +1,3 @@
-using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Shards;

@@ -1,6 +1,5 @@
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Serialization;
-using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Partitions;
 

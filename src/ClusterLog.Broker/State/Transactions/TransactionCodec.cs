@@ -1,6 +1,5 @@
 using System.Buffers;
 using ClusterLog.Broker.State.Keys;
-using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Shards;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Text;
 

@@ -1,4 +1,3 @@
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Protocol.Catalog.Kinds;

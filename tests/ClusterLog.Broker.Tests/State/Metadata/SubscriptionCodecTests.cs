@@ -13,12 +13,12 @@ public sealed class SubscriptionCodecTests
         var subscription = new SubscriptionInfo("mails", "orders", new LogIndex(1), 1, 1, [], new SubscriptionSettings { Filter = "a = 1" });
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
-        StoredSubscription.Write(ref writer, StoredSubscription.Of(subscription));
+        StoredSubscriptionInfo.Write(ref writer, StoredSubscriptionInfo.Of(subscription));
         writer.Flush();
         var bytes = output.WrittenSpan.ToArray();
         bytes[bytes.AsSpan().IndexOf("a = 1"u8) + 4] = (byte)'=';
         var reader = new WireReader(bytes);
-        StoredSubscription.Read(ref reader);
+        StoredSubscriptionInfo.Read(ref reader);
         Assert.Contains("that of 'mails', where filter must have", reader.Error, StringComparison.Ordinal);
     }
 }

@@ -1,5 +1,4 @@
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Replication.Foundation.Features;
 

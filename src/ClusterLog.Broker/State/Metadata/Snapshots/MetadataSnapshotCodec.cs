@@ -1,8 +1,4 @@
-using System.Collections.Immutable;
-using ClusterLog.Broker.State.Accounts;
-using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Protocol.Serialization;
-using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Replication.Shards;
 

@@ -16,7 +16,7 @@ internal sealed partial record StoredMetadata(
     GroupId NextGroupId,
     long NextProducerId,
     IReadOnlyList<StoredBroker> Brokers,
-    IReadOnlyList<StoredTopic> Topics)
+    IReadOnlyList<StoredTopicInfo> Topics)
 {
     /// <summary>The metadata group's replicas other than the founding ones.</summary>
     [WireOptional]
@@ -32,7 +32,7 @@ internal sealed partial record StoredMetadata(
     public LogIndex LevelSince { get; init; }
 
     [WireOptional]
-    public IReadOnlyList<StoredSubscription> Subscriptions { get; init; } = [];
+    public IReadOnlyList<StoredSubscriptionInfo> Subscriptions { get; init; } = [];
 
     [WireOptional, WireCodec(typeof(SecurityCodec))]
     public SecuritySnapshot Security { get; init; } = SecuritySnapshot.Empty;
@@ -61,7 +61,7 @@ internal sealed partial record StoredMetadata(
         snapshot.NextGroupId,
         snapshot.NextProducerId,
         [.. snapshot.Brokers.Values.Select(StoredBroker.Of)],
-        [.. snapshot.Topics.Values.OrderBy(topic => topic.Name, StringComparer.Ordinal).Select(StoredTopic.Of)])
+        [.. snapshot.Topics.Values.OrderBy(topic => topic.Name, StringComparer.Ordinal).Select(StoredTopicInfo.Of)])
     {
         Replicas =
             [.. snapshot.MetadataReplicas.Select(one => (one.Key, one.Value.Incarnation, one.Value.DirectoryId))],
@@ -69,7 +69,7 @@ internal sealed partial record StoredMetadata(
         Cluster = StoredCluster.Of(snapshot),
         Level = snapshot.FeatureLevel,
         LevelSince = snapshot.FeatureLevelSince,
-        Subscriptions = [.. snapshot.Subscriptions.Values.Select(StoredSubscription.Of)],
+        Subscriptions = [.. snapshot.Subscriptions.Values.Select(StoredSubscriptionInfo.Of)],
         Security = snapshot.Security,
         Catalog = new(
             [.. snapshot.Catalog.Entries],

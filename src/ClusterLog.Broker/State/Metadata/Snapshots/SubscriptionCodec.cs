@@ -1,10 +1,5 @@
-using System.Collections.Immutable;
-using ClusterLog.Protocol;
-using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Filters;
 using ClusterLog.Protocol.Serialization;
-using ClusterLog.Raft;
-using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Metadata;
 

@@ -1,12 +1,11 @@
 using System.Buffers.Binary;
-using ClusterLog.Kafka.Records;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 
-namespace ClusterLog.Links.KafkaSources;
+namespace ClusterLog.Kafka.Records;
 
-/// <summary>A batch of message format 2 in a fetch response. <see cref="KafkaBatchHeader"/> has the layout.</summary>
+/// <summary>Reads a batch of message format 2 in place. <see cref="KafkaBatchHeader"/> has the layout.</summary>
 internal readonly struct WireBatch(ReadOnlyMemory<byte> bytes)
 {
     /// <summary>Every format starts with an offset and the length of the rest, and has its number at byte 16.</summary>
@@ -16,7 +15,12 @@ internal readonly struct WireBatch(ReadOnlyMemory<byte> bytes)
     public const int CodecBits = 0x07;
     public const int AppendTimeBit = 0x08;
 
-    private const int CoveredFrom = 21;
+    public const int TransactionalBit = 0x10;
+    public const int ControlBit = 0x20;
+    public const int CrcAt = 17;
+    public const int AttributesAt = 21;
+    public const int LastDeltaAt = 23;
+    public const int CountAt = 57;
 
     public ReadOnlyMemory<byte> Bytes => bytes;
 
@@ -28,11 +32,11 @@ internal readonly struct WireBatch(ReadOnlyMemory<byte> bytes)
 
     public bool HasAppendTime => (Attributes & AppendTimeBit) != 0;
 
-    public bool IsTransactional => (Attributes & 0x10) != 0;
+    public bool IsTransactional => (Attributes & TransactionalBit) != 0;
 
-    public bool IsControl => (Attributes & 0x20) != 0;
+    public bool IsControl => (Attributes & ControlBit) != 0;
 
-    public int LastOffsetDelta => BinaryPrimitives.ReadInt32BigEndian(bytes.Span[23..]);
+    public int LastOffsetDelta => BinaryPrimitives.ReadInt32BigEndian(bytes.Span[LastDeltaAt..]);
 
     public long LastOffset => BaseOffset + LastOffsetDelta;
 
@@ -41,9 +45,9 @@ internal readonly struct WireBatch(ReadOnlyMemory<byte> bytes)
 
     public long MaxTimestamp => BinaryPrimitives.ReadInt64BigEndian(bytes.Span[35..]);
 
-    public long ProducerId => BinaryPrimitives.ReadInt64BigEndian(bytes.Span[43..]);
+    public long ProducerId => KafkaBatchHeader.ProducerOf(bytes.Span).Id;
 
-    public int Count => BinaryPrimitives.ReadInt32BigEndian(bytes.Span[57..]);
+    public int Count => BinaryPrimitives.ReadInt32BigEndian(bytes.Span[CountAt..]);
 
     /// <summary>See <see cref="KafkaBatchHeader.CreatedEmptySequence"/>.</summary>
     public bool WasCreatedEmpty =>
@@ -51,9 +55,12 @@ internal readonly struct WireBatch(ReadOnlyMemory<byte> bytes)
 
     public ReadOnlyMemory<byte> Records => bytes[KafkaBatchHeader.Size..];
 
-    private int BaseSequence => BinaryPrimitives.ReadInt32BigEndian(bytes.Span[KafkaBatchHeader.SequenceAt..]);
+    public bool HasValidCrc =>
+        BinaryPrimitives.ReadUInt32BigEndian(bytes.Span[CrcAt..]) == Crc32C.Compute(bytes.Span[AttributesAt..]);
 
-    private int Attributes => BinaryPrimitives.ReadInt16BigEndian(bytes.Span[CoveredFrom..]);
+    public int BaseSequence => KafkaBatchHeader.SequenceOf(bytes.Span);
+
+    private int Attributes => BinaryPrimitives.ReadInt16BigEndian(bytes.Span[AttributesAt..]);
 
     /// <summary>Cuts the first batch or message off a record set. False if the rest is empty or incomplete.</summary>
     /// <exception cref="InvalidDataException">Its length is impossible.</exception>
@@ -97,13 +104,12 @@ internal readonly struct WireBatch(ReadOnlyMemory<byte> bytes)
             throw new InvalidDataException($"it has message format {entry.Span[MagicAt]} and {entry.Length} bytes");
         }
 
-        if (BinaryPrimitives.ReadUInt32BigEndian(entry.Span[(MagicAt + 1)..])
-            != Crc32C.Compute(entry.Span[CoveredFrom..]))
+        var batch = new WireBatch(entry);
+        if (!batch.HasValidCrc)
         {
             throw new InvalidDataException("its CRC does not match its contents");
         }
 
-        var batch = new WireBatch(entry);
         return batch is { BaseOffset: >= 0 and < long.MaxValue - int.MaxValue, LastOffsetDelta: >= 0, Count: >= 0 }
             ? batch
             : throw new InvalidDataException("its header has a negative offset or count");

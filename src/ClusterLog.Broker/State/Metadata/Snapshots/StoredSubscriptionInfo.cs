@@ -8,7 +8,7 @@ namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>A subscription in <see cref="StoredMetadata"/>.</summary>
 [WireRecord]
-internal sealed partial record StoredSubscription(
+internal sealed partial record StoredSubscriptionInfo(
     string Name,
     string Topic,
     LogIndex Id,
@@ -21,7 +21,7 @@ internal sealed partial record StoredSubscription(
 {
     public bool IsPattern => TopicName.IsPattern(Topic);
 
-    public static StoredSubscription Of(SubscriptionInfo info) => new(
+    public static StoredSubscriptionInfo Of(SubscriptionInfo info) => new(
         info.Name, info.Topic, info.Id, info.CreationId, info.ProducerIds, info.Starts, info.Settings,
         new(info.HasTokensByGroup, info.Patterns is null ? null : info.TopicStarts), info.TokenEpoch);
 
