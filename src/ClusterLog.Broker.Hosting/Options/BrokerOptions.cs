@@ -50,10 +50,14 @@ internal sealed class BrokerOptions : CoreOptions
 
     public GatewaySettings Gateways { get; } = new();
 
-    /// <summary>Lets the hosting process add middleware and routes, which health checks and metrics bypass. Not a setting.</summary>
+    /// <summary>
+    /// Lets the hosting process add middleware and routes, which health checks and metrics bypass. Not a setting.
+    /// </summary>
     internal Action<WebApplication>? MapHttp { get; set; }
 
-    /// <summary>Lets the hosting process add services, such as middleware, to the HTTP listener. Not a setting.</summary>
+    /// <summary>
+    /// Lets the hosting process add services, such as middleware, to the HTTP listener. Not a setting.
+    /// </summary>
     internal Action<IServiceCollection>? AddHttpServices { get; set; }
 
     internal override TlsMode ClientTls => Tls.ClientMode;

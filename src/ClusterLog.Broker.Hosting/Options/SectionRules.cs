@@ -26,7 +26,8 @@ internal static class SectionRules
                 || (Uri.TryCreate(o.Authentication.Oidc.Issuer, UriKind.Absolute, out var url)
                     && url is { Scheme: "https" } or { Scheme: "http", IsLoopback: true })),
         new("Authentication.Oidc.Audience", _ => "nothing", _ => "a non-empty string; required with an issuer",
-            o => o.Authentication.Oidc.Issuer.Length == 0 || !string.IsNullOrWhiteSpace(o.Authentication.Oidc.Audience)),
+            o => o.Authentication.Oidc.Issuer.Length == 0
+                || !string.IsNullOrWhiteSpace(o.Authentication.Oidc.Audience)),
         new("Authentication.Oidc.UserClaim", _ => "nothing", _ => "a claim name",
             o => o.Authentication.Oidc.UserClaim.Length > 0),
     ];

@@ -39,6 +39,7 @@ internal sealed class AwaitedRedrive(ClusterAccess access, RedriveAdmin jobs)
                 job.Error ?? ErrorCode.InvalidArgument,
                 job.Failure ?? $"Redrive job {job.Id} was cancelled by {job.User} after {job.Redriven} dead letters.")
             {
+                LacksSource = job.LacksSource,
                 IsOutcomeUnknown = job.Redriven > 0 || job.Error == ErrorCode.RequestTimedOut,
             },
         };

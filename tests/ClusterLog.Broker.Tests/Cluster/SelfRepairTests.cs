@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Controllers.Repair;
+using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting.Joining;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
@@ -19,9 +20,15 @@ public sealed class SelfRepairTests
     [InlineData(new[] { 3 })]
     [InlineData(new[] { 2, 3 })]
     [InlineData(new[] { 1, 2, 3 })]
-    public async Task Founders_AtNewAddresses_AreFoundAndRegistered(int[] moved)
+    [InlineData(new[] { 1, 2, 3 }, true)]
+    public async Task Founders_AtNewAddresses_AreFoundAndRegistered(int[] moved, bool usesTls = false)
     {
-        await using var cluster = await TestCluster.StartAsync(3, Token);
+        using var certificates = new TestCertificates();
+        await using var cluster = await TestCluster.StartAsync(3, Token, options =>
+        {
+            certificates.Apply(options, TlsMode.Off);
+            options.Tls.PeerMode = usesTls ? TlsMode.Required : TlsMode.Off;
+        });
         await CreateTopicAsync(cluster, partitions: 3);
         foreach (var id in moved)
         {

@@ -54,7 +54,8 @@ public sealed class AuditTextTests
     {
         var log = new Lines();
         var name = new QueueName("my queue");
-        var buffer = new AuditBuffer(AuditCategory.Change, new BrokerOptions(), static _ => { }, TimeProvider.System, log)
+        var buffer = new AuditBuffer(
+            AuditCategory.Change, new BrokerOptions(), static _ => { }, TimeProvider.System, log)
         {
             Names = new(_ => name),
         };
@@ -70,7 +71,8 @@ public sealed class AuditTextTests
         var log = new Lines();
         var token = TestContext.Current.CancellationToken;
         await using var cluster = await TestCluster.StartAsync(1, token);
-        var buffer = new AuditBuffer(AuditCategory.Change, new BrokerOptions(), static _ => { }, TimeProvider.System, log);
+        var buffer = new AuditBuffer(
+            AuditCategory.Change, new BrokerOptions(), static _ => { }, TimeProvider.System, log);
         var audit = new AuditLog(isEnabled: true, [buffer, buffer, buffer]);
         var services = LoginAvailabilityTests.LoginServicesOf(cluster[1], TimeProvider.System, audit);
         var request = new AbandonedRequest(services);

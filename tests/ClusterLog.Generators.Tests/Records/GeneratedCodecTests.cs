@@ -26,6 +26,14 @@ public class GeneratedCodecTests
     }
 
     [Fact]
+    public void InlineElements_ShareOneArray_WhichMustHoldWholeElements()
+    {
+        Assert.Equal("[[1,2,3,4]]", ToJson(Encode(Flat.Write, new Flat([new(1, 2), new(3, 4)]))));
+        Assert.Equal([new(1, 2), new(3, 4)], Decode(Flat.Read, "[[1,2,3,4]]").Value.Pairs);
+        Assert.Contains("2 values for each entry", Decode(Flat.Read, "[[1,2,3],4]").Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void OptionalFields_AreWrittenUpToTheLastThatIsSet()
     {
         AssertLayout("[1]", new(1));

@@ -62,3 +62,6 @@ internal sealed partial record Relative(
 
     private static void WriteEnd(ref WireWriter writer, long end, long first) => writer.Write(end - first);
 }
+
+[WireRecord]
+internal sealed partial record Flat([WireField(Inline = true)] IReadOnlyList<Pair> Pairs);

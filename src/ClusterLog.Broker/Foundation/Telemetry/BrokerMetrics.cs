@@ -81,7 +81,7 @@ internal partial class BrokerMetrics : IDisposable
         _auditDropped = Counter("audit.dropped", "{event}", "Audit events not written to the audit topic, by category.");
         _quotaExceeded = Counter("quota.exceeded", "{request}", "Requests rejected by a user's quota, by quota.");
         _copiesDropped = Counter(
-            "route.copies.dropped", "{copy}", "Copies from exchanges and notification topics that no queue stored, by reason.");
+            "route.copies.dropped", "{copy}", "Copies of routed messages that no queue stored, by reason.");
         _elections = Counter("elections", "{election}", "Elections in which a replica of this broker was a candidate.");
         _leaderChanges = Counter("leader.changes", "{change}", "Times that a replica of this broker became leader.");
         _rebalances = Counter(
