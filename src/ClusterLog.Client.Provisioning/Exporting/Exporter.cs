@@ -53,9 +53,10 @@ internal sealed class Exporter(Admin admin, string prefix)
         from entry in _state.Catalog.Entries
         where CatalogKinds.Of(entry).Export == ExportScope.Reported && !entry.Key.IsSecret
         where Includes(entry.Key.Resource)
-        group entry.Key.Resource by entry.Key.Kind into resources
-        let others = resources.Count() > 1 ? $" and {resources.Count() - 1} more" : ""
-        select $"left out the {resources.Key} of '{resources.First()}'{others}: definition files have no syntax for it";
+        let name = entry.Key.Name.Length > 0 ? $"'{entry.Key.Name}'" : $"of '{entry.Key.Resource}'"
+        group name by entry.Key.Kind into names
+        let others = names.Count() > 1 ? $" and {names.Count() - 1} more" : ""
+        select $"left out the {names.Key} {names.First()}{others}: definition files have no syntax for it";
 
     private async Task<IEnumerable<JsonObject>> ListAsync(string section, CancellationToken cancellationToken)
     {
@@ -166,9 +167,15 @@ internal sealed class Exporter(Admin admin, string prefix)
     {
         var request = new PreviewChangeRequest(kind, name, [.. implied], 0, 0, ValuesOnly: true);
         var preview = await _state.PreviewAsync(request, cancellationToken).ConfigureAwait(false);
-        return Differences.OfSettings(preview.Result, preview.Current)
+        var settings = Differences.OfSettings(preview.Result, preview.Current)
             .Where(static change => change.To != "default" && !Operational.Contains(change.Name))
             .ToDictionary(static change => change.Name, static change => change.To);
+        if (settings.ContainsKey(TopicSetting.SchemaValidation))
+        {
+            Warnings.Add($"left out the schemas that topic '{name}' needs: register them before you produce to it");
+        }
+
+        return settings;
     }
 
     private IEnumerable<JsonObject> ListRoutes(string section)

@@ -14,7 +14,7 @@ namespace ClusterLog.Web.Api;
 internal sealed class JsonBodies
 {
     /// <summary>Maximum bytes of the bodies of all requests in progress. Further requests get 429.</summary>
-    private static readonly MemoryShare Total = new(64 << 20, BytesMin: 24 << 20);
+    private static readonly MemoryShare Total = new(64 << 20, BytesMin: 32 << 20);
 
     private static readonly MemoryShare LargeTotal = new(64 << 20, BytesMin: 32 << 20);
 
@@ -99,7 +99,7 @@ internal sealed class JsonBodies
         if (!memory.TryReserve(context, bytes))
         {
             throw new ClusterLogException(
-                ErrorCode.TooManyRequests, $"Requests in progress hold at least {Total.Bytes >> 20} MiB of bodies.");
+                ErrorCode.TooManyRequests, $"Requests in progress hold {Total.Bytes >> 20} MiB of bodies.");
         }
     }
 }

@@ -45,7 +45,8 @@ public sealed class MemoryLimitTests
             where member.FieldType == typeof(MemoryShare)
             let share = (MemoryShare)member.GetValue(null)!
             // Those for requests have the highest minimums, and a reserve of another quarter.
-            select (long)share.Within(limit) * (share.BytesMin >= 24 * MiB ? 5 : 4) / 4;
+            let isForRequests = share.BytesMin >= 32 * MiB && type.Name is not ("ColdFetches" or "ChannelLimits")
+            select (long)share.Within(limit) * (isForRequests ? 5 : 4) / 4;
         long[] others =
         [
             // AMQP, Redis, large frames and Pub/Sub's other requests derive further budgets from these three.

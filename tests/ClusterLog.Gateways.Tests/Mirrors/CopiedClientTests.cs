@@ -78,6 +78,21 @@ public sealed class CopiedClientTests : IAsyncDisposable
         Assert.InRange(left.TotalMinutes, 30, 61);
     }
 
+    [Fact]
+    public async Task LeasedRecord_AfterARestore_IsReadyAndHasNoDueTime()
+    {
+        var original = await _copies.StartAsync();
+        await original.Client.Admin.Queues.CreateAsync("q", With("lease", "1h"), Cancellation);
+        await using var producer = original.Client.CreateProducer();
+        await producer.ProduceAsync(new("q", new byte[1]), Cancellation);
+        await using var worker = original.Client.OpenWorker("q");
+        Assert.Single(await worker.ReceiveAsync(1, TimeSpan.FromMinutes(1), Cancellation));
+
+        var copy = await _copies.CopyAsync(original, "restore");
+
+        Assert.Null(Assert.Single(await copy.Client.Admin.PeekAsync("q", null, Cancellation)).At);
+    }
+
     private static MetadataSnapshot Metadata(GatewayCluster cluster) => cluster.Brokers[0].Metadata.Snapshot;
 
     private static QueueOptions With(string setting, string value) =>

@@ -12,7 +12,8 @@ public sealed class CopiedKindTests
 {
     private const BindingFlags Statics = BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
 
-    private static readonly string[] Projects = ["Protocol", "Broker", "Gateways", "Amqp", "Aws", "Redis", "PubSub"];
+    private static readonly string[] Projects =
+        ["Protocol", "Broker", "Broker.Hosting", "Features", "Gateways", "Amqp", "Aws", "Redis", "PubSub"];
 
     private static readonly string[] NotCopied =
     [

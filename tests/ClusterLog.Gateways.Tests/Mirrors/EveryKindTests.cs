@@ -18,7 +18,7 @@ public sealed class EveryKindTests : IAsyncDisposable
 {
     /// <summary>Creates the kinds that definition files have. The others get a generated entry.</summary>
     private const string Definitions = """
-        topics: [{name: a.topic}]
+        topics: [{name: a.topic, settings: {schema.validation: payload}}]
         queues:
           - {name: a.plain}
           - {name: two words, protocol: amqp, arguments: {x-dead-letter-exchange: x}}
@@ -150,6 +150,7 @@ public sealed class EveryKindTests : IAsyncDisposable
         var reported = CatalogKinds.NamesOf(
             kind => exporter.Warnings.Exists(warning => warning.Contains($" {kind.Name} ", StringComparison.Ordinal)));
         Assert.Equal(CatalogKinds.NamesOf(kind => kind.Export == ExportScope.Reported), reported);
+        Assert.Contains(exporter.Warnings, one => one.Contains("schemas that topic", StringComparison.Ordinal));
 
         var copy = await _copies.StartAsync();
         await new ClusterDefinition().Text(document.ToJsonString()).ApplyAsync(copy.Client.Admin, null, Cancellation);

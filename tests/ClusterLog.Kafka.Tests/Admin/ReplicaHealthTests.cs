@@ -86,6 +86,27 @@ public sealed class ReplicaHealthTests
         }
     }
 
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Metadata_ListsADisconnectedBroker_OnlyIfItRunsBeyondABrokenPath()
+    {
+        await using var cluster = new SlowRefillCluster();
+        await cluster.InitializeAsync();
+        await cluster.KillAsync(3);
+        await UntilAsync(async () => await ListBrokersAsync() == "1,2");
+
+        cluster.Services[1].IsBeyondCut = broker => broker == 3;
+
+        Assert.Equal("1,2,3", await ListBrokersAsync());
+
+        async Task<string> ListBrokersAsync()
+        {
+            using var client = cluster.Connect(1);
+            var response = await client.AskAsync<MetadataResponse>(new MetadataRequest([], false, false, false));
+            return string.Join(',', response.Brokers.Select(broker => broker.Id));
+        }
+    }
+
     private static async Task<string> DescribeAsync(KafkaCluster cluster, int broker, string topic)
     {
         using var client = cluster.Connect(broker);

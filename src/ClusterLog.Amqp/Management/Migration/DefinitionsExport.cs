@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Policies;
+using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Amqp.Management.Migration;
@@ -11,7 +13,10 @@ internal static class DefinitionsExport
 {
     public static async Task<ManagementReply> GetAsync(ManagementCall call)
     {
+        // A Redis group would come back as an unrelated queue that takes the group's name.
+        var catalog = call.Broker.Catalog;
         var queues = (await Inventory.QueuesAsync(call))
+            .Where(queue => queue.Protocol != QueueProtocol.Redis || !ResourceOwner.IsRedis(catalog, queue.Topic))
             .Where(queue => call.HostOf(queue.VirtualHost).FindQueue(queue.Name) is { Definition.Exclusive: false })
             .ToList();
         var routes = await Inventory.RoutesAsync(call);

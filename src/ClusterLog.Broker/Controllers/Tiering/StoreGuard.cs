@@ -253,6 +253,7 @@ internal sealed class StoreGuard(RemoteStore store, int brokerId, IShards shards
 
     private IOException NotTheStore(string key) => new(
         $"{key} is missing, so this is not the cluster's store; check the mount and TieredStorage.Location. "
+        + "A copy of this cluster may also have claimed the store and deleted it. "
         + $"If the objects are lost for good, create the empty object {Adopted}");
 
     private string MarkerOf(int broker) =>

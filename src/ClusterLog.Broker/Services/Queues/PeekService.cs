@@ -39,7 +39,8 @@ internal sealed class PeekService(ClientServices services)
         {
             var count = Math.Min(maxRecords, ProtocolLimits.PeekedOffsetsMax - skip);
             var all = Skip(await LookAsync(request, found, state, skip + count), skip);
-            return ([], [.. all.Select(static run => new PeekedRecords(run.First, (int)run.Count, run.Deliveries, run.Failures, run.At, string.Empty))]);
+            return ([], [.. all.Select(static run => new PeekedRecords(
+                run.First, (int)run.Count, run.Deliveries, run.Failures, TimeOf(run), string.Empty))]);
         }
 
         var bytesMax = Math.Clamp(maxBytes, 1, services.Options.Limits.FetchBytesMax);
@@ -59,7 +60,7 @@ internal sealed class PeekService(ClientServices services)
             request.Hold(memory);
             isHeld = true;
             return (read.Batches, [.. runs.Select(static run => new PeekedRecords(
-                run.First, (int)run.Count, run.Deliveries, run.Failures, run.At, run.Reason))]);
+                run.First, (int)run.Count, run.Deliveries, run.Failures, TimeOf(run), run.Reason))]);
         }
         finally
         {
@@ -117,4 +118,7 @@ internal sealed class PeekService(ClientServices services)
             await Task.Delay(ReceiveService.SortingPause, services.Time, request.Caller.Closed);
         }
     }
+
+    // Restored and redriven records have small numbers there, which only order them.
+    private static long TimeOf(QueueRun run) => run.At <= QueueRun.RedrivenAt ? 0 : run.At;
 }

@@ -2,6 +2,8 @@ using System.Net;
 using System.Text.Json.Nodes;
 using ClusterLog.Gateways.Tests.Amqp.Clusters;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Naming;
 
 namespace ClusterLog.Gateways.Tests.Amqp.Migration;
 
@@ -118,6 +120,21 @@ public sealed class DefinitionsApiTests(SharedCluster shared) : AmqpTest(shared)
         var exported = (await SendAsync(HttpMethod.Get, $"definitions/{Host}"))["queues"]![0]!["arguments"]!;
 
         Assert.Equal(("classic", "classic"), ((string?)queue["type"], (string?)exported["x-queue-type"]));
+    }
+
+    [Fact]
+    public async Task Export_LeavesOutTheGroupsOfRedisStreams()
+    {
+        var admin = Cluster.Client.Admin;
+        await admin.CreateTopicAsync(Host, 1);
+        await admin.Catalog.ChangeAsync([CatalogChange.Put(QueueNameEntry.ForStream(Host))]);
+        await admin.CreateSubscriptionAsync(QueueNames.Of("group", Host), Host);
+        await admin.Queues.CreateAsync(QueueNames.Of("q", Host), new());
+        await Cluster.SyncAsync();
+
+        var queues = (await SendAsync(HttpMethod.Get, $"definitions/{Host}"))["queues"]!.AsArray();
+
+        Assert.Equal("q", (string?)Assert.Single(queues)!["name"]);
     }
 
     private Task<JsonNode> PostAsync(string path, string json, HttpStatusCode expected = HttpStatusCode.OK) =>

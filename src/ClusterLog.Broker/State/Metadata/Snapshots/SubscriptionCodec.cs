@@ -1,4 +1,3 @@
-using ClusterLog.Protocol.Filters;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Metadata;
