@@ -39,6 +39,7 @@ internal sealed class TieringParts : IAsyncDisposable
             generation => HolderFile.Save(disk, generation));
         Quorum = new UploadQuorum(_store, parts.Options.BrokerId, holder, parts.Mesh, metadata);
         var ownership = new StoreOwnership(_store, guard, holder, Quorum, metadata);
+        parts.Health.AwaitsStore = ownership.DelaysReadiness;
         guard.FindDoubtAsync = ownership.FindDoubtAfterClaimAsync;
         Collector = new OrphanCollector(_store, guard, ownership, parts.Shards, metadata);
         var survey = MasterKeySurvey.Of(parts.Options.BrokerId, parts.Storage, parts.Mesh, parts.Metadata, parts.Time);

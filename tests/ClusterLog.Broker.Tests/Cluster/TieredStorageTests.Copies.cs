@@ -134,7 +134,8 @@ public sealed partial class TieredStorageTests
             }
 
             await _cluster.StartBrokerAsync(id, Token);
-            await WaitForRenewalAsync(id, before);
+            await _cluster.WaitUntilReadyAsync(Token);
+            Assert.NotEqual(before, HolderOf(id));
         }
 
         await _cluster.WaitUntilReadyAsync(Token);

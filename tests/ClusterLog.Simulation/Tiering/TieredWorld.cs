@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
@@ -155,8 +156,11 @@ internal sealed class TieredWorld(World world) : IObserver
 
     private void Corrupt(byte[] content) => content[_random.Next(content.Length)] ^= (byte)(!world.IsHealed && _random.Chance(100) ? 1 : 0);
 
+    // Each store has its own failures, because the operator acts on them. Nobody reads the counts.
+    private static Counter<long> Unread => SharedMetrics.Instance.Tiering.Uploaded;
+
     private RemoteStore NewStore(SimulatedObjectStore objects, TimeProvider time, ILogger logger) =>
-        new(objects, static () => 1, SharedMetrics.Instance.Tiering, time, logger)
+        new(objects, static () => 1, new(static (_, _, _) => Unread), time, logger)
         {
             NewCipher = key => new DataCipher([key]) { DrawSalt = Keys.Fill },
         };

@@ -85,6 +85,9 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     /// <summary>Whether leaders are about to move away from a path that has just broken.</summary>
     public Func<bool> IsDiverting { get; set; } = static () => false;
 
+    /// <summary>Whether readiness must wait for the tiered store. Asked only when all else is ready.</summary>
+    public Func<bool> AwaitsStore { get; set; } = static () => false;
+
     /// <summary>Broken paths and diverged replicas.</summary>
     public Func<IEnumerable<string>> CheckProblems { get; set; } = static () => [];
 
@@ -104,7 +107,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     public bool IsLive => _storage.Failure is null;
 
     /// <inheritdoc/>
-    public bool IsReady => IsServing && _readiness.IsReady;
+    public bool IsReady => IsServing && _readiness.IsReady && !AwaitsStore();
 
     private bool IsServing =>
         IsLive && IsRegistered && !IsStopping && _refilling is not null
@@ -182,6 +185,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
             Add(_outOfSync > 0, $"{_outOfSync} replicas are not in sync: do not stop another broker");
             Add(Repairing() > 0, $"{Repairing()} replicas have lost data and are being replaced");
             Add(replicas.Failed > 0, $"{replicas.Failed} of {replicas.Groups} replicas have stopped");
+            Add(IsServing && _readiness.IsReady && AwaitsStore(), "the broker is registering in the tiered store");
             return reasons;
 
             void Add(bool holds, string reason)

@@ -17,12 +17,36 @@ internal sealed class StoreOwnership(
     // After a start, the other brokers may not be connected yet.
     private const long QuietMilliseconds = 30_000;
 
+    // A store outage, or being a copy, must not keep a broker out of service.
+    private const long ReadyWaitMilliseconds = 10_000;
+
+    private readonly Lock _gate = new();
+    private long? _readyAt;
     private volatile bool _isOwner;
     private long _renewAt;
     private long? _reportAt;
 
     // Names this process, so that no other cluster can take a claim that was meant for this one.
     private string Claim => $"{store.Folder}claim-{record.BrokerId}-{guard.StartedAt:x}";
+
+    /// <summary>
+    /// Whether readiness waits for this broker's first renewal. An operator who replaced or moved the next broker
+    /// before that would leave too few matching records. Once false, it stays false. Thread safe.
+    /// </summary>
+    public bool DelaysReadiness()
+    {
+        lock (_gate)
+        {
+            var now = store.Time.GetMilliseconds();
+            _readyAt ??= HasTieredTopics() ? now + ReadyWaitMilliseconds : now;
+            if (_isOwner)
+            {
+                _readyAt = now;
+            }
+
+            return now < _readyAt;
+        }
+    }
 
     /// <summary>Accepts an operator's claim and renews this broker's record. One call at a time.</summary>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
