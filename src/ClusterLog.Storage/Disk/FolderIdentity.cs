@@ -9,10 +9,14 @@ internal static partial class FolderIdentity
     private const uint InodeMask = 0x100;
     private const uint BirthTimeMask = 0x800;
 
+    // Of d_name in struct dirent, after the inode number, the offset, the length and the type.
+    private static readonly int NameOffset = (2 * nint.Size) + 3;
+
     /// <summary>
     /// The creation time, or the inode number where the file system has none. Some network file systems renumber their
-    /// inodes at each mount, so the time is preferred. 0 if neither is available.
+    /// inodes at each mount, so the time is preferred.
     /// </summary>
+    /// <exception cref="IOException">Neither is available.</exception>
     public static long Of(string path)
     {
         if (!OperatingSystem.IsLinux())
@@ -25,7 +29,8 @@ internal static partial class FolderIdentity
         {
             if (Statx(WorkingDirectory, path, flags: 0, InodeMask | BirthTimeMask, out var status) != 0)
             {
-                return 0;
+                // An old kernel, or a seccomp profile.
+                return ReadInode(path);
             }
 
             var hasBirthTime = (status.Mask & BirthTimeMask) != 0 && status.BirthSeconds != 0;
@@ -34,9 +39,45 @@ internal static partial class FolderIdentity
         catch (EntryPointNotFoundException)
         {
             // glibc before 2.28, or musl before 1.2.5.
-            return 0;
+            return ReadInode(path);
         }
     }
+
+    /// <summary>Reads the folder's "." entry, because glibc before 2.33 does not export stat. Linux only.</summary>
+    public static long ReadInode(string path)
+    {
+        var folder = OpenDirectory(path);
+        if (folder == 0)
+        {
+            throw new IOException($"Cannot open {path}: {Marshal.GetLastPInvokeErrorMessage()}");
+        }
+
+        try
+        {
+            for (var entry = ReadDirectory(folder); entry != 0; entry = ReadDirectory(folder))
+            {
+                if (Marshal.PtrToStringUTF8(entry + NameOffset) == ".")
+                {
+                    return Marshal.ReadIntPtr(entry);
+                }
+            }
+        }
+        finally
+        {
+            _ = CloseDirectory(folder);
+        }
+
+        throw new IOException($"Tiered storage needs the inode number of {path}. Allow the statx system call.");
+    }
+
+    [LibraryImport("libc", EntryPoint = "opendir", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]
+    private static partial nint OpenDirectory(string path);
+
+    [LibraryImport("libc", EntryPoint = "readdir")]
+    private static partial nint ReadDirectory(nint folder);
+
+    [LibraryImport("libc", EntryPoint = "closedir")]
+    private static partial int CloseDirectory(nint folder);
 
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Statx(int directory, string path, int flags, uint mask, out Status status);
