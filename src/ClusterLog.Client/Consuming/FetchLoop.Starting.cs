@@ -38,6 +38,7 @@ internal sealed partial class FetchLoop
             if (leader is null)
             {
                 (cursor.Leader, cursor.Follower) = (null, null);
+                _access.Metadata.KeepWatching(cursor.Id.Topic);
                 Pause(cursor, NoLeader(snapshot, cursor));
                 continue;
             }

@@ -142,6 +142,15 @@ internal sealed partial class MetadataCache
         _watch.Follow(topic);
     }
 
+    /// <summary>Watches a topic again if it was dropped after its deletion, because its name may be reused.</summary>
+    public void KeepWatching(string topic)
+    {
+        if (Current.FindTopic(topic) is null)
+        {
+            Watch(topic);
+        }
+    }
+
     /// <summary>As <see cref="GetTopicAsync"/>, for callers that keep the topic's id: refreshes an entry that no watch keeps current.</summary>
     public async Task<MetadataTopic> GetCurrentTopicAsync(string name, CancellationToken cancellationToken)
     {

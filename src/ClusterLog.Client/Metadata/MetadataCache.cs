@@ -33,8 +33,7 @@ internal sealed partial class MetadataCache : IAsyncDisposable
     private readonly BrokerAddress[] _bootstrap;
     private readonly MetadataWatch _watch;
 
-    // Topics that producers, consumers or workers may be running on. They stay watched while they are deleted.
-    private readonly HashSet<string> _used = [];
+    private readonly UsedTopics _used = new();
     private ImmutableHashSet<string> _topics = [];
     private volatile ClusterSnapshot _current = ClusterSnapshot.Empty;
     private Task<ClusterSnapshot>? _refresh;
@@ -132,7 +131,7 @@ internal sealed partial class MetadataCache : IAsyncDisposable
         lock (_gate)
         {
             _topics = _topics.Add(topic);
-            _used.Add(topic);
+            Array.ForEach(_used.Add(topic, _current), Forget);
         }
 
         _watch.Follow(topic);

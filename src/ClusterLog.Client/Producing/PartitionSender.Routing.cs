@@ -243,14 +243,8 @@ internal sealed partial class PartitionSender
 
     private long OnNoLeader(long now)
     {
-        var topic = _access.Metadata.Current.FindTopic(_partition.Topic);
-        if (topic is null)
-        {
-            // A gateway stops watching a deleted topic, whose name may be used again.
-            _access.Metadata.Watch(_partition.Topic);
-        }
-
-        var topicError = topic?.Error ?? ErrorCode.None;
+        _access.Metadata.KeepWatching(_partition.Topic);
+        var topicError = _access.Metadata.Current.FindTopic(_partition.Topic)?.Error ?? ErrorCode.None;
         if (topicError is ErrorCode.UnknownTopic or ErrorCode.AccessDenied && _failures >= UnknownTopicFailuresMax)
         {
             var message = $"Topic '{_partition.Topic}' "

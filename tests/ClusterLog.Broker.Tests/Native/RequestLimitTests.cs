@@ -8,16 +8,36 @@ public sealed class RequestLimitTests(DefaultBroker broker) : IClassFixture<Defa
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Client_ThatHasUsedMoreThanTenThousandNames_StillGetsMetadata()
+    public async Task Client_WhoseTopicsComeAndGo_WatchesABoundedNumberOfDeletedNames()
     {
         await using var client = broker.Cluster.CreateClient();
-        for (var i = 0; i <= 10_000; i++)
+        var metadata = client.Access.Metadata;
+        await client.Admin.CreateTopicAsync("live", 1, cancellationToken: Token);
+        metadata.Watch("live");
+        for (var i = 1; i <= 5_000; i++)
         {
-            client.Access.Metadata.Watch($"deleted-{i}");
+            metadata.Watch($"gone-{i}");
+            if (i % 100 == 0)
+            {
+                await metadata.RefreshAsync();
+            }
         }
 
-        await client.Access.Metadata.RefreshAsync();
-        var snapshot = await client.Access.Metadata.RefreshAsync();
+        Assert.InRange(metadata.Topics.Count, 500, 1_500);
+        Assert.Contains("live", metadata.Topics);
+        Assert.DoesNotContain("gone-1", metadata.Topics);
+    }
+
+    [Fact]
+    public async Task Client_ThatAsksForMoreThanTenThousandNames_StillGetsMetadata()
+    {
+        await using var client = broker.Cluster.CreateClient();
+        var metadata = client.Access.Metadata;
+        var connection = await client.Access.Connections.GetAsync(metadata.GetCandidates()[0]);
+        var names = Enumerable.Range(0, 10_001).Select(i => $"deleted-{i}");
+
+        await metadata.AskAsync(connection, [.. names], TimeSpan.Zero, Token);
+        var snapshot = metadata.Current;
 
         Assert.Equal(ErrorCode.UnknownTopic, snapshot.FindTopic("deleted-10000")?.Error);
     }

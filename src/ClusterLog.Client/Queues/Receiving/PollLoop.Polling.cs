@@ -151,6 +151,7 @@ internal sealed partial class PollLoop
             (partition.Poll, partition.Leader) = (null, leader);
             if (leader is null)
             {
+                _access.Metadata.KeepWatching(partition.Id.Topic);
                 leaderless.Add(partition);
                 continue;
             }
