@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Shards;
@@ -52,7 +53,7 @@ internal static class GroupTableCodec
     {
         var reader = new WireReader(StateEnvelope.Open(bytes, StateEnvelope.Groups, Version));
         var count = reader.ReadArrayHeader();
-        StateFields.Require(ref reader, count, FieldCount, "the state of a coordinator");
+        WireArray.Require(ref reader, count, FieldCount);
         var table = new GroupTable { NotedAssignment = new LogIndex(reader.ReadUInt64()) };
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
         {
@@ -74,7 +75,7 @@ internal static class GroupTableCodec
             table.Transactions.Read(ref reader);
         }
 
-        StateFields.SkipRest(ref reader, count, FieldCount + 2);
+        WireArray.SkipFields(ref reader, count - FieldCount - 2);
         StateCodec.RequireEnd(ref reader, "state of a coordinator");
         return table;
     }

@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Shards;
@@ -26,7 +27,7 @@ internal static class PartitionStateCodec
         var count = reader.ReadArrayHeader();
         if (count != StoredPartition.RequiredFieldCount)
         {
-            StateFields.Require(ref reader, count, FieldCountWithHorizon, "the state of a partition");
+            WireArray.Require(ref reader, count, FieldCountWithHorizon);
         }
 
         var stored = StoredPartition.ReadFields(ref reader, count);

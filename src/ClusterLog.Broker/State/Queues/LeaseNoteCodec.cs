@@ -1,6 +1,6 @@
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
-using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Queues;
 
@@ -49,11 +49,11 @@ internal static class LeaseNoteCodec
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
         {
             var count = reader.ReadArrayHeader();
-            StateFields.Require(ref reader, count, FieldCount, "a note of leases");
+            WireArray.Require(ref reader, count, FieldCount);
             var (subscription, token) = (new LogIndex(reader.ReadUInt64()), reader.ReadUInt64());
             var (ago, leaseMs, holder) = (reader.ReadInt64(), reader.ReadInt64(), reader.ReadString());
             notes.Add(new LeaseNote(subscription, now - ago, leaseMs, holder, ReadLeases(ref reader, token)));
-            StateFields.SkipRest(ref reader, count, FieldCount);
+            WireArray.SkipFields(ref reader, count - FieldCount);
         }
 
         return notes;

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
-using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Queues;
 
@@ -48,9 +48,9 @@ internal static class OffsetSetCodec
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
         {
             var count = reader.ReadArrayHeader();
-            StateFields.Require(ref reader, count, FieldCount, "a chunk of offsets");
+            WireArray.Require(ref reader, count, FieldCount);
             var (number, bits) = (reader.ReadInt64(), reader.ReadBinary());
-            StateFields.SkipRest(ref reader, count, FieldCount);
+            WireArray.SkipFields(ref reader, count - FieldCount);
             if (reader.Ok && (number < least || number > long.MaxValue / OffsetChunk.Size || bits.Length is not (0 or ChunkBytes)))
             {
                 reader.Fail($"chunk {least} or later, with 0 or {ChunkBytes} bytes", $"chunk {number} with {bits.Length}");

@@ -1,7 +1,7 @@
 using ClusterLog.Broker.State.Queues.Pending;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
-using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Queues;
 
@@ -58,7 +58,7 @@ internal static class QueueTableCodec
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
         {
             var count = reader.ReadArrayHeader();
-            StateFields.Require(ref reader, count, QueueFieldCount, "a queue");
+            WireArray.Require(ref reader, count, QueueFieldCount);
             var queue = new PartitionQueue(new LogIndex(reader.ReadUInt64()), reader.ReadInt64(), reader.ReadInt64());
             if (reader.Ok
                 && (table.Find(queue.Subscription) is not null
@@ -78,7 +78,7 @@ internal static class QueueTableCodec
             }
 
             queue.Pending = count > QueueFieldCount + 1 ? PendingSetCodec.Read(ref reader, startOffset) : null;
-            StateFields.SkipRest(ref reader, count, QueueFieldCount + 2);
+            WireArray.SkipFields(ref reader, count - QueueFieldCount - 2);
             if (reader.Ok)
             {
                 table.Add(queue);

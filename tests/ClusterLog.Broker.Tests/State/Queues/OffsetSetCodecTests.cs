@@ -28,7 +28,7 @@ public sealed class OffsetSetCodecTests
     }
 
     [Theory]
-    [InlineData("91" + "91" + "01", "2 fields of a chunk")]
+    [InlineData("91" + "91" + "01", "an array of at least 2 fields")]
     [InlineData("92" + "9201c400" + "9201c400", "chunk 2 or later")]
     [InlineData("91" + "92ffc400", "chunk 1 or later")]
     [InlineData("91" + "92cf7fffffffffffffffc400", "chunk 9223372036854775807")]

@@ -164,7 +164,7 @@ public sealed class QueueCommandCodecTests
     [InlineData("9305" + "00" + "91" + "970207" + "01000000" + "93" + "000000", "found 0 and 0 behind 0")]
     [InlineData("9305" + "00" + "91" + "93060700", "at least 3 fields, found one of 2")]
     [InlineData("9305" + "00" + "91" + "940607ffc2", "at least 0")]
-    [InlineData("940500" + "90" + "91" + "95075a0564a0", "6 fields of a note of leases")]
+    [InlineData("940500" + "90" + "91" + "95075a0564a0", "an array of at least 6 fields")]
     [InlineData("940500" + "90" + "91" + "96075a0564a0" + "91" + "0a", "two numbers for each range")]
     [InlineData("940500" + "90" + "91" + "96075a0564a0" + "94" + "ff010000", "found -1 and 1 behind 0")]
     [InlineData("9305" + "00" + "92" + "920107", "")]

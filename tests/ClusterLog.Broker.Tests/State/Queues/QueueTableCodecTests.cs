@@ -88,7 +88,7 @@ public sealed class QueueTableCodecTests
     }
 
     [Theory]
-    [InlineData("91" + "93070a00", "4 fields of a queue")]
+    [InlineData("91" + "93070a00", "an array of at least 4 fields")]
     [InlineData("92" + "94070a0090" + "94070a0090", "has not come before")]
     [InlineData("91" + "9407040090", "goes on at 5 or later")]
     [InlineData("91" + "94070aff90", "with -1")]

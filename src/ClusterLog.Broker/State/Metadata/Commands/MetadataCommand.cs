@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Replication.Peers;
-using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -81,10 +81,10 @@ internal sealed record JoinBrokerCommand(BrokerInfo Broker, long ReplacedDirecto
 
     public static JoinBrokerCommand ReadFields(ref WireReader reader, int count)
     {
-        StateFields.Require(ref reader, count, FieldCount, "a joining broker");
+        WireArray.Require(ref reader, count, FieldCount);
         var replaced = reader.ReadInt64();
         var broker = BrokerInfo.ReadFields(ref reader, BrokerInfo.RequiredFieldCount + 1);
-        StateFields.SkipRest(ref reader, count, FieldCount);
+        WireArray.SkipFields(ref reader, count - FieldCount);
         return new(broker, replaced);
     }
 

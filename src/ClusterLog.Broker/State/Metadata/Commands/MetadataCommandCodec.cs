@@ -1,6 +1,5 @@
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
-using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -54,7 +53,7 @@ internal static partial class MetadataCommandCodec
     [Command(Guarded)]
     private static MetadataCommand? ReadGuarded(ref WireReader reader, int count)
     {
-        StateFields.Require(ref reader, count, 3, "a guarded command");
+        WireArray.Require(ref reader, count, 3);
         var guard = TopicGuard.Of(reader.ReadString(), WireId.Read(ref reader));
         var command = ReadInner(ref reader, Guarded);
         if (command is CatalogCommand)
@@ -62,33 +61,33 @@ internal static partial class MetadataCommandCodec
             reader.Fail("a command about a topic", "a catalog command");
         }
 
-        StateFields.SkipRest(ref reader, count, 3);
+        WireArray.SkipFields(ref reader, count - 3);
         return command is null ? null : command with { Guard = guard };
     }
 
     [Command(AlterTenantSecurity)]
     private static AlterSecurityCommand? ReadTenantSecurity(ref WireReader reader, int count)
     {
-        StateFields.Require(ref reader, count, 3, "a security change by a tenant administrator");
+        WireArray.Require(ref reader, count, 3);
         var command = AlterSecurityCommand.ReadFields(ref reader, 2);
         var administrator = reader.ReadString();
-        StateFields.SkipRest(ref reader, count, 3);
+        WireArray.SkipFields(ref reader, count - 3);
         return reader.Ok ? command with { TenantAdministrator = administrator } : null;
     }
 
     [Command(IgnoreTenantLimits)]
     private static MetadataCommand? ReadIgnoringTenantLimits(ref WireReader reader, int count)
     {
-        StateFields.Require(ref reader, count, 1, "a command that ignores tenant limits");
+        WireArray.Require(ref reader, count, 1);
         var command = ReadInner(ref reader, IgnoreTenantLimits);
-        StateFields.SkipRest(ref reader, count, 1);
+        WireArray.SkipFields(ref reader, count - 1);
         return command is null ? null : command with { IgnoresTenantLimits = true };
     }
 
     [Command(LimitReplicas)]
     private static MetadataCommand? ReadLimitingReplicas(ref WireReader reader, int count)
     {
-        StateFields.Require(ref reader, count, 2, "a command with a replica limit");
+        WireArray.Require(ref reader, count, 2);
         var max = reader.ReadInt32();
         if (max < 1)
         {
@@ -96,7 +95,7 @@ internal static partial class MetadataCommandCodec
         }
 
         var command = ReadInner(ref reader, LimitReplicas);
-        StateFields.SkipRest(ref reader, count, 2);
+        WireArray.SkipFields(ref reader, count - 2);
         return command is null ? null : command with { ReplicasPerBrokerMax = max };
     }
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
-using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -75,7 +75,7 @@ internal sealed class SettingsCodec<TOwner>(TOwner defaults, SettingGroup<TOwner
         ImmutableHashSet<SettingDescriptor<TOwner>>.Builder? named)
     {
         var (values, count, known) = (defaults, reader.ReadArrayHeader(), 0);
-        StateFields.Require(ref reader, count, layout[0].FieldCount, "settings");
+        WireArray.Require(ref reader, count, layout[0].FieldCount);
         foreach (var group in layout)
         {
             if (known + group.FieldCount > count)
@@ -90,7 +90,7 @@ internal sealed class SettingsCodec<TOwner>(TOwner defaults, SettingGroup<TOwner
             }
 
             var groupCount = group.IsNested ? reader.ReadArrayHeader() : group.Settings.Length;
-            StateFields.Require(ref reader, groupCount, group.Settings.Length, "a group of settings");
+            WireArray.Require(ref reader, groupCount, group.Settings.Length);
             foreach (var setting in group.Settings)
             {
                 if ((named is null && !group.HasNilForDefault) || !reader.TryReadNil())
@@ -100,10 +100,10 @@ internal sealed class SettingsCodec<TOwner>(TOwner defaults, SettingGroup<TOwner
                 }
             }
 
-            StateFields.SkipRest(ref reader, groupCount, group.Settings.Length);
+            WireArray.SkipFields(ref reader, groupCount - group.Settings.Length);
         }
 
-        StateFields.SkipRest(ref reader, count, known);
+        WireArray.SkipFields(ref reader, count - known);
         return values;
     }
 

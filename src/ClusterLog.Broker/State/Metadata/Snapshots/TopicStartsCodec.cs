@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
-using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -32,9 +31,9 @@ internal static class TopicStartsCodec
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
         {
             var count = reader.ReadArrayHeader();
-            StateFields.Require(ref reader, count, FieldCount, "the starts of a topic");
+            WireArray.Require(ref reader, count, FieldCount);
             var (topic, offsets) = (reader.ReadString(), WireList.ReadLongs(ref reader).ToImmutableArray());
-            StateFields.SkipRest(ref reader, count, FieldCount);
+            WireArray.SkipFields(ref reader, count - FieldCount);
             if (reader.Ok && !starts.TryAdd(topic, offsets))
             {
                 reader.Fail("the starts of each topic once", $"those of '{topic}' twice");

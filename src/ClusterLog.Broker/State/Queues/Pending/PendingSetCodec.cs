@@ -1,7 +1,6 @@
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
-using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Queues.Pending;
 
@@ -40,7 +39,7 @@ internal static class PendingSetCodec
     public static PendingSet Read(ref WireReader reader, long startOffset)
     {
         var count = reader.ReadArrayHeader();
-        StateFields.Require(ref reader, count, FieldCount, "pending records");
+        WireArray.Require(ref reader, count, FieldCount);
         var recordsRead = WireCheck.InRange(ref reader, reader.ReadInt64(), -1, long.MaxValue, "recordsRead");
         var pending = new PendingSet { Start = startOffset, RecordsRead = recordsRead };
         for (var left = reader.ReadArrayHeader(); left > 0 && reader.Ok; left--)
@@ -57,7 +56,7 @@ internal static class PendingSetCodec
             }
         }
 
-        StateFields.SkipRest(ref reader, count, FieldCount);
+        WireArray.SkipFields(ref reader, count - FieldCount);
         return pending;
     }
 
@@ -85,7 +84,7 @@ internal static class PendingSetCodec
     private static void ReadHolder(ref WireReader reader, PendingSet pending)
     {
         var fields = reader.ReadArrayHeader();
-        StateFields.Require(ref reader, fields, FieldCount, "a named consumer");
+        WireArray.Require(ref reader, fields, FieldCount);
         var name = reader.ReadString();
         var seenAt = WireCheck.InRange(ref reader, reader.ReadInt64(), 0, TimeMax, "seenAt");
         if (!reader.Ok)
@@ -102,7 +101,7 @@ internal static class PendingSetCodec
             }
         }
 
-        StateFields.SkipRest(ref reader, fields, FieldCount);
+        WireArray.SkipFields(ref reader, fields - FieldCount);
     }
 
     private static PendingRun ReadRun(ref WireReader reader, PendingRun last, int numbersLeft, PendingSet pending)
