@@ -1,3 +1,4 @@
+using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Text;
@@ -86,7 +87,7 @@ internal sealed class RecordEncoder
             });
             records[i] = record with
             {
-                Key = key?.Data ?? record.Key,
+                Key = NullBytes.KeepEmpty(key?.Data) ?? record.Key,
                 Value = value?.Data ?? record.Value,
                 Headers = headers?.ToArray(),
             };

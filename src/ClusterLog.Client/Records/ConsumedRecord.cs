@@ -23,6 +23,9 @@ public readonly record struct ConsumedRecord(
     ReadOnlyMemory<byte>? Value,
     IReadOnlyList<RecordHeader> Headers)
 {
+    /// <summary>The key, or null.</summary>
+    public ReadOnlyMemory<byte>? Key { get; init; } = NullBytes.KeepEmpty(Key);
+
     /// <summary>The topic of its partition.</summary>
     public string Topic => Partition.Topic;
 

@@ -6,16 +6,28 @@ namespace ClusterLog.Client;
 /// <summary>A record to produce. Do not modify its memory until the call that it was passed to has completed.</summary>
 /// <param name="Topic">The topic, which must exist.</param>
 /// <param name="Value">
-/// The value, or null. <b>A null <c>byte[]</c> becomes an empty value, not null</b>, because of C#'s implicit array
-/// conversion. To delete a key from a compacted topic, use <see cref="Deletion"/>.
+/// The value, or null. Assigning a null <c>byte[]</c> to the property gives an empty value, because C# converts it.
+/// Pass it to the constructor instead. To delete a key from a compacted topic, use <see cref="Deletion"/>.
 /// </param>
 public readonly record struct ProducerRecord(string Topic, ReadOnlyMemory<byte>? Value = null)
 {
+    /// <summary>Creates a record whose value is an array. A null array means no value.</summary>
+    public ProducerRecord(string Topic, byte[]? Value)
+        : this(Topic, NullBytes.Of(Value))
+    {
+    }
+
     /// <summary>
     /// The key, or null. Records with the same key go to the same partition unless a partition is specified. It is not
     /// a constructor parameter because key and value have the same type and could be swapped by mistake.
+    /// A null array means no key. C# converts it to <see cref="ReadOnlyMemory{T}.Empty"/>, so that means no key too.
+    /// For an empty key, pass an empty array.
     /// </summary>
-    public ReadOnlyMemory<byte>? Key { get; init; }
+    public ReadOnlyMemory<byte>? Key
+    {
+        get;
+        init => field = NullBytes.IsNullArray(value) ? default(ReadOnlyMemory<byte>?) : value;
+    }
 
     /// <summary>
     /// The partition. If null, it is chosen by the hash of the key or, without a key, of the message id. Records with
@@ -108,5 +120,6 @@ public readonly record struct ProducerRecord(string Topic, ReadOnlyMemory<byte>?
     /// </summary>
     /// <param name="topic">The topic.</param>
     /// <param name="key">The key.</param>
-    public static ProducerRecord Deletion(string topic, ReadOnlyMemory<byte> key) => new(topic) { Key = key };
+    public static ProducerRecord Deletion(string topic, ReadOnlyMemory<byte> key) =>
+        new(topic) { Key = NullBytes.KeepEmpty(key) };
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using ClusterLog.Client.Records;
 
 namespace ClusterLog.Client;
 
@@ -9,6 +10,12 @@ namespace ClusterLog.Client;
 /// <param name="Value">The value, or null.</param>
 public readonly record struct RecordHeader(string Name, ReadOnlyMemory<byte>? Value)
 {
+    /// <summary>Creates a header whose value is an array. A null array means no value.</summary>
+    public RecordHeader(string Name, byte[]? Value)
+        : this(Name, NullBytes.Of(Value))
+    {
+    }
+
     /// <summary>
     /// Creates a header with a UTF-8 text value. Read it with <see cref="ConsumedRecords.GetHeader"/>.
     /// </summary>

@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -11,10 +13,10 @@ internal sealed class JsonSerializer<T> : ISerializer<T>
     private readonly JsonWriterOptions _options;
     private Utf8JsonWriter? _idle;
 
-    public JsonSerializer(JsonTypeInfo<T> type)
+    public JsonSerializer(JsonTypeInfo<T> type, JavaScriptEncoder? encoder = null)
     {
         _type = type;
-        _options = new JsonWriterOptions { Encoder = type.Options.Encoder, Indented = type.Options.WriteIndented };
+        _options = new() { Encoder = type.Options.Encoder ?? encoder, Indented = type.Options.WriteIndented };
     }
 
     public void Serialize(T value, IBufferWriter<byte> output)
@@ -36,5 +38,10 @@ internal sealed class JsonSerializer<T> : ISerializer<T>
     }
 
     // The literal null is a value like others: a record may well hold it.
-    public T Deserialize(ReadOnlyMemory<byte> bytes) => JsonSerializer.Deserialize(bytes.Span, _type)!;
+    public T Deserialize(ReadOnlyMemory<byte> bytes)
+    {
+        // The first line of a file from Windows has a byte order mark.
+        var mark = Encoding.UTF8.Preamble;
+        return JsonSerializer.Deserialize(bytes.Span.StartsWith(mark) ? bytes.Span[mark.Length..] : bytes.Span, _type)!;
+    }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using MessagePack;
 using MessagePack.Formatters;
 using MessagePack.Resolvers;
@@ -8,15 +9,28 @@ namespace ClusterLog.Client.Serializing;
 /// Resolves types without MessagePack attributes. The library handles a non-public type, such as a record declared in Program.cs, only
 /// with the resolver that also serializes private members, so that one is used for non-public types only.
 /// </summary>
-internal sealed class PlainTypeResolver : IFormatterResolver
+[RequiresUnreferencedCode(Serializers.NeedsReflection)]
+internal sealed class PlainTypeResolver(bool checks) : IFormatterResolver
 {
-    public static MessagePackSerializerOptions Options { get; } = new(new PlainTypeResolver());
+    public static MessagePackSerializerOptions Options { get; } = new(new PlainTypeResolver(checks: true));
 
-    public IMessagePackFormatter<T>? GetFormatter<T>() => Cache<T>.Resolver.GetFormatter<T>();
+    public static MessagePackSerializerOptions Unchecked { get; } = new(new PlainTypeResolver(checks: false));
 
+    public IMessagePackFormatter<T>? GetFormatter<T>() => checks ? Cache<T>.Checked : Cache<T>.Plain;
+
+    [RequiresUnreferencedCode(Serializers.NeedsReflection)]
     private static class Cache<T>
     {
-        public static readonly IFormatterResolver Resolver =
-            typeof(T).IsVisible ? ContractlessStandardResolver.Instance : ContractlessStandardResolverAllowPrivate.Instance;
+        public static IMessagePackFormatter<T>? Plain => typeof(T).IsVisible
+            ? ContractlessStandardResolver.Instance.GetFormatter<T>()
+            : ContractlessStandardResolverAllowPrivate.Instance.GetFormatter<T>();
+
+        public static IMessagePackFormatter<T>? Checked => field ??= Check(Plain);
+
+        // The library generates a formatter for each of the application's types. An abstract one is a union.
+        private static IMessagePackFormatter<T>? Check(IMessagePackFormatter<T>? formatter) =>
+            formatter is not null && formatter.GetType().Assembly.IsDynamic && !typeof(T).IsAbstract
+                ? new CheckedFormatter<T>(formatter)
+                : formatter;
     }
 }

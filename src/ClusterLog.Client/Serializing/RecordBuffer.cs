@@ -47,7 +47,7 @@ internal sealed class RecordBuffer : IBufferWriter<byte>
         var keyBytes = _written;
         if (value is not null)
         {
-            values.Serialize(value, this);
+            KeyStableSerializer<TValue>.ForValues(values).Serialize(value, this);
         }
 
         // Only now does the memory not move any more.

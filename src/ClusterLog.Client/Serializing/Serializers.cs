@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using ClusterLog.Client.Serializing;
@@ -25,7 +26,15 @@ public static class Serializers
     public static ISerializer<ReadOnlyMemory<byte>> Memory { get; } = new MemorySerializer();
 
     /// <summary>A serializer for UTF-8 text. Invalid sequences are decoded as U+FFFD.</summary>
-    public static ISerializer<string> Text { get; } = new TextSerializer();
+    public static ISerializer<string> Text { get; } = new KeyStableSerializer<string>(
+        new TextSerializer(Encoding.UTF8), static () => new TextSerializer(TextSerializer.Strict));
+
+    /// <summary>
+    /// Returns a serializer with the bytes of Kafka's own, so that a key gets the same partition from both clients:
+    /// big-endian for short, int, long, float and double, and text for a GUID, as Java's UUIDSerializer writes it.
+    /// </summary>
+    /// <exception cref="NotSupportedException">The type is none of those, a string or a byte array.</exception>
+    public static ISerializer<T> Kafka<T>() => KafkaSerializers.Of<T>();
 
     /// <summary>
     /// Creates a JSON serializer from source-generated metadata: <c>Serializers.Json(MyContext.Default.Order)</c>.
@@ -33,7 +42,7 @@ public static class Serializers
     public static ISerializer<T> Json<T>(JsonTypeInfo<T> type)
     {
         ArgumentNullException.ThrowIfNull(type);
-        return new JsonSerializer<T>(type);
+        return JsonContracts.Create(type);
     }
 
     /// <summary>Creates a JSON serializer that uses reflection.</summary>
@@ -43,12 +52,8 @@ public static class Serializers
     /// </param>
     [RequiresUnreferencedCode(NeedsReflection)]
     [RequiresDynamicCode(NeedsReflection)]
-    public static ISerializer<T> Json<T>(JsonSerializerOptions? options = null)
-    {
-        options ??= JsonSerializerOptions.Web;
-        options.MakeReadOnly(populateMissingResolver: true);
-        return new JsonSerializer<T>((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
-    }
+    public static ISerializer<T> Json<T>(JsonSerializerOptions? options = null) =>
+        LosslessJson.Create<T>(options ?? JsonSerializerOptions.Web);
 
     /// <summary>
     /// Creates a MessagePack serializer that is safe for untrusted data. A plain class or record is written as a map by
@@ -77,11 +82,13 @@ public static class Serializers
     [RequiresDynamicCode(NeedsReflection)]
     public static ISerializer<T> Default<T>() => DefaultOf<T>.Serializer;
 
+    internal static ISerializer<T>? FindPlain<T>() =>
+        Bytes as ISerializer<T> ?? Memory as ISerializer<T> ?? Text as ISerializer<T>;
+
     [RequiresUnreferencedCode(NeedsReflection)]
     [RequiresDynamicCode(NeedsReflection)]
     private static class DefaultOf<T>
     {
-        public static readonly ISerializer<T> Serializer =
-            Bytes as ISerializer<T> ?? Memory as ISerializer<T> ?? Text as ISerializer<T> ?? Json<T>();
+        public static readonly ISerializer<T> Serializer = FindPlain<T>() ?? Json<T>();
     }
 }
