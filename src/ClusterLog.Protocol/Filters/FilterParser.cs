@@ -24,20 +24,26 @@ internal sealed class FilterParser
     };
 
     private readonly string _text;
+    private readonly Func<string[], string>? _nameOfPath;
     private FilterToken _token;
     private int _depth;
 
-    private FilterParser(string text)
+    private FilterParser(string text, Func<string[], string>? nameOfPath)
     {
+        _nameOfPath = nameOfPath;
         _text = text;
         _token = FilterLexer.Next(text, 0);
     }
 
     /// <summary>Reads a filter.</summary>
     /// <exception cref="FilterException">It breaks a rule; the message says where and which.</exception>
-    public static FilterCondition Parse(string text)
+    /// <param name="nameOfPath">
+    /// Allows what searches add to the grammar: TRUE, FALSE, and paths such as <c>a.b[0]</c>. It returns the header
+    /// name under which a path's value will be passed. Null for a subscription's filter.
+    /// </param>
+    public static FilterCondition Parse(string text, Func<string[], string>? nameOfPath = null)
     {
-        var parser = new FilterParser(text);
+        var parser = new FilterParser(text, nameOfPath);
         var condition = parser.ReadAny();
         return parser._token.Kind == FilterTokenKind.End ? condition : throw parser.Expected("AND, OR or the end");
     }
@@ -91,7 +97,13 @@ internal sealed class FilterParser
     private FilterCondition ReadTest()
     {
         var isName = _token.Kind == FilterTokenKind.Name || (_token.Kind == FilterTokenKind.Word && !Keywords.Contains(_token.Text));
-        var name = isName ? Take().Text : throw Expected("a header name, NOT or '('");
+        var expected = _nameOfPath is null ? "a header name, NOT or '('" : "key, value, a header name, NOT or '('";
+        var name = isName ? Take().Text : throw Expected(expected);
+        if (_nameOfPath is not null)
+        {
+            name = _nameOfPath(ReadPath(name));
+        }
+
         if (TryTake("IS"))
         {
             var isPresence = TryTake("NOT");
@@ -105,6 +117,26 @@ internal sealed class FilterParser
         }
 
         return ReadRange(name) ?? ReadComparison(name);
+    }
+
+    private string[] ReadPath(string first)
+    {
+        List<string> path = [first];
+        while (Is(".") || Is("["))
+        {
+            if (Take().Text == ".")
+            {
+                var isName = _token.Kind is FilterTokenKind.Word or FilterTokenKind.Name;
+                path.Add(isName ? Take().Text : throw Expected("a field name"));
+                continue;
+            }
+
+            var isIndex = _token.Kind == FilterTokenKind.Number && _token.Text.All(char.IsAsciiDigit);
+            path.Add(isIndex ? Take().Text : throw Expected("an array index"));
+            Require("]");
+        }
+
+        return [.. path];
     }
 
     private FilterCondition? ReadRange(string name) =>
@@ -176,6 +208,11 @@ internal sealed class FilterParser
 
     private FilterValue ReadValue()
     {
+        if (_nameOfPath is not null && (Is("TRUE") || Is("FALSE")))
+        {
+            return new FilterValue(Encoding.UTF8.GetBytes(Take().Text.ToLowerInvariant()));
+        }
+
         if (_token.Kind == FilterTokenKind.Text)
         {
             return new FilterValue(Encoding.UTF8.GetBytes(Take().Text));

@@ -22,8 +22,12 @@ internal sealed class ApiRequests(
 
     private readonly LargeResponses _responses = new(Responses.Bytes);
 
-    public Task InvokeAsync(HttpContext context) =>
-        context.Request.Path.StartsWithSegments(ApiSetup.Root) && context.GetEndpoint() is RouteEndpoint route ? ServeAsync(context, route) : next(context);
+    public Task InvokeAsync(HttpContext context)
+    {
+        var path = context.Request.Path;
+        var isCall = path.StartsWithSegments(ApiSetup.Root) || path.StartsWithSegments(SearchRoutes.DownloadRoot);
+        return isCall && context.GetEndpoint() is RouteEndpoint route ? ServeAsync(context, route) : next(context);
+    }
 
     // Kestrel decodes %25 but not %2F, which makes names ambiguous. It also resolves "..", which could turn a DELETE into its parent's.
     private static void DecodeNames(HttpContext context, RoutePattern pattern)

@@ -36,6 +36,8 @@ internal static class ApiSetup
         var api = application.MapGroup(Root);
         TopicRoutes.Map(api);
         RecordRoutes.Map(api);
+        SearchRoutes.Map(api);
+        SearchRoutes.MapDownload(application);
         RecordIdRoutes.Map(api);
         SubscriptionRoutes.Map(api);
         SnapshotRoutes.Map(api);

@@ -106,7 +106,7 @@ internal sealed class RecordCursor(string topic, Guid topicId, int? partition, L
     }
 
     // The consumer would wait out a quota, and report a denial only after a tail has sent its status.
-    private static async Task CheckAccessAsync(ClusterLogClient client, TopicPartition id, CancellationToken aborted)
+    public static async Task CheckAccessAsync(ClusterLogClient client, TopicPartition id, CancellationToken aborted)
     {
         if (!await client.RetryAsync(token => Backpressure.SurfaceAsync(client.MayReadAsync(id, token)), aborted))
         {

@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Text;
 using ClusterLog.Client;
+using ClusterLog.Client.Administration;
+using ClusterLog.Protocol.Filters;
 
 namespace ClusterLog.Web.Records;
 
@@ -8,11 +10,16 @@ namespace ClusterLog.Web.Records;
 /// <param name="Key">Part of the key.</param>
 /// <param name="Header">A header's name, or <c>name=text</c> where the text is part of its value.</param>
 /// <param name="Text">Part of the key, the value or any header's value.</param>
-internal sealed record RecordFilter(string? Key = null, string? Header = null, string? Text = null)
+/// <param name="Where">A <see cref="RecordPredicate"/>, in which case does matter.</param>
+internal sealed record RecordFilter(
+    string? Key = null, string? Header = null, string? Text = null, string? Where = null)
 {
+    private readonly RecordPredicate? _where = string.IsNullOrWhiteSpace(Where) ? null : new(Where);
     private readonly string[] _header = (Header ?? "").Split('=', 2);
 
-    public bool IsEmpty => string.IsNullOrEmpty(Key + Header + Text);
+    public bool IsEmpty => string.IsNullOrEmpty(Key + Header + Text + Where);
+
+    public bool MatchesDecoded(DecodedRecord record) => Matches(record.Readable) && _where?.Matches(record) != false;
 
     public bool Matches(ConsumedRecord record) =>
         Contains(record.Key, Key)
@@ -29,7 +36,18 @@ internal sealed record RecordFilter(string? Key = null, string? Header = null, s
             return true;
         }
 
-        var bytes = payload.GetValueOrDefault().Span;
+        var stored = payload.GetValueOrDefault();
+        if (HasText(stored.Span, text))
+        {
+            return true;
+        }
+
+        var unescaped = JsonField.Unescape(stored);
+        return !unescaped.Equals(stored) && HasText(unescaped.Span, text);
+    }
+
+    private static bool HasText(ReadOnlySpan<byte> bytes, string text)
+    {
         var chars = ArrayPool<char>.Shared.Rent(bytes.Length);
         var isFound = chars.AsSpan(0, Encoding.UTF8.GetChars(bytes, chars)).Contains(text, StringComparison.OrdinalIgnoreCase);
         ArrayPool<char>.Shared.Return(chars);

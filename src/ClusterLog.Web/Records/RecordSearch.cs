@@ -102,7 +102,7 @@ internal sealed class RecordSearch(
                 return null;
             }
 
-            if (filter.Matches(record.Readable))
+            if (filter.MatchesDecoded(record))
             {
                 found.Enqueue(RecordRow.OfDecoded(record));
             }

@@ -46,6 +46,7 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
         Of("produce", "POST topics/$/records {'records':[{'value':'x'}]}", "Write Topic b-shop"),
         Of("fetch", "GET topics/$/records", "Read Topic b-shop"),
         Of("tail", "GET topics/$/tail?from=earliest", "Read Topic b-shop"),
+        Of("search", "GET topics/$/search", "Read Topic b-shop"),
         Of("getByKey", "GET topics/$/latest?key=k", "Read Topic b-shop", "409"),
         Of("describeLog", $"GET {Log}", "Describe Topic b-shop"),
         Of("readLog", $"GET {Log}/records", "Read Topic b-shop"),

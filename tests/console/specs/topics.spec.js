@@ -79,3 +79,19 @@ test('an offset reset applies what its preview showed', async ({ page, cluster, 
   await confirmByName(page, 'Reset offsets', group);
   await expect(lag).toHaveText('2');
 });
+
+test('search by a condition, and download the matches', async ({ page, cluster, logIn }) => {
+  await post(cluster, 'topics', { name: 'people', partitions: 1 });
+  const records = [{ value: '{"name":"M\\u00FCller","age":40}' }, { value: '{"name":"Müller","age":20}' }];
+  await post(cluster, 'topics/people/records', { records });
+  await logIn('/topics/view?name=people');
+  await submit(page, { 'Contains text': 'müller', Where: 'value.age >' }, 'Search');
+  await expect(page.getByText('filter must have')).toBeVisible();
+  await submit(page, { Where: 'value.age > 30' }, 'Search');
+  await expect(page.getByText('1 record shown. 2 searched, 0 left.')).toBeVisible();
+
+  const download = page.waitForEvent('download');
+  await page.getByRole('link', { name: 'CSV' }).click();
+  const stream = await (await download).createReadStream();
+  expect((await stream.toArray()).join('')).toMatch(/headers\r\n0,0,.*""age"":40.*\r\n$/);
+});

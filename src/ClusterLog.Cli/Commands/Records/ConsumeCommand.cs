@@ -34,10 +34,11 @@ internal static class ConsumeCommand
         };
         var rack = new Option<string?>("--rack") { Description = "Read from replicas in this rack where possible", HelpName = "NAME" };
         var decode = new DecodeOptions();
+        var where = WhereOption.Create(group);
         var command = new CliCommand("consume", "Print the records of a topic, one per line", Examples)
         {
             topic, group, from, last, until, follow, partition, max, reset, separator, metadata, rack,
-            decode.Decode, decode.NoDecode,
+            decode.Decode, decode.NoDecode, where,
         };
         command.Validators.Add(result => Validate(result, group, from, partition, follow, until));
         command.Validators.Add(result => ValidateLast(result, last, from, group));
@@ -62,6 +63,7 @@ internal static class ConsumeCommand
                 : new ConsumeRun(context, options, layout, recordsMax)
                 {
                     Last = parse.GetValue(last),
+                    Where = parse.GetValue(where),
                     StartOffset = PositionOption.OffsetOf(parse, from),
                 }.RunAsync(cancellationToken);
         });
@@ -146,6 +148,7 @@ internal static class ConsumeCommand
         new("Print the last 10 records of each partition", "clusterlog consume orders --last 10"),
         new("Print the last five minutes of one partition", "clusterlog consume orders --from -5m --partition 2"),
         new("Print 10 records with keys, headers and timestamps", "clusterlog consume orders --max 10 --output json"),
+        new("Search by a JSON field", "clusterlog consume orders --where 'value.total>100'"),
         new("Print keys and values", "clusterlog consume orders --key-separator :"),
         new("Decode Avro, Protobuf or JSON Schema records", "clusterlog consume orders --decode > orders.jsonl"),
         new("Continue where the previous run stopped", "clusterlog consume orders --group nightly > new.jsonl"),

@@ -1,6 +1,7 @@
 using ClusterLog.Cli.Connection;
 using ClusterLog.Cli.Output;
 using ClusterLog.Client;
+using ClusterLog.Client.Administration;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
@@ -29,6 +30,9 @@ internal sealed class ConsumeRun
 
     /// <summary>The start position if it is an offset, or null.</summary>
     public long? StartOffset { get; init; }
+
+    /// <summary>Selects the records to print; null for all.</summary>
+    public RecordPredicate? Where { get; init; }
 
     /// <summary>Prints until the end that was asked for, or until the token fires.</summary>
     public async Task<int> RunAsync(CancellationToken cancellationToken)
@@ -65,11 +69,12 @@ internal sealed class ConsumeRun
         await CheckStartAsync(cluster, cancellationToken);
         var tail = Last is { } last ? await TopicTail.FindAsync(cluster, _options, last, cancellationToken) : null;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var source = cluster.ConsumeAsync(_options with { FromOffsets = tail?.Starts }, ending.Token);
-        if (tail is not null && _options.UntilEnd)
+        var source = Read(cluster, tail, ending.Token);
+        if (Where is not null)
         {
-            // Records that arrived during the search would exceed the count.
-            source = source.Where(record => record.Offset.Value < tail.Ends.GetValueOrDefault(record.Partition.Partition));
+            var decoder = new RecordDecoder(cluster.Schemas);
+            var decoded = decoder.ReadAsync(token => Read(cluster, tail, token), ending.Token);
+            source = WhereOption.SearchAsync(_context, decoded, Where, ending.Token);
         }
 
         await using var records = source.GetAsyncEnumerator(ending.Token);
@@ -83,6 +88,18 @@ internal sealed class ConsumeRun
         }
 
         await output.FlushAsync(cancellationToken);
+    }
+
+    private IAsyncEnumerable<ConsumedRecord> Read(ICluster cluster, TopicTail? tail, CancellationToken token)
+    {
+        var source = cluster.ConsumeAsync(_options with { FromOffsets = tail?.Starts }, token);
+        if (tail is null || !_options.UntilEnd)
+        {
+            return source;
+        }
+
+        // Records that arrived during the search would exceed the count.
+        return source.Where(record => record.Offset.Value < tail.Ends.GetValueOrDefault(record.Partition.Partition));
     }
 
     private async Task CheckStartAsync(ICluster cluster, CancellationToken cancellationToken)

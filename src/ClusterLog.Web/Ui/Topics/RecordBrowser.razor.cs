@@ -18,6 +18,7 @@ public sealed partial class RecordBrowser
     private bool _wantsRestart;
     private bool _wantsPage;
     private int _offline;
+    private string? _downloadFrom;
 
     [Parameter, EditorRequired] public string Topic { get; set; } = "";
 
@@ -31,12 +32,21 @@ public sealed partial class RecordBrowser
     [SupplyParameterFromQuery] private string? Key { get; set; }
     [SupplyParameterFromQuery] private string? Header { get; set; }
     [SupplyParameterFromQuery] private string? Text { get; set; }
+    [SupplyParameterFromQuery] private string? Where { get; set; }
     [SupplyParameterFromQuery] private string? Live { get; set; }
     [SupplyParameterFromQuery] private string? Record { get; set; }
 
     private bool IsLive => Live is not null;
 
-    private Query Wanted => new() { From = From ?? "", Partition = Partition ?? "", Key = Key ?? "", Header = Header ?? "", Text = Text ?? "" };
+    private Query Wanted => new()
+    {
+        From = From ?? "",
+        Partition = Partition ?? "",
+        Key = Key ?? "",
+        Header = Header ?? "",
+        Text = Text ?? "",
+        Where = Where ?? "",
+    };
 
     protected override void OnParametersSet()
     {
@@ -67,7 +77,7 @@ public sealed partial class RecordBrowser
             {
                 _wantsPage = false;
                 StateHasChanged();
-                _rows = await _search!.NextAsync(running.Token);
+                await FillPageAsync(_search!, running.Token);
             }
         }
         catch (OperationCanceledException) when (running.IsCancellationRequested)
@@ -82,12 +92,36 @@ public sealed partial class RecordBrowser
 
     private static string IdOf(RecordRow row) => $"{row.Partition}-{row.Offset}";
 
+    /// <summary>Searches until the page is full or the topic ends, and shows the progress after each step.</summary>
+    private async Task FillPageAsync(RecordSearch search, CancellationToken cancellationToken)
+    {
+        _rows = await search.NextAsync(cancellationToken);
+        while (_rows.Count < RecordSearch.RowsMax && search.Remaining > 0 && !cancellationToken.IsCancellationRequested)
+        {
+            StateHasChanged();
+            _rows = [.. _rows, .. await search.NextAsync(cancellationToken)];
+        }
+    }
+
+    private string DownloadLink(string format) => Navigation.GetUriWithQueryParameters(
+        $"/download/topics/{Uri.EscapeDataString(Topic)}/search",
+        new Dictionary<string, object?>
+        {
+            ["format"] = format,
+            ["from"] = _downloadFrom,
+            ["partition"] = Partition,
+            ["key"] = Key,
+            ["header"] = Header,
+            ["text"] = Text,
+            ["where"] = Where,
+        });
+
     private async Task StartAsync(Query query, CancellationToken cancellationToken)
     {
         (_wantsRestart, _wantsPage, _search, _tail, _rows) = (false, true, null, null, []);
         StateHasChanged();
         var (reader, spans) = await DescribeAsync(cancellationToken);
-        var filter = new RecordFilter(query.Key, query.Header, query.Text);
+        var filter = new RecordFilter(query.Key, query.Header, query.Text, query.Where);
         if (IsLive)
         {
             _tail = new(spans, added => new(reader.ReadDecodedAsync, added, filter, isNewestFirst: true, Time));
@@ -97,6 +131,12 @@ public sealed partial class RecordBrowser
         var isNewestFirst = query.From.Trim() is "" or "newest" or "latest";
         spans = isNewestFirst ? spans : await reader.FromAsync(
             spans, await FindStartAsync(query.From, spans, cancellationToken), cancellationToken);
+        _downloadFrom = isNewestFirst ? null : query.From.Trim();
+        if (RecordId.TryParse(query.From.Trim(), out _))
+        {
+            _downloadFrom = $"{spans[0].Start}";
+        }
+
         _search = new(reader.ReadDecodedAsync, spans, filter, isNewestFirst, Time);
     }
 
@@ -138,7 +178,7 @@ public sealed partial class RecordBrowser
         (string Name, string Value)[] query =
         [
             ("from", _form.From), ("partition", _form.Partition), ("key", _form.Key), ("header", _form.Header), ("text", _form.Text),
-            ("live", isLive ? "1" : ""), ("record", ""),
+            ("where", _form.Where), ("live", isLive ? "1" : ""), ("record", ""),
         ];
         Navigation.NavigateTo(Navigation.GetUriWithQueryParameters(
             query.ToDictionary(static one => one.Name, static object? (one) => one.Value is "" ? null : one.Value)));
@@ -165,5 +205,6 @@ public sealed partial class RecordBrowser
         public string Key { get; set; } = "";
         public string Header { get; set; } = "";
         public string Text { get; set; } = "";
+        public string Where { get; set; } = "";
     }
 }

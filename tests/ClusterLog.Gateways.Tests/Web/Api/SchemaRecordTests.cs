@@ -17,6 +17,27 @@ public sealed class SchemaRecordTests(SecureCluster secure)
     private static CancellationToken Token => WebCluster.Cancellation;
 
     [Fact]
+    public async Task Search_AvroAndPlainRecords_StreamsTheMatches()
+    {
+        await using var client = await CreateTopicAsync("avro.search", Order);
+        const string Produce = "POST topics/avro.search/records";
+        await _admin.OkAsync(Produce, "{'valueSchema':{},'records':[{'value':{'item':'é'}},{'value':{'item':'b'}}]}");
+        await _admin.OkAsync(Produce, "{'records':[{'valueBase64':'AH8AAAAA'},{'key':'=1+1','value':'a;@b'}]}");
+        const string Search = "topics/avro.search/search?where=";
+
+        var lines = await _admin.Http.GetStringAsync(Search + "value.item='é'&progress=true", Token);
+        Assert.Contains("\"valueJson\"", lines, StringComparison.Ordinal);
+        Assert.EndsWith("{\"searched\":4,\"total\":4,\"found\":1}}\n", lines, StringComparison.Ordinal);
+        var csv = await _admin.Http.GetStringAsync(Search + "key IS NOT NULL&format=csv", Token);
+        Assert.Contains(",\"'=1+1\",\"a;'@b\",", csv, StringComparison.Ordinal);
+        (await _admin.SendAsync($"GET {Search}value.")).IsProblem(400, "InvalidArgument");
+
+        // The console's route takes only the console's cookie.
+        using var download = await _admin.Http.GetAsync("/download/topics/avro.search/search", Token);
+        Assert.Equal(401, (int)download.StatusCode);
+    }
+
+    [Fact]
     public async Task Read_WithDecode_AddsFieldsOnEveryRoute()
     {
         await using var client = await CreateTopicAsync("avro.read", Order);
