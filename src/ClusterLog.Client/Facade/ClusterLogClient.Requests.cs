@@ -68,6 +68,20 @@ public sealed partial class ClusterLogClient
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(handler);
+        await RespondOrNullAsync(
+            subscription,
+            async (request, token) => await handler(request, token).ConfigureAwait(false),
+            options,
+            cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>As <see cref="RespondAsync"/>, for replies that may have no value.</summary>
+    internal async Task RespondOrNullAsync(
+        string subscription,
+        Func<LeasedRecord, CancellationToken, Task<ReadOnlyMemory<byte>?>> handler,
+        WorkerOptions? options,
+        CancellationToken cancellationToken)
+    {
         var worker = Worker.Open(_access, subscription, options, AheadPerWorker);
         await using var closing = worker.ConfigureAwait(false);
         var responder = new Responder(_access, _requester.GetProducer(), worker, handler);

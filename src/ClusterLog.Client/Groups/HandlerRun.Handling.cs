@@ -24,6 +24,10 @@ internal sealed partial class HandlerRun
         {
             isProcessed = await TryHandleAsync(item).ConfigureAwait(false);
         }
+        catch (OperationCanceledException) when (item.CancellationToken.IsCancellationRequested)
+        {
+            // OnFailed was cancelled. The record stays unprocessed, as after a cancelled handler.
+        }
         catch (Exception error)
         {
             // The run ends with it, once everything else that has begun is done.

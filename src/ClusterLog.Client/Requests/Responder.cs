@@ -6,7 +6,10 @@ namespace ClusterLog.Client.Requests;
 
 /// <summary>Has requests worked on as long as somebody waits for their replies, and sends these. Thread safe.</summary>
 internal sealed class Responder(
-    ClusterAccess access, Producer producer, Worker worker, Func<LeasedRecord, CancellationToken, Task<ReadOnlyMemory<byte>>> handler)
+    ClusterAccess access,
+    Producer producer,
+    Worker worker,
+    Func<LeasedRecord, CancellationToken, Task<ReadOnlyMemory<byte>?>> handler)
 {
     // An exception may say anything, at any length.
     private const int ErrorLengthMax = 1_024;
@@ -40,12 +43,12 @@ internal sealed class Responder(
     /// <summary>What becomes of a request on which the handler has failed. It is done once its sender knows that.</summary>
     public async Task<SettleVerb> JudgeAsync(LeasedRecord request, Exception error, CancellationToken cancellationToken)
     {
-        var mayRetry = worker.Options.ShouldRetry(error);
         if (ReplyAddress.Read(request.Record) is not { } address)
         {
-            return mayRetry ? SettleVerb.Fail : SettleVerb.Reject;
+            return await worker.JudgeAsync(request, error, cancellationToken).ConfigureAwait(false);
         }
 
+        var mayRetry = worker.Options.ShouldRetry(error);
         try
         {
             var left = address.LeftAt(access.Time.GetUtcNow());

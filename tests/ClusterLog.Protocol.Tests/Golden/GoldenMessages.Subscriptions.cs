@@ -65,6 +65,8 @@ internal static partial class GoldenMessages
         Response(ApiKey.Receive, 31, new ReceiveResponse(
             Topic, 3, 60000, [Batch("Batch.Two")], [new(41, 1, 1L << 33, 1, 0), new(43, 1, 1L << 33, 3, 2)])),
         Response(ApiKey.Receive, 32, new ReceiveResponse(string.Empty, -1, 60000, [], []), "ReceiveResponse.None"),
+        new GoldenRequest<SettleRequest>("SettleRequest.Details", 1, new(Mails, Topic, 3, 5,
+            [new(7, 1, 9, SettleVerb.Reject, 0, "bad") { Details = "at Main" }]) { Transaction = new(7, 2) }),
         new GoldenRequest<SettleRequest>("SettleRequest", 33, new(Mails, Topic, 3, 30000,
         [
             new(41, 1, 1L << 33, SettleVerb.Ack, 0, string.Empty),

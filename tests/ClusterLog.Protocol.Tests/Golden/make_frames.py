@@ -196,6 +196,8 @@ FRAMES = {
     ],
     "ReceiveResponse": [31, 0, TOPIC, 3, 60000, [TWO], [[41, 1, 2**33, 1, 0], [43, 1, 2**33, 3, 2]]],
     "ReceiveResponse.None": [32, 0, "", -1, 60000, [], []],
+    "SettleRequest.Details": [32, 1, 1, "mails", TOPIC, 3, 5, [[7, 1, 9, 4, 0, "bad", 0, "at Main"]],
+                              bytes(16), [7, 2]],
     "SettleRequest": [32, 1, 33, "mails", TOPIC, 3, 30000,
                       [[41, 1, 2**33, 1, 0, ""], [43, 1, 2**33, 3, -1, "no answer"], [7, 2, 0, 6, 0, ""]]],
     "SettleResponse": [33, 0, [0, 53, 22]],

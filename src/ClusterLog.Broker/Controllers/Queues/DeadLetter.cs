@@ -77,7 +77,8 @@ internal static class DeadLetter
         long letter,
         long unixNow,
         CompressionType compression = CompressionType.None,
-        Guid topicId = default)
+        Guid topicId = default,
+        string? exception = null)
     {
         RecordHeader[] added =
         [
@@ -99,8 +100,10 @@ internal static class DeadLetter
             .. RedriveMessageId.Hide(record.Delivery.MessageId) is { } id
                 ? [Text("message.id", id)]
                 : Array.Empty<RecordHeader>(),
+            .. exception is null ? Array.Empty<RecordHeader>() : [Text("exception", exception)],
         ];
-        var kept = record.Headers.Where(header => !added.Any(known => known.Key == header.Key));
+        var kept = record.Headers
+            .Where(header => header.Key != Prefix + "exception" && !added.Any(known => known.Key == header.Key));
         using var builder = new RecordBatchBuilder();
         builder.Append(unixNow, record.Key, record.Value, [.. kept, .. added], record.Delivery.OfCopy());
         builder.Compress(compression);

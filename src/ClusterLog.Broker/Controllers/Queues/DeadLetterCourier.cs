@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
@@ -122,6 +123,9 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         && partition.Queues.Table.Find(subscription)?.Runs.FirstDead is { } run
         && partition.Address.FindSubscription(subscription) is { } info
             ? new DeadRecord(partition.Address, info, run)
+            {
+                Details = partition.Replica.Host().FailureDetails.Find(new(source, subscription, run.At)),
+            }
             : null;
 
     private async Task<bool> TryDeliverAsync(DeadRecord dead, bool isRetry, CancellationToken cancellationToken)
@@ -217,7 +221,7 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
             .Select(form => (
                 Letter: DeadLetter.Build(
                     form.Record, dead.Partition, dead.Subscription, dead.Run, dead.Letter, now,
-                    form.Compression, topicId),
+                    form.Compression, topicId, dead.Details),
                 form.Record))
             .First(built => built.Letter.Length <= bytesMax);
         if (content.Headers is [{ Key: DeadLetter.ContentHeader }])
@@ -248,5 +252,7 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
     private sealed record DeadRecord(PartitionInfo Partition, SubscriptionInfo Subscription, QueueRun Run)
     {
         public long Letter => Run.At;
+
+        public string? Details { get; init; }
     }
 }

@@ -106,8 +106,9 @@ internal sealed class ChangePreviewService(ClientServices services)
             wanted.Settings,
             () =>
             {
-                var change = SubscriptionSettingsText.ParseChange(name, wanted.Settings);
-                var settings = SettingsAfter(wanted, change, wanted.ValuesOnly ? null : existing);
+                var before = wanted.ValuesOnly ? null : existing;
+                var change = QueueDefaults.Parse(name, wanted.Settings, before);
+                var settings = SettingsAfter(wanted, change, before);
 
                 // A dead-letter topic that the caller did not name may be hidden from it.
                 return change.DeadLetterTopic.Length > 0 ? SubscriptionSettingsText.Format(settings) : Show(settings);

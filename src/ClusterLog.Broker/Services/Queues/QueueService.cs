@@ -36,7 +36,7 @@ internal sealed class QueueService(ClientServices services)
         request.AuditChange(
             $"subscription:{body.Name}",
             AuditDetails.With("create the subscription and its topic", [.. body.TopicConfig, .. body.Settings]));
-        var settings = QueueDefaults.Apply(SubscriptionSettingsText.ParseChange(body.Name, body.Settings));
+        var settings = QueueDefaults.Apply(QueueDefaults.Parse(body.Name, body.Settings, existing: null));
         if (settings.DeadLetterTopic.Length > 0)
         {
             request.Access.Topic(settings.DeadLetterTopic, AclOperation.Write);
@@ -57,6 +57,11 @@ internal sealed class QueueService(ClientServices services)
         }
 
         var command = new CreateQueueCommand(TopicOf(request, body), new(body.Name, body.Name, body.CreationId, [], settings), changes);
+        if (!services.Metadata.Snapshot.Subscriptions.ContainsKey(body.Name))
+        {
+            await QueueDefaults.CreateDeadLetterTopicAsync(services, request, body.Name, settings, timeoutMs);
+        }
+
         var id = await _catalog.CommitAsync(request, command, timeoutMs);
         await services.CatalogPeers.ElectAsync(body.Name, request.Caller.Closed);
         await services.MetadataService.WaitForLeadersAsync(body.Name, services.AdminTimeout(timeoutMs), request.Caller.Closed);

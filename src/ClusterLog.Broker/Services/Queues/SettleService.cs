@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Services.Producing;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Transactions;
@@ -117,6 +118,7 @@ internal sealed class SettleService(ClientServices services)
             DeadlineMilliseconds = services.Time.GetMilliseconds() + services.CommitTimeout(timeoutMs),
             KeepsReasons = services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Reasons,
             Priorities = priorities,
+            Details = ((MachineServices)services.Shards.Services).FailureDetails,
         };
         found.Post(services, work);
         return work;

@@ -69,10 +69,12 @@ internal sealed class SubscriptionService(ClientServices services)
         request.Access.Subscription(name, AclOperation.Alter);
 
         // A filter's match count reveals record contents. A subscription that this broker does not know yet may be on any topic.
-        var topics = services.Metadata.Snapshot.Subscriptions.GetValueOrDefault(name)?.Topic ?? "*";
-        request.Access.ReadTopicsOf(name, topics);
+        var existing = services.Metadata.Snapshot.Subscriptions.GetValueOrDefault(name);
+        request.Access.ReadTopicsOf(name, existing?.Topic ?? "*");
         request.AuditChange($"subscription:{name}", AuditDetails.With("alter the subscription", changes));
-        var change = SubscriptionSettingsText.ParseChange(name, changes);
+        var change = existing is null
+            ? SubscriptionSettingsText.ParseChange(name, changes)
+            : QueueDefaults.Parse(name, changes, existing);
         if (change.DeadLetterTopic is { Length: > 0 } deadLetters)
         {
             request.Access.Topic(deadLetters, AclOperation.Write);
@@ -81,6 +83,11 @@ internal sealed class SubscriptionService(ClientServices services)
         if (change.Values.Policy is { IdleMs: > 0 } or { AutoDeletes: true })
         {
             QueueService.AuthorizeDeletion(request, services.Metadata.Snapshot, name);
+        }
+
+        if (existing is not null && change.RefuseOver(existing.Settings, existing.Patterns is null) is null)
+        {
+            await QueueDefaults.CreateDeadLetterTopicAsync(services, request, name, change.Values, timeoutMs);
         }
 
         var settings = entries is [_, ..]

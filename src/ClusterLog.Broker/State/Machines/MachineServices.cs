@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Shards;
 
@@ -48,6 +49,8 @@ internal sealed class MachineServices : ShardServices
 
     /// <summary>How much a leader knows of each queue whose records do not go by their offsets.</summary>
     public BacklogSizes Backlogs { get; init; } = new();
+
+    public FailureDetails FailureDetails { get; } = new();
 
     /// <summary>
     /// Told, again and again while there is any, of a partition and a subscription whose queue there has something to

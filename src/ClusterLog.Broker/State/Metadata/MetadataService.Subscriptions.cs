@@ -136,8 +136,8 @@ internal sealed partial class MetadataService
         }
     }
 
-    private async Task MakeDeadLetterTopicAsync(
-        MetadataCommand subscription, string name, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task MakeDeadLetterTopicAsync(
+        MetadataCommand? subscription, string name, TimeSpan timeout, CancellationToken cancellationToken)
     {
         try
         {

@@ -47,6 +47,9 @@ internal sealed class SettleWork(
     /// </summary>
     public IReadOnlyDictionary<long, byte>? Priorities { get; init; }
 
+    /// <summary>Takes the exceptions of the records that die.</summary>
+    public FailureDetails? Details { get; init; }
+
     /// <inheritdoc/>
     public override bool SetsDeadline => items.Any(static item =>
         item is { Verb: SettleVerb.Extend } or { Verb: SettleVerb.Release or SettleVerb.Fail, DelayMs: not 0 });
@@ -93,7 +96,18 @@ internal sealed class SettleWork(
         }
     }
 
-    protected override void OnCompleted() => _answer.TryGive(_errors);
+    protected override void OnCompleted()
+    {
+        for (var i = 0; i < items.Count; i++)
+        {
+            if (items[i].Details.Length > 0 && _errors[i] == ErrorCode.None)
+            {
+                ReportDetails(items[i]);
+            }
+        }
+
+        _answer.TryGive(_errors);
+    }
 
     protected override void OnFailed(ErrorCode code, string message) =>
         _answer.TryFail(new BrokerException(code, message) { Leader = Leader });
@@ -107,6 +121,20 @@ internal sealed class SettleWork(
 
     // Records with equal due times are leased by offset. The time 0 marks redriven ones.
     private long DueAt(long unixNow, long delayMs) => delayMs == 0 && subscription.Settings.Policy.RequeuesByOffset is true ? 1 : unixNow + delayMs;
+
+    private void ReportDetails(SettledItem item)
+    {
+        List<QueueRun> runs = [];
+        _queues?.Table.Find(subscription.Id)?.Runs.Peek(item.Offset, item.Offset + item.Count, runs);
+        var text = ShortText.Cut(item.Details, SettledItem.DetailsBytesMax);
+        foreach (var run in runs.Where(static run => run.State == RunState.Dead))
+        {
+            for (var letter = run.At; letter < run.At + run.Count; letter++)
+            {
+                Details?.Add(new(Address.Group, subscription.Id, letter), text);
+            }
+        }
+    }
 
     private ErrorCode Refuse(SettledItem item, PartitionQueue? queue, PartitionQueues queues)
     {

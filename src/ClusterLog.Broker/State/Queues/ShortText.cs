@@ -7,7 +7,7 @@ internal static class ShortText
 {
     /// <summary>As many whole characters of a text as have room.</summary>
     /// <param name="text">Any text.</param>
-    /// <param name="bytesMax">The most bytes of the result, as UTF-8; at most 256.</param>
+    /// <param name="bytesMax">The most bytes of the result, as UTF-8; it must fit on the stack.</param>
     public static string Cut(string text, int bytesMax)
     {
         if (Encoding.UTF8.GetByteCount(text) <= bytesMax)

@@ -20,6 +20,9 @@ internal sealed class LetterSender(Producer producer, string topic, FailedRecord
     private bool _isCompacted;
     private ClusterLogException? _refusal;
 
+    /// <summary>The exception with its stack trace; null for none. Letters that must be split leave it out.</summary>
+    public string? Details { get; init; }
+
     /// <exception cref="ClusterLogException">The letter was not delivered in any form.</exception>
     public async Task SendAsync(CancellationToken cancellationToken)
     {
@@ -117,6 +120,7 @@ internal sealed class LetterSender(Producer producer, string topic, FailedRecord
         Add("topic.id", record.TopicId == Guid.Empty ? null : record.TopicId.ToString());
         Add("message.id", record.MessageId);
         Add("range", range);
+        Add("exception", range is null ? Details : null);
         var letter = new ProducerRecord(topic, record.Value) { Key = record.Key, Delivery = record.Delivery.OfCopy() };
         if (_isCompacted)
         {

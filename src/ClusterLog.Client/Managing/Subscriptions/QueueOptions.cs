@@ -14,7 +14,7 @@ public sealed record QueueOptions
     /// <summary>Topic settings. <c>cleanup</c> defaults to <c>acked</c>.</summary>
     public IReadOnlyDictionary<string, string> TopicConfig { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Subscription settings. Unless they name a dead-letter topic, which must exist, records are retried forever.</summary>
+    /// <summary>Subscription settings. Without a failure limit or a dead-letter topic, retries never end.</summary>
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
 
     /// <summary>Catalog entries to put in the same commit. They may name the queue as their owner.</summary>

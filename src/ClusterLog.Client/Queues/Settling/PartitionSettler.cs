@@ -15,6 +15,9 @@ internal sealed class PartitionSettler(
     // As many as a request may name one by one.
     private const int RecordsMax = 10_000;
 
+    // Keeps a request with stack traces small.
+    private const int DetailsLengthMax = 128 << 10;
+
     // Brokers learn of a renamed topic one after the other. With the default pauses this is about a second.
     private const int UnknownAnswersMax = 6;
 
@@ -23,6 +26,9 @@ internal sealed class PartitionSettler(
     private Task _run = Task.CompletedTask;
     private bool _isRunning;
     private TopicPartition _partition = partition;
+
+    /// <summary>Whether a reject gives the queue a dead-letter topic, if it has none.</summary>
+    public bool KeepsRejected { get; init; }
 
     /// <summary>When nothing is under way.</summary>
     public Task Run
@@ -75,8 +81,10 @@ internal sealed class PartitionSettler(
         lock (_gate)
         {
             var records = new List<SettlingRecord>(busy);
-            while (records.Count < RecordsMax && _waiting.TryDequeue(out var record))
+            var details = busy.Sum(static one => one.Call.Details.Length);
+            while (records.Count < RecordsMax && details < DetailsLengthMax && _waiting.TryDequeue(out var record))
             {
+                details += record.Call.Details.Length;
                 records.Add(record);
             }
 
@@ -98,7 +106,12 @@ internal sealed class PartitionSettler(
                     await access.Backoff.DelayAsync(failures, last?.RetryAfter ?? default, stopping).ConfigureAwait(false);
                 }
 
-                batch.Take(await AskAsync(batch.ToItems()).ConfigureAwait(false));
+                var response = await AskAsync(batch.ToItems()).ConfigureAwait(false);
+                if (batch.Take(response, KeepsRejected))
+                {
+                    await AddDeadLetterTopicAsync().ConfigureAwait(false);
+                }
+
                 failures = 0;
                 if (batch is { IsOpen: false, Busy.Count: > 0 })
                 {
@@ -178,5 +191,13 @@ internal sealed class PartitionSettler(
             access.Metadata.Learn(partition, hint);
             throw;
         }
+    }
+
+    private async Task AddDeadLetterTopicAsync()
+    {
+        await DeadLetterSetup.EnsureAsync(access, subscription, stopping).ConfigureAwait(false);
+
+        // The leader may learn of it a little later.
+        await access.Backoff.DelayAsync(failures: 1, default, stopping).ConfigureAwait(false);
     }
 }

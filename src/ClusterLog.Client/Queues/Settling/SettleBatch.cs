@@ -40,8 +40,11 @@ internal sealed class SettleBatch(IEnumerable<SettlingRecord> records)
     }
 
     /// <summary>Takes the answers to those items.</summary>
-    public void Take(SettleResponse response)
+    /// <param name="keepsRejected">Whether rejects stay open when the queue has no dead-letter topic.</param>
+    /// <returns>Whether any did.</returns>
+    public bool Take(SettleResponse response, bool keepsRejected = false)
     {
+        var lacksTopic = false;
         var errors = response.Errors;
         var outdated = 0;
         var rest = new List<SettlingRecord>();
@@ -65,6 +68,11 @@ internal sealed class SettleBatch(IEnumerable<SettlingRecord> records)
             {
                 Busy.AddRange(records);
             }
+            else if (keepsRejected && error == ErrorCode.InvalidArgument && IsValidReject(item))
+            {
+                rest.AddRange(records);
+                lacksTopic = true;
+            }
             else if (error == ErrorCode.LeaseLost && item.Count > 1)
             {
                 rest.AddRange(records);
@@ -76,6 +84,7 @@ internal sealed class SettleBatch(IEnumerable<SettlingRecord> records)
         }
 
         (_open, _isApart) = (rest, true);
+        return lacksTopic;
     }
 
     /// <summary>No more is to be asked.</summary>
@@ -85,4 +94,7 @@ internal sealed class SettleBatch(IEnumerable<SettlingRecord> records)
         _open = [];
         Busy.Clear();
     }
+
+    private static bool IsValidReject(SettledItem item) =>
+        item.Verb == SettleVerb.Reject && item.Offset >= 0 && item.Offset <= long.MaxValue - item.Count;
 }

@@ -24,6 +24,9 @@ internal sealed class SettleCall(IReadOnlyList<LeasedRecord> records, SettleVerb
 
     public string Reason { get; } = reason;
 
+    /// <summary>The exception for the records' dead letters; empty for none.</summary>
+    public string Details { get; init; } = "";
+
     /// <summary>For the originals of dead letters: the fingerprint that each record must have.</summary>
     public IReadOnlyList<long>? Fingerprints { get; init; }
 

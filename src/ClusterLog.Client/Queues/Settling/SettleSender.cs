@@ -18,12 +18,15 @@ internal sealed class SettleSender : IAsyncDisposable
 
     /// <param name="access">The cluster.</param>
     /// <param name="subscription">The subscription's name.</param>
-    public SettleSender(ClusterAccess access, string subscription)
+    public SettleSender(ClusterAccess access, string subscription, bool keepsRejected = true)
     {
         _access = access;
         _stopping = CancellationTokenSource.CreateLinkedTokenSource(access.Stopping);
         var stopping = _stopping.Token;
-        _open = id => new PartitionSettler(access, subscription, id.Partition, id.TopicId, stopping);
+        _open = id => new PartitionSettler(access, subscription, id.Partition, id.TopicId, stopping)
+        {
+            KeepsRejected = keepsRejected,
+        };
     }
 
     /// <summary>Completes when each record of the call has its answer. Does not fail: the call tells what has come of it.</summary>

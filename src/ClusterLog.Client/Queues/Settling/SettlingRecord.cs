@@ -17,6 +17,7 @@ internal readonly record struct SettlingRecord(SettleCall Call, int Index, long 
     public SettledItem ToItem() => new(Offset, 1, (ulong)Token, Call.Verb, Call.DelayMs, Call.Reason)
     {
         Fingerprint = Call.Fingerprints?[Index] ?? 0,
+        Details = Call.Details,
     };
 
     /// <summary>
@@ -25,6 +26,7 @@ internal readonly record struct SettlingRecord(SettleCall Call, int Index, long 
     /// </summary>
     public bool Continues(SettlingRecord before) => Offset == before.Offset + 1
         && Call.Verb is not (SettleVerb.Redeliver or SettleVerb.Drop)
+        && Call.Details == before.Call.Details
         && (Token, Failures) == (before.Token, before.Failures)
         && (Call.Verb, Call.DelayMs, Call.Reason) == (before.Call.Verb, before.Call.DelayMs, before.Call.Reason);
 }

@@ -1,5 +1,6 @@
 using ClusterLog.Client.Connections;
 using ClusterLog.Client.Metadata;
+using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Queues;
@@ -28,7 +29,7 @@ internal sealed class Verdicts
     }
 
     /// <summary>A handler is done with a record.</summary>
-    public void Add(LeasedRecord record, SettleVerb verb, string reason)
+    public void Add(LeasedRecord record, SettleVerb verb, FailureText reason)
     {
         lock (_gate)
         {
@@ -53,7 +54,7 @@ internal sealed class Verdicts
     }
 
     /// <summary>Sends one verdict at once, and completes when the broker has answered.</summary>
-    public Task SendAsync(LeasedRecord record, SettleVerb verb, string reason) =>
+    public Task SendAsync(LeasedRecord record, SettleVerb verb, FailureText reason) =>
         SettleAsync(new Verdict(record.Record.Partition, verb, reason), [record]);
 
     /// <summary>No more will come: sends those that wait.</summary>
@@ -111,7 +112,8 @@ internal sealed class Verdicts
     private async Task SettleAsync(Verdict verdict, List<LeasedRecord> records)
     {
         var (partition, verb, reason) = verdict;
-        var call = await _worker.SettleAsync(records, verb, verb == SettleVerb.Fail ? -1 : 0, reason).ConfigureAwait(false);
+        var delayMs = verb == SettleVerb.Fail ? -1 : 0;
+        var call = await _worker.SettleAsync(records, verb, delayMs, reason.Line, reason.Details).ConfigureAwait(false);
         var mayBeDone = call.MayBeDone;
         for (var i = 0; i < records.Count && verb != SettleVerb.Release; i++)
         {
@@ -125,5 +127,5 @@ internal sealed class Verdicts
     }
 
     /// <summary>What records have in common that leave together. A partition without a leader holds up no other.</summary>
-    private readonly record struct Verdict(TopicPartition Partition, SettleVerb Verb, string Reason);
+    private readonly record struct Verdict(TopicPartition Partition, SettleVerb Verb, FailureText Reason);
 }

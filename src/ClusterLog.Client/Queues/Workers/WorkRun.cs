@@ -1,4 +1,5 @@
 using ClusterLog.Client.Metadata;
+using ClusterLog.Client.Records;
 using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
 
@@ -28,7 +29,7 @@ internal sealed class WorkRun : IDisposable
         Func<LeasedRecord, CancellationToken, Task> handler,
         Func<LeasedRecord, Exception, CancellationToken, Task<SettleVerb>>? judge = null)
     {
-        (_access, _worker, _handler, _judge) = (access, worker, handler, judge ?? JudgeAsync);
+        (_access, _worker, _handler, _judge) = (access, worker, handler, judge ?? worker.JudgeAsync);
         _aborting = new CancellationTokenSource(Timeout.InfiniteTimeSpan, access.Time);
         _verdicts = new Verdicts(access, worker);
         _isolation = new IsolationGate(worker.Options.IsolationTimeout, access.Time);
@@ -123,7 +124,7 @@ internal sealed class WorkRun : IDisposable
     {
         var record = lease.Record;
         var announced = await _worker.SettleAsync([record], SettleVerb.Isolate).WaitAsync(cancellationToken).ConfigureAwait(false);
-        var (verb, reason) = (SettleVerb.Release, string.Empty);
+        var (verb, reason) = (SettleVerb.Release, FailureText.None);
         if (announced.Errors[0] == ErrorCode.None && !lease.Ended.IsCancellationRequested)
         {
             QueuesLog.Isolated(_access.Logger, _worker.Subscription, record.Record.Partition, record.Record.Offset.Value);
@@ -134,7 +135,7 @@ internal sealed class WorkRun : IDisposable
     }
 
     /// <summary>Has the record handled, and tells what is to become of it. Fails only where the options' own code does.</summary>
-    private async Task<(SettleVerb Verb, string Reason)> HandleAsync(HeldLease lease)
+    private async Task<(SettleVerb Verb, FailureText Reason)> HandleAsync(HeldLease lease)
     {
         var record = lease.Record;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(lease.Ended, _aborting.Token);
@@ -145,12 +146,12 @@ internal sealed class WorkRun : IDisposable
         {
             await ClientMeter.ProcessAsync(
                 _handler, record, record.Record.Topic, group: null, _worker.Subscription, _access.Time, ending.Token).ConfigureAwait(false);
-            return (SettleVerb.Ack, string.Empty);
+            return (SettleVerb.Ack, FailureText.None);
         }
         catch (Exception) when (ending.IsCancellationRequested)
         {
             // Whatever it is: there was no use in going on, and the handler was told.
-            return (SettleVerb.Release, string.Empty);
+            return (SettleVerb.Release, FailureText.None);
         }
         catch (Exception error)
         {
@@ -158,12 +159,10 @@ internal sealed class WorkRun : IDisposable
             QueuesLog.HandlerFailed(
                 _access.Logger, error, _worker.Subscription, record.Record.Partition, record.Record.Offset.Value, record.Failures);
             var verb = await _judge(record, error, ending.Token).ConfigureAwait(false);
-            return (verb, verb == SettleVerb.Ack ? string.Empty : $"{error.GetType().Name}: {error.Message}");
+            var text = FailureText.Of(error, _worker.Options.ReportsExceptions);
+            return (verb, verb == SettleVerb.Ack ? FailureText.None : text);
         }
     }
-
-    private Task<SettleVerb> JudgeAsync(LeasedRecord record, Exception error, CancellationToken cancellationToken) =>
-        Task.FromResult(_worker.Options.ShouldRetry(error) ? SettleVerb.Fail : SettleVerb.Reject);
 
     /// <summary>Nothing new begins. What has begun may end, but not take for ever.</summary>
     private void Halt()

@@ -174,9 +174,9 @@ public sealed class Worker : IWorker
 
     /// <summary>Completes when brokers have answered, however long that takes. Does not fail: the call tells what has come of it.</summary>
     internal async Task<SettleCall> SettleAsync(
-        IReadOnlyList<LeasedRecord> records, SettleVerb verb, int delayMs = 0, string reason = "")
+        IReadOnlyList<LeasedRecord> records, SettleVerb verb, int delayMs = 0, string reason = "", string details = "")
     {
-        var call = new SettleCall(records, verb, delayMs, Shorten(reason));
+        var call = new SettleCall(records, verb, delayMs, Shorten(reason)) { Details = details };
         await _receiver.SettleAsync(call).ConfigureAwait(false);
         return call;
     }
@@ -186,6 +186,32 @@ public sealed class Worker : IWorker
 
     /// <summary>These records are settled, which makes room for more.</summary>
     internal void Forget(IReadOnlyList<LeasedRecord> records) => _receiver.Forget(records);
+
+    /// <summary>Whether a record whose handler has thrown fails or is rejected.</summary>
+    internal async Task<SettleVerb> JudgeAsync(LeasedRecord record, Exception error, CancellationToken token)
+    {
+        if (!Options.ShouldRetry(error))
+        {
+            return SettleVerb.Reject;
+        }
+
+        if (record.Failures + 1 < Options.FailuresMaxDefault)
+        {
+            return SettleVerb.Fail;
+        }
+
+        try
+        {
+            var queue = await new SubscriptionLookup(_access).FindAsync(Subscription, token).ConfigureAwait(false);
+            var hasNoLimit = queue.Settings.Contains(new(SubscriptionSetting.FailuresMax, "0"));
+            return hasNoLimit ? SettleVerb.Reject : SettleVerb.Fail;
+        }
+        catch (Exception problem) when (problem is ClusterLogException or OperationCanceledException)
+        {
+            // The next failure asks again.
+            return SettleVerb.Fail;
+        }
+    }
 
     // The round trip replaces unpaired surrogates, which cannot be sent.
     internal static string Shorten(string reason) =>

@@ -85,6 +85,12 @@ public sealed record WorkerOptions
     /// <summary>Whether handlers get the records, which need them to be theirs while they run.</summary>
     internal bool IsForHandlers { get; init; }
 
+    /// <summary>Whether dead letters get the exception chain and stack traces.</summary>
+    internal bool ReportsExceptions { get; init; }
+
+    /// <summary>After how many failures to reject a record, if its queue has no limit.</summary>
+    internal int FailuresMaxDefault { get; init; } = int.MaxValue;
+
     /// <summary>Whether records are received unasked: with a lease of 0 those would be the same again and again.</summary>
     internal bool ReceivesAhead => IsForHandlers || Prefetch > 0;
 

@@ -13,7 +13,13 @@ namespace ClusterLog.Protocol.Messages;
 internal sealed partial record SettledItem(
     long Offset, int Count, ulong Token, SettleVerb Verb, int DelayMs, string Reason)
 {
+    public const int DetailsBytesMax = 4096;
+
     /// <summary>For Redeliver and Drop: the fingerprint that the first record must have; 0: any.</summary>
     [WireOptional]
     public long Fingerprint { get; init; }
+
+    /// <summary>For Fail and Reject: the exception for the dead letter, truncated to 4,096 bytes.</summary>
+    [WireOptional]
+    public string Details { get; init; } = "";
 }
