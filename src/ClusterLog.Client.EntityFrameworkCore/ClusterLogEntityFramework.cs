@@ -25,6 +25,7 @@ public static class ClusterLogEntityFramework
         options ??= new OutboxOptions();
         options.Validate();
         builder.Services.ConfigureDbContext<TContext>(static context => context.UseClusterLogOutbox());
+        builder.Services.ConfigureDbContext<TContext>(QuietPolling.Configure);
         builder.Services.AddHostedService(services => new OutboxRelay<TContext>(
             services, ClusterLogServices.Resolve<Producer>(services, builder.Key), options));
         return builder;
@@ -112,6 +113,7 @@ public static class ClusterLogEntityFramework
                 $"{typeof(THandler).Name} already has an inbox. Use another handler class for {consumer}.");
         }
 
+        builder.Services.ConfigureDbContext<TContext>(QuietPolling.Configure);
         builder.Services.TryAddScoped<THandler>();
         builder.Services.TryAddSingleton(static _ => new PositionIds());
         builder.Services.AddScoped(services => new Inbox<TContext, THandler>(

@@ -18,6 +18,7 @@ internal sealed class InboxCleaner<TContext>(IServiceProvider services, string c
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        QuietPolling.Begin();
         var logger = services.GetRequiredService<ILoggerFactory>().CreateLogger(OutboxLog.Category);
         using var timer = new PeriodicTimer(options.CleanupInterval, _time);
         while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false))

@@ -59,6 +59,7 @@ internal sealed class OutboxRelay<TContext> : BackgroundService
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        QuietPolling.Begin();
         CommitSignal.Committed += OnCommitted;
         try
         {

@@ -3,6 +3,7 @@ using ClusterLog.Client.EntityFrameworkCore;
 using ClusterLog.Protocol;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using static ClusterLog.Client.Testing.Tests.Outboxes.Shop;
 
 namespace ClusterLog.Client.Testing.Tests.Outboxes;
@@ -13,6 +14,19 @@ public sealed class OutboxTests(OutboxCluster fixture) : IAsyncDisposable
     private readonly Shop _shop = new(fixture.Cluster);
 
     public ValueTask DisposeAsync() => _shop.DisposeAsync();
+
+    [Fact]
+    public async Task Relay_WhileIdle_LogsItsStatementsBelowInformation()
+    {
+        await _shop.StartRelayAsync();
+        await _shop.WaitForLogAsync("Executed DbCommand", 5);
+        var before = _shop.Logs.Levels.Count(static level => level >= LogLevel.Information);
+
+        await _shop.WaitForLogAsync("Executed DbCommand", 50);
+
+        // Acquiring the lease is logged once.
+        Assert.InRange(_shop.Logs.Levels.Count(static level => level >= LogLevel.Information), before, before + 1);
+    }
 
     [Fact]
     public async Task Add_TypedRecord_ArrivesWithItsPropertiesAndTrace()
