@@ -5,7 +5,6 @@
 //   dotnet run --project samples/Orders.AppHost                            under Aspire
 //
 // Ends with 0 if every department has done every order once.
-using System.Diagnostics;
 using ClusterLog.Client;
 using ClusterLog.Client.Hosting;
 using ClusterLog.Client.Testing;
@@ -14,7 +13,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
 using Orders;
-using Orders.Departments;
 
 const int Count = 1_000;
 
@@ -30,56 +28,52 @@ builder.Configuration.AddEnvironmentVariables();
 var address = args is [_, var given] ? given : builder.Configuration.GetConnectionString("clusterlog");
 await using var cluster = address is null ? await TestCluster.StartAsync() : null;
 address ??= string.Join(',', cluster!.Bootstrap);
-builder.AddClusterLogClient("clusterlog", settings => settings.ConnectionString = address);
 if (builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"] is not null)
 {
     builder.Services.AddOpenTelemetry().UseOtlpExporter();
 }
 
-using var host = builder.Build();
-await host.StartAsync();
-var client = host.Services.GetRequiredService<ClusterLogClient>();
-
 // Unless a topic is declared, each run creates its own, so that runs can share a cluster.
 var declared = builder.Configuration["Orders:Topic"];
 var topic = declared ?? $"orders-{Guid.NewGuid():N}";
-if (declared is null)
-{
-    await client.Admin.CreateTopicAsync(topic, partitions: 6);
-}
+string[] departments = ["payment", "inventory", "analytics", "mail"];
+var ledger = new Ledger(departments.Length * Count);
+var bank = new Bank();
+builder.Services.AddSingleton(ledger).AddSingleton(bank);
 
-// The departments open, and would go home after two minutes even if orders were missing.
+// Each department is a consumer group, and so gets every order. Payment retries quickly.
+var pause = TimeSpan.FromMilliseconds(20);
+var patient = new HandlerOptions { Workers = 8, Retry = new() { Attempts = 20, Backoff = pause, BackoffMax = pause } };
+builder.AddClusterLogClient("clusterlog", settings => settings.ConnectionString = address)
+    .Declare(resources => resources.Topic(topic, partitions: 6))
+    .AddGroupHandler<Order, Payment>($"{topic}-payment", topic, patient)
+    .AddGroupHandler<Order>($"{topic}-inventory", topic, (order, _) => ledger.NoteAsync("inventory", order))
+    .AddGroupHandler<Order>($"{topic}-analytics", topic, (order, _) => ledger.NoteAsync("analytics", order))
+    .AddGroupHandler<Order>(
+        // At most once: after a crash, customers would rather get no mail than two.
+        new() { Group = $"{topic}-mail", Topics = [topic], CommitMode = CommitMode.BeforeProcessing },
+        (order, _) => ledger.NoteAsync("mail", order));
+
+using var host = builder.Build();
+await host.StartAsync();
+
+// The order's number is the key, so all messages about one order stay in sequence.
+var sender = host.Services.GetRequiredService<IMessageSender>();
+var orders = Enumerable.Range(1, Count).Select(Order.Invent);
+await Task.WhenAll(orders.Select(order => sender.SendAsync(topic, order, key: $"{order.Number}")));
+
 var stopping = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-using var closing = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-closing.CancelAfter(TimeSpan.FromMinutes(2));
-Department[] departments = [new Payment(topic, Count), new Inventory(topic, Count), new Mail(topic, Count), new Analytics(topic, Count)];
-var working = departments.Select(department => department.WorkAsync(client, closing.Token)).ToArray();
-
-// The burst. The order's number is the key: all that is ever said about one order stays in one partition, in its order.
-var started = Stopwatch.GetTimestamp();
-await using (var producer = client.CreateProducer())
-{
-    var orders = producer.As<string, Order>();
-    await Task.WhenAll(Enumerable.Range(1, Count).Select(number => orders.ProduceAsync(topic, $"{number}", Order.Invent(number))));
-}
-
-Console.WriteLine($"{Count} orders taken in {Stopwatch.GetElapsedTime(started).TotalMilliseconds:F0} ms");
-await Task.WhenAny(Task.WhenAll(departments.Select(department => department.Done)), Task.WhenAny(working));
-await closing.CancelAsync();
-await Task.WhenAll(working);
-
-foreach (var department in departments)
-{
-    Console.WriteLine($"{department.Name,-10} {department.Report}");
-}
+await Task.WhenAny(ledger.Full, Task.Delay(TimeSpan.FromMinutes(2), stopping));
+await host.StopAsync();
+Console.WriteLine($"{bank.Payments} orders paid; the bank failed {bank.Failures} times");
 
 if (declared is null)
 {
-    await Task.WhenAll(departments.Select(department => client.Admin.DeleteGroupAsync(department.Group)));
-    await client.Admin.DeleteTopicAsync(topic);
+    var admin = host.Services.GetRequiredService<ClusterLogClient>().Admin;
+    await Task.WhenAll(departments.Select(department => admin.DeleteGroupAsync($"{topic}-{department}")));
+    await admin.DeleteTopicAsync(topic);
 }
 
-await host.StopAsync();
-var isRight = departments.All(department => department.HasEachOrderOnce);
+var isRight = ledger.HasEachOrderOnce;
 Console.WriteLine(isRight ? "Every order was done once by each." : "Orders are missing, or were done twice.");
 return isRight ? 0 : 1;

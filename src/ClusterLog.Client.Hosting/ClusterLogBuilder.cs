@@ -41,14 +41,13 @@ public sealed class ClusterLogBuilder
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentException.ThrowIfNullOrEmpty(options.Group);
-        var section = _section.GetSection($"Consumers:{options.Group}");
-
-        // Binding writes in place, so it gets copies: the caller may share its options between consumers.
-        return Add<THandler>(provider => new ConsumerService<THandler>(
+        return Add(typeof(THandler), provider => new ConsumerService(
             provider,
             Key,
-            StrictBinder.Bind(section, options with { }, "Handler"),
-            StrictBinder.Bind(section.GetSection("Handler"), (handling?.Invoke(provider) ?? new HandlerOptions()) with { })));
+            typeof(THandler),
+            Bind(options),
+            Bind(options.Group, handling?.Invoke(provider)),
+            static (scope, record, token) => scope.GetRequiredService<THandler>().HandleAsync(record, token)));
     }
 
     /// <summary>
@@ -58,22 +57,23 @@ public sealed class ClusterLogBuilder
         where THandler : class, IWorkHandler
     {
         ArgumentException.ThrowIfNullOrEmpty(subscription);
-        var section = _section.GetSection($"Workers:{subscription}");
-        return Add<THandler>(provider => new WorkerService<THandler>(
+        return Add(typeof(THandler), provider => new WorkerService(
             provider,
             Key,
+            typeof(THandler),
             subscription,
-            StrictBinder.Bind(section, (options ?? new WorkerOptions()) with { IsForHandlers = true })));
+            Bind(subscription, options),
+            static (scope, work, token) => scope.GetRequiredService<THandler>().HandleAsync(work, token)));
     }
 
     /// <summary>Registers an <see cref="ITypedProducer{TKey, TValue}"/> that sends through the shared producer.</summary>
     /// <param name="keys">Serializes keys. Default: <see cref="Serializers.Default"/>.</param>
-    /// <param name="values">Serializes values. Default: <see cref="Serializers.Default"/>.</param>
+    /// <param name="values">Serializes values. Default: the registered <see cref="MessageSerializer"/>.</param>
     public ClusterLogBuilder AddProducer<TKey, TValue>(ISerializer<TKey>? keys = null, ISerializer<TValue>? values = null)
     {
         _services.TryAddKeyedSingleton<ITypedProducer<TKey, TValue>>(Key, (provider, _) =>
             ClusterLogServices.Resolve<Producer>(provider, Key)
-                .As(keys ?? Serializers.Default<TKey>(), values ?? Serializers.Default<TValue>()));
+                .As(keys ?? Serializers.Default<TKey>(), values ?? MessageSerializer.Of(provider, Key).For<TValue>()));
         return this;
     }
 
@@ -95,10 +95,23 @@ public sealed class ClusterLogBuilder
         return this;
     }
 
-    private ClusterLogBuilder Add<THandler>(Func<IServiceProvider, IHostedService> create)
-        where THandler : class
+    // Binding writes in place, so it gets copies: the caller may share its options between consumers.
+    internal GroupConsumerOptions Bind(GroupConsumerOptions options) =>
+        StrictBinder.Bind(_section.GetSection($"Consumers:{options.Group}"), options with { }, "Handler");
+
+    internal HandlerOptions Bind(string group, HandlerOptions? options) =>
+        StrictBinder.Bind(_section.GetSection($"Consumers:{group}:Handler"), (options ?? new()) with { });
+
+    internal WorkerOptions Bind(string queue, WorkerOptions? options) =>
+        StrictBinder.Bind(_section.GetSection($"Workers:{queue}"), (options ?? new()) with { IsForHandlers = true });
+
+    /// <param name="handlerType">Null for a delegate.</param>
+    internal ClusterLogBuilder Add(Type? handlerType, Func<IServiceProvider, IHostedService> create)
     {
-        _services.TryAddScoped<THandler>();
+        if (handlerType is not null)
+        {
+            _services.TryAddScoped(handlerType);
+        }
 
         // AddHostedService would drop a second registration with the same handler type.
         _services.AddSingleton(create);

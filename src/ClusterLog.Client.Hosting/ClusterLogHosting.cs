@@ -1,5 +1,7 @@
+using ClusterLog.Client.Abstractions;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 
@@ -52,6 +54,10 @@ public static class ClusterLogHosting
             key,
             client => StrictBinder.Bind(section, client, Subsections),
             producer => StrictBinder.Bind(section.GetSection("Producer"), producer));
+        services.TryAddKeyedSingleton<IMessageSender>(key, (provider, _) => new MessageSender(
+            ClusterLogServices.Resolve<IClusterLogClient>(provider, key),
+            ClusterLogServices.Resolve<IProducer>(provider, key),
+            MessageSerializer.Of(provider, key)));
         return new ClusterLogBuilder(services, section, key);
     }
 

@@ -1,12 +1,14 @@
-using Microsoft.Extensions.DependencyInjection;
-
 namespace ClusterLog.Client.Hosting;
 
 /// <summary>Keeps one member in a consumer group while the host runs.</summary>
-internal sealed class ConsumerService<THandler>(
-    IServiceProvider services, string? key, GroupConsumerOptions options, HandlerOptions handling)
-    : HandlerService(services, key, typeof(THandler), $"consumer '{options.Group}'")
-    where THandler : IRecordHandler
+internal sealed class ConsumerService(
+    IServiceProvider services,
+    string? key,
+    Type? handlerType,
+    GroupConsumerOptions options,
+    HandlerOptions handling,
+    Func<IServiceProvider, ConsumedRecord, CancellationToken, Task> handle)
+    : HandlerService(services, key, handlerType, $"consumer '{options.Group}'")
 {
     protected override async Task ProcessAsync(CancellationToken stoppingToken)
     {
@@ -29,6 +31,6 @@ internal sealed class ConsumerService<THandler>(
     {
         var scope = CreateScope();
         await using var disposal = scope.ConfigureAwait(false);
-        await scope.ServiceProvider.GetRequiredService<THandler>().HandleAsync(record, cancellationToken).ConfigureAwait(false);
+        await handle(scope.ServiceProvider, record, cancellationToken).ConfigureAwait(false);
     }
 }

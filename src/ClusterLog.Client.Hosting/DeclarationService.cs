@@ -21,7 +21,8 @@ internal sealed partial class DeclarationService(IServiceProvider services, ILog
 
             definition.Validate();
             var client = ClusterLogServices.Resolve<ClusterLogClient>(services, declarations.Key);
-            Applying(logger, client.Options.Bootstrap);
+            var brokers = client.Options.ParseBootstrap().Select(static address => $"{address}");
+            Applying(logger, brokers);
             var result = await ApplyAsync(client, definition, cancellationToken).ConfigureAwait(false);
             result.Warnings.ToList().ForEach(warning => Ignored(logger, warning));
             result.Changes.ToList().ForEach(change => Applied(logger, change));

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace ClusterLog.Client.Hosting;
 
 /// <summary>The startup checks and shutdown sequence that hosted consumers and workers share.</summary>
-internal abstract class HandlerService(IServiceProvider services, string? key, Type handlerType, string name)
+internal abstract class HandlerService(IServiceProvider services, string? key, Type? handlerType, string name)
     : BackgroundService, IHostedLifecycleService
 {
     private Task? _stopping;
@@ -16,6 +16,9 @@ internal abstract class HandlerService(IServiceProvider services, string? key, T
     public string? Key => key;
 
     public Exception? Failure => ExecuteTask?.Exception?.InnerException;
+
+    /// <summary>For what <see cref="Client"/> lacks.</summary>
+    protected ClusterLogClient FullClient => ClusterLogServices.Resolve<ClusterLogClient>(services, key);
 
     protected IClusterLogClient Client => ClusterLogServices.Resolve<IClusterLogClient>(services, key);
 
@@ -28,6 +31,11 @@ internal abstract class HandlerService(IServiceProvider services, string? key, T
         catch (ArgumentException error)
         {
             throw new InvalidOperationException($"Invalid options for {Name}: {error.Message}", error);
+        }
+
+        if (handlerType is null)
+        {
+            return;
         }
 
         // A handler with a missing dependency would otherwise fail, and dead-letter, every record.

@@ -1,3 +1,4 @@
+using ClusterLog.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Client.Hosting;
@@ -6,6 +7,14 @@ internal static partial class HostingLog
 {
     [LoggerMessage(2500, LogLevel.Warning, "The {Service} cannot reach the cluster and will retry: {Reason}")]
     public static partial void Retrying(ILogger logger, string service, string reason);
+
+    [LoggerMessage(2502, LogLevel.Warning, "Offset {Offset} of {Partition} failed, and was copied to {Topic}")]
+    public static partial void DeadLettered(
+        ILogger logger, Exception error, Offset offset, TopicPartition partition, string topic);
+
+    [LoggerMessage(
+        2503, LogLevel.Error, "{Partition} waits until its dead letter can be written to {Topic}: {Reason}")]
+    public static partial void LetterDelayed(ILogger logger, TopicPartition partition, string topic, string reason);
 
     [LoggerMessage(
         2510,

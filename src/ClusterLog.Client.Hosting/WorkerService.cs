@@ -1,14 +1,17 @@
-using Microsoft.Extensions.DependencyInjection;
-
 namespace ClusterLog.Client.Hosting;
 
 /// <summary>Processes a subscription while the host runs.</summary>
-internal sealed class WorkerService<THandler>(
-    IServiceProvider services, string? key, string subscription, WorkerOptions options)
-    : HandlerService(services, key, typeof(THandler), $"worker '{subscription}'")
-    where THandler : IWorkHandler
+internal sealed class WorkerService(
+    IServiceProvider services,
+    string? key,
+    Type? handlerType,
+    string subscription,
+    WorkerOptions options,
+    Func<IServiceProvider, LeasedRecord, CancellationToken, Task> handle)
+    : HandlerService(services, key, handlerType, $"worker '{subscription}'")
 {
-    protected override Task ProcessAsync(CancellationToken stoppingToken) => Client.WorkAsync(subscription, HandleAsync, options, stoppingToken);
+    protected override Task ProcessAsync(CancellationToken stoppingToken) =>
+        Client.WorkAsync(subscription, HandleAsync, options, stoppingToken);
 
     protected override void Validate() => options.Validate();
 
@@ -16,6 +19,6 @@ internal sealed class WorkerService<THandler>(
     {
         var scope = CreateScope();
         await using var disposal = scope.ConfigureAwait(false);
-        await scope.ServiceProvider.GetRequiredService<THandler>().HandleAsync(work, cancellationToken).ConfigureAwait(false);
+        await handle(scope.ServiceProvider, work, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -1,10 +1,9 @@
 using System.Collections.Concurrent;
 
-namespace Orders.Departments;
+namespace Orders;
 
 /// <summary>
-/// Stands for any service elsewhere: slow, and away now and then. It knows payments by the order's number, so that asking twice, as after a
-/// crash between the payment and its receipt, charges once.
+/// Stands for a slow service that sometimes fails. It knows payments by the order's number, so a repeat charges once.
 /// </summary>
 internal sealed class Bank
 {

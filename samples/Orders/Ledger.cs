@@ -1,0 +1,25 @@
+using System.Collections.Concurrent;
+
+namespace Orders;
+
+/// <summary>Notes which orders each department has done.</summary>
+internal sealed class Ledger(int expected)
+{
+    private readonly ConcurrentQueue<(string Department, int Order)> _entries = [];
+    private readonly TaskCompletionSource _full = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public Task Full => _full.Task;
+
+    public bool HasEachOrderOnce => _entries.Count == expected && _entries.Distinct().Count() == expected;
+
+    public Task NoteAsync(string department, Order order)
+    {
+        _entries.Enqueue((department, order.Number));
+        if (_entries.Count >= expected)
+        {
+            _full.TrySetResult();
+        }
+
+        return Task.CompletedTask;
+    }
+}
