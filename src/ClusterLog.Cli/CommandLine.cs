@@ -23,47 +23,66 @@ internal sealed class CommandLine
     /// <summary>What the program is called in its own texts.</summary>
     public const string ProgramName = "clusterlog";
 
-    private static readonly (string Name, Func<CliHost, Command> Create)[] Factories =
+    private static readonly (string Task, (string Name, Func<CliHost, Command> Create)[] Commands)[] Tasks =
     [
-        ("topic", TopicCommand.Create),
-        ("produce", ProduceCommand.Create),
-        ("consume", ConsumeCommand.Create),
-        ("get", GetCommand.Create),
-        ("record", RecordCommand.Create),
-        ("schema", SchemaCommand.Create),
-        ("group", GroupCommand.Create),
-        ("transaction", TransactionCommand.Create),
-        ("subscription", SubscriptionCommand.Create),
-        ("snapshot", SnapshotCommand.Create),
-        ("queue", QueueCommand.Create),
-        ("channel", ChannelCommand.Create),
-        ("exchange", ExchangeCommand.Create),
-        ("binding", BindingCommand.Create),
-        ("sns", SnsCommand.Create),
-        ("kinesis", KinesisCommand.Create),
-        ("apply", ApplyCommand.Create),
-        ("export", ExportCommand.Create),
-        ("catalog", CatalogCommand.Create),
-        ("push", PushCommand.Create),
-        ("dlq", DeadLetterCommand.Create),
-        ("partition", PartitionCommand.Create),
-        ("rebalance", RebalanceCommand.Create),
-        ("cluster", ClusterCommand.Create),
-        ("broker", BrokerCommand.Create),
-        ("connection", ConnectionCommand.Create),
-        ("backup", BackupCommand.Create),
-        ("link", LinkCommand.Create),
-        ("encryption", EncryptionCommand.Create),
-        ("user", UserCommand.Create),
-        ("access-key", AccessKeyCommand.Create),
-        ("role", RoleCommand.Create),
-        ("acl", AclCommand.Create),
-        ("quota", QuotaCommand.Create),
-        ("tenant", TenantCommand.Create),
-        ("audit", AuditCommand.Create),
-        ("profile", ProfileCommand.Create),
-        ("bench", BenchCommand.Create),
-        ("completion", CompletionCommand.Create),
+        ("Topics and records",
+        [
+            ("topic", TopicCommand.Create),
+            ("produce", ProduceCommand.Create),
+            ("consume", ConsumeCommand.Create),
+            ("get", GetCommand.Create),
+            ("record", RecordCommand.Create),
+            ("schema", SchemaCommand.Create),
+            ("group", GroupCommand.Create),
+            ("transaction", TransactionCommand.Create),
+        ]),
+        ("Queues and routing",
+        [
+            ("queue", QueueCommand.Create),
+            ("subscription", SubscriptionCommand.Create),
+            ("dlq", DeadLetterCommand.Create),
+            ("snapshot", SnapshotCommand.Create),
+            ("push", PushCommand.Create),
+            ("exchange", ExchangeCommand.Create),
+            ("binding", BindingCommand.Create),
+            ("sns", SnsCommand.Create),
+            ("kinesis", KinesisCommand.Create),
+            ("channel", ChannelCommand.Create),
+        ]),
+        ("Definitions",
+        [
+            ("apply", ApplyCommand.Create),
+            ("export", ExportCommand.Create),
+            ("catalog", CatalogCommand.Create),
+        ]),
+        ("Running a cluster",
+        [
+            ("cluster", ClusterCommand.Create),
+            ("broker", BrokerCommand.Create),
+            ("partition", PartitionCommand.Create),
+            ("rebalance", RebalanceCommand.Create),
+            ("connection", ConnectionCommand.Create),
+            ("backup", BackupCommand.Create),
+            ("link", LinkCommand.Create),
+            ("bench", BenchCommand.Create),
+        ]),
+        ("Security",
+        [
+            ("user", UserCommand.Create),
+            ("access-key", AccessKeyCommand.Create),
+            ("role", RoleCommand.Create),
+            ("acl", AclCommand.Create),
+            ("quota", QuotaCommand.Create),
+            ("tenant", TenantCommand.Create),
+            ("encryption", EncryptionCommand.Create),
+            ("audit", AuditCommand.Create),
+        ]),
+        ("This program",
+        [
+            ("profile", ProfileCommand.Create),
+            ("completion", CompletionCommand.Create),
+            ("help", HelpCommand.Create),
+        ]),
     ];
 
     private readonly CliHost _host;
@@ -113,12 +132,14 @@ internal sealed class CommandLine
     private RootCommand CreateRoot(string? first)
     {
         var root = new RootCommand("Manage a ClusterLog cluster, produce and consume records, and run benchmarks.");
-        var isNamed = Array.Exists(Factories, factory => factory.Name == first);
-        foreach (var (name, create) in Factories)
+        var isNamed = first != HelpCommand.Name && Tasks.Any(task => task.Commands.Any(one => one.Name == first));
+        foreach (var (task, commands) in Tasks)
         {
-            if (!isNamed || name == first)
+            foreach (var (_, create) in commands.Where(one => !isNamed || one.Name == first))
             {
-                root.Subcommands.Add(create(_host));
+                var command = (CliCommand)create(_host);
+                command.Section = task;
+                root.Subcommands.Add(command);
             }
         }
 

@@ -13,8 +13,11 @@ internal sealed class CliCommand : Command
         : base(name, description) => Examples = examples;
 
     /// <summary>Shown at the end of the help.</summary>
-    public IReadOnlyList<CommandExample> Examples { get; }
+    public IReadOnlyList<CommandExample> Examples { get; set; }
 
     /// <summary>A paragraph between the description and the usage, where one line does not say enough.</summary>
     public string? Details { get; set; }
+
+    /// <summary>The heading under which its parent's help lists it.</summary>
+    public string Section { get; set; } = "Commands";
 }

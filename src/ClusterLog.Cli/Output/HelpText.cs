@@ -15,6 +15,15 @@ internal static class HelpText
     private const int GapColumns = 3;
     private const int FirstColumnMax = 34;
 
+    private static readonly CommandExample[] FirstSteps =
+    [
+        new("Create a topic", "clusterlog topic create orders"),
+        new("Send each line of a file", "clusterlog produce orders --file orders.jsonl --format text"),
+        new("Find records", "clusterlog consume orders --where 'value.total > 100'"),
+        new("Create a queue with dead letters", "clusterlog queue create jobs --config failures.max=5"),
+        new("Read about a command", "clusterlog help queue create"),
+    ];
+
     /// <summary>The whole help.</summary>
     public static string Write(Command command, Palette palette, int width)
     {
@@ -31,10 +40,13 @@ internal static class HelpText
 
         text.Append('\n').Append(palette.Paint(Tone.Strong, "Usage:"))
             .Append("\n  ").Append(Usage(command)).Append('\n');
-        var subcommands = command.Subcommands
-            .Where(one => !one.Hidden)
-            .Select(one => (Names(one), one.Description ?? string.Empty));
-        AppendSection(text, "Commands", subcommands, palette, width);
+        var subcommands = command.Subcommands.Where(one => !one.Hidden);
+        foreach (var section in subcommands.GroupBy(one => (one as CliCommand)?.Section ?? "Commands"))
+        {
+            var rows = section.Select(one => (Names(one), one.Description ?? string.Empty));
+            AppendSection(text, section.Key, rows, palette, width);
+        }
+
         AppendSection(
             text,
             "Arguments",
@@ -72,7 +84,8 @@ internal static class HelpText
 
     private static void AppendExamples(StringBuilder text, Command command, Palette palette)
     {
-        if (command is not CliCommand { Examples: { Count: > 0 } examples })
+        var examples = command is RootCommand ? FirstSteps : (command as CliCommand)?.Examples ?? [];
+        if (examples.Count == 0)
         {
             return;
         }

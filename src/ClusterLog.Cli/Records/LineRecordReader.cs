@@ -17,6 +17,11 @@ internal sealed class LineRecordReader(
     private bool _warnedOfReturn;
     private bool _warnedOfSeparator;
     private bool _warnedOfKey;
+    private bool _warnedOfBlank;
+    private long _blankLine;
+
+    // Whether all lines with content have looked like JSON objects; null before the first.
+    private bool? _isJson;
 
     /// <inheritdoc/>
     public long Line => lines.Lines;
@@ -50,18 +55,51 @@ internal sealed class LineRecordReader(
     /// <inheritdoc/>
     public ValueTask<bool> FillAsync(CancellationToken cancellationToken) => lines.FillAsync(cancellationToken);
 
-    // In a text file of keys and values a blank line is no record, and a compacted topic would reject its whole batch.
     private bool TryReadLine(out ReadOnlyMemory<byte> line)
     {
         while (lines.TryReadLine(out line))
         {
-            if (format != InputFormat.Text || keys is null || !WithoutMark(line).Span.Trim(" \t"u8).IsEmpty)
+            if (format == InputFormat.Raw || IsRecord(WithoutMark(line).Span.Trim(" \t\r"u8)))
             {
                 return true;
             }
         }
 
         return false;
+    }
+
+    private bool IsRecord(ReadOnlySpan<byte> content)
+    {
+        if (!content.IsEmpty)
+        {
+            _isJson = _isJson != false && content is [(byte)'{', .., (byte)'}'];
+            if (_isJson.Value && _blankLine > 0 && !_warnedOfBlank)
+            {
+                WarnOfBlank();
+            }
+
+            return true;
+        }
+
+        // A blank line is no JSON, and a compacted topic would reject its whole batch for the missing key.
+        if (format == InputFormat.Text && (keys is not null || _isJson == true))
+        {
+            return false;
+        }
+
+        _blankLine = Line;
+        if (_isJson == true && !_warnedOfBlank)
+        {
+            WarnOfBlank();
+        }
+
+        return true;
+    }
+
+    private void WarnOfBlank()
+    {
+        _warnedOfBlank = true;
+        warn($"Line {_blankLine} is blank, and becomes a record that consumers of JSON cannot read.");
     }
 
     // Concatenated files have marks at the start of later lines too.

@@ -46,7 +46,30 @@ internal sealed class Exporter(Admin admin, string prefix)
             Warnings.AddRange(DescribeOmittedEntries());
         }
 
+        if (document[Sections.Acls] is JsonArray { Count: > 0 } || document[Sections.Roles] is JsonArray { Count: > 0 })
+        {
+            Warnings.Add("left out users and access keys: create them with `user create` and `access-key create`");
+        }
+
+        await WarnOfTenantsAsync(cancellationToken).ConfigureAwait(false);
+
         return document;
+    }
+
+    private async Task WarnOfTenantsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var tenants = await admin.Tenants.ListAsync(cancellationToken).ConfigureAwait(false);
+            Warnings.AddRange(
+                from tenant in tenants.Select(static one => one.Tenant)
+                where Includes(tenant.Prefix) || prefix.StartsWith(tenant.Prefix, StringComparison.Ordinal)
+                select $"left out tenant '{tenant.Name}' with prefix '{tenant.Prefix}': create it before you apply");
+        }
+        catch (ClusterLogException error) when (!error.IsTransient)
+        {
+            Warnings.Add($"left out any tenants: {error.Message}");
+        }
     }
 
     private IEnumerable<string> DescribeOmittedEntries() =>

@@ -54,7 +54,7 @@ public sealed class UsageTests
         "--bootstrap must be a comma-separated list of HOST:PORT; found 'nowhere'.")]
     [InlineData("topic list --bootstrap a:1,b:99999", "--bootstrap must be a comma-separated list of HOST:PORT")]
     [InlineData("topic list --timeout 0s", "--timeout must be a number with a unit")]
-    [InlineData("completion tcsh", "SHELL must be one of bash, zsh, fish; found 'tcsh'.")]
+    [InlineData("completion tcsh", "SHELL must be one of bash, zsh, fish, powershell; found 'tcsh'.")]
     public async Task RunAsync_LineThatMakesNoSense_ExitsWithTwoAndSaysWhy(string line, string expected)
     {
         using var runner = new CommandRunner { Cluster = new MemoryCluster().With("T") };
@@ -130,7 +130,7 @@ public sealed class UsageTests
         {
             var words = example.Split(" > ")[0].Split(' ', StringSplitOptions.RemoveEmptyEntries)
                 .SkipWhile(word => !word.EndsWith("clusterlog", StringComparison.Ordinal)).Skip(1)
-                .TakeWhile(word => word != "|").Select(word => word.TrimEnd(')')).ToArray();
+                .TakeWhile(word => word != "|").Select(word => word.TrimEnd(')').Trim('\'')).ToArray();
             Assert.Empty(runner.CommandLine.Parse(words).Errors);
         }
 

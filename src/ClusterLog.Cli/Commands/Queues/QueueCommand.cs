@@ -6,10 +6,28 @@ using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
 
-/// <summary>`clusterlog queue create|list|count|purge|delete|pause|resume`.</summary>
+/// <summary>`clusterlog queue`: its own commands, and all others of `subscription`.</summary>
 internal static class QueueCommand
 {
-    public static Command Create(CliHost host) => new CliCommand(
+    public static Command Create(CliHost host)
+    {
+        var group = CreateGroup(host);
+        foreach (var command in SubscriptionCommand.SharedWithQueues(host).Cast<CliCommand>())
+        {
+            command.Examples = [.. command.Examples.Select(ForQueue)];
+            command.Description = command.Description!.Replace("subscription", "queue", StringComparison.Ordinal);
+            group.Add(command);
+        }
+
+        return group;
+    }
+
+    private static CommandExample ForQueue(CommandExample example) => example with
+    {
+        Line = example.Line.Replace("clusterlog subscription", "clusterlog queue", StringComparison.Ordinal),
+    };
+
+    private static CliCommand CreateGroup(CliHost host) => new(
         "queue",
         "Manage queues: a topic and a subscription with the same name",
         new("Create a queue", "clusterlog queue create jobs"),
@@ -32,8 +50,8 @@ internal static class QueueCommand
             "Create a subscription, and its topic unless that exists",
             new("Records expire after an hour", "clusterlog queue create jobs --config ttl=1h"),
             new("Deleted when unused", "clusterlog queue create replies --config idle.timeout=10m")) { name, partitions, config, ifNotExists };
-        command.Details = "A new topic has cleanup=acked. Records are retried forever unless dead.letter.topic names an existing topic. "
-            + "The `subscription` commands describe, alter and consume queues.";
+        command.Details = "A new topic has cleanup=acked. The settings are those of `queue alter`. Failing records "
+            + "are retried forever, unless you set failures.max or dead.letter.topic. Dead letters go to NAME.dead.";
         return AccountRun.Bind(host, command, async run =>
         {
             var queue = run.Parse.GetRequiredValue(name);
@@ -115,7 +133,8 @@ internal static class QueueCommand
             "Delete a queue and its records",
             new("Ask for confirmation", "clusterlog queue delete jobs"),
             new("In a script", "clusterlog queue delete jobs --yes")) { name, yes, ifExists };
-        command.Details = "The topic is kept if it existed before the queue, or has another subscription.";
+        command.Details = "The topic is kept if it existed before the queue, or has another subscription. "
+            + "The dead-letter topic is always kept.";
         return AccountRun.Bind(host, command, async run =>
         {
             var queue = run.Parse.GetRequiredValue(name);

@@ -9,14 +9,14 @@ internal static class CompletionCommand
     /// <summary>Builds the command.</summary>
     public static Command Create(CliHost host)
     {
-        var shell = new Argument<string>("SHELL") { Description = "bash, zsh or fish", HelpName = "bash|zsh|fish" };
+        var shell = new Argument<string>("SHELL") { Description = "bash, zsh, fish or powershell", HelpName = "SHELL" };
         shell.CompletionSources.Add([.. CompletionScript.Shells]);
         shell.Validators.Add(result =>
         {
             if (result.Tokens.Count == 1 && CompletionScript.For(result.Tokens[0].Value) is null)
             {
-                result.AddError(
-                    $"SHELL must be one of bash, zsh, fish; found '{PrintableText.Shorten(result.Tokens[0].Value)}'.");
+                var found = PrintableText.Shorten(result.Tokens[0].Value);
+                result.AddError($"SHELL must be one of bash, zsh, fish, powershell; found '{found}'.");
             }
         });
         var command = new CliCommand(
@@ -25,6 +25,7 @@ internal static class CompletionCommand
             new("bash, for this session", "source <(clusterlog completion bash)"),
             new("bash, permanently", "clusterlog completion bash > ~/.local/share/bash-completion/completions/clusterlog"),
             new("zsh, in a folder of $fpath", "clusterlog completion zsh > ~/.zfunc/_clusterlog"),
+            new("PowerShell, in $PROFILE", "clusterlog completion powershell | Out-String | Invoke-Expression"),
             new("fish", "clusterlog completion fish > ~/.config/fish/completions/clusterlog.fish"))
         {
             shell,

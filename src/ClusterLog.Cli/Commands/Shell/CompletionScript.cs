@@ -50,8 +50,21 @@ internal static class CompletionScript
 
         """;
 
+    private const string PowerShell = """
+        # PowerShell completion for clusterlog
+        Register-ArgumentCompleter -Native -CommandName clusterlog -ScriptBlock {
+            param($word, $command, $cursor)
+            $position = $cursor - $command.Extent.StartOffset
+            $line = $command.ToString().PadRight($position)
+            # Suggest options only after a '-'.
+            clusterlog "[suggest:$position]" $line 2>$null |
+                Where-Object { $_ -and $_.StartsWith($word) -and ($word -or -not $_.StartsWith('-')) }
+        }
+
+        """;
+
     /// <summary>The shells that there is a script for.</summary>
-    public static IReadOnlyList<string> Shells { get; } = ["bash", "zsh", "fish"];
+    public static IReadOnlyList<string> Shells { get; } = ["bash", "zsh", "fish", "powershell"];
 
     /// <summary>The script of a shell; null for one that is not known.</summary>
     public static string? For(string shell) => shell.ToLowerInvariant() switch
@@ -59,6 +72,7 @@ internal static class CompletionScript
         "bash" => Bash,
         "zsh" => Zsh,
         "fish" => Fish,
+        "powershell" or "pwsh" => PowerShell,
         _ => null,
     };
 }
