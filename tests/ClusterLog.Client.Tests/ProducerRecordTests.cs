@@ -13,10 +13,10 @@ public class ProducerRecordTests
     }
 
     [Fact]
-    public void Value_ArrayThatIsNull_IsEmptyAndNotNull()
+    public void Value_ArrayThatIsNull_IsNull()
     {
         byte[]? nothing = null;
-        Assert.Equal(0, new ProducerRecord("t", nothing).Value?.Length);
+        Assert.Null(new ProducerRecord("t", nothing).Value);
         Assert.Null(new ProducerRecord("t", null).Value);
     }
 

@@ -112,6 +112,12 @@ internal sealed class LosslessJson(JsonSerializerOptions given)
             throw new NotSupportedException("A stack comes back from JSON in reverse order. Use a list.");
         }
 
+        if (contract.Kind is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary
+            && TypeMembers.FindOwnProperty(type) is { } lost)
+        {
+            throw new NotSupportedException($"JSON stores only the items of {type.Name}, and would lose {lost}.");
+        }
+
         if (contract.Kind != JsonTypeInfoKind.Object || type.IsInterface || Nullable.GetUnderlyingType(type) != null)
         {
             return;

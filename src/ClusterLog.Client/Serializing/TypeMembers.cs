@@ -37,6 +37,18 @@ internal static class TypeMembers
         return named is not null && IsCollection(named.FieldType) && IsCollection(property.PropertyType) ? named : null;
     }
 
+    /// <summary>A settable property that a class adds to its base collection; null if there is none.</summary>
+    public static string? FindOwnProperty(Type collection)
+    {
+        if (collection.BaseType is not { } parent || !IsCollection(parent))
+        {
+            return null;
+        }
+
+        return collection.GetProperties(Public | BindingFlags.DeclaredOnly)
+            .FirstOrDefault(static one => one.CanWrite && one.GetIndexParameters() is [] && !IsIgnored(one))?.Name;
+    }
+
     public static bool IsIgnored(MemberInfo member) => member.GetCustomAttributes().Any(static one =>
         one is JsonIgnoreAttribute { Condition: JsonIgnoreCondition.Always } or IgnoreDataMemberAttribute
             or IgnoreMemberAttribute);

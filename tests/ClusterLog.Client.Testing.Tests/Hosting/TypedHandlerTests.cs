@@ -103,7 +103,11 @@ public sealed class TypedHandlerTests : IAsyncLifetime
         await _client.Admin.Queues.CreateAsync("created", new() { Settings = limit }, Token);
         using var host = await StartAsync(builder => builder.Declare(one => one.Queue("declared", settings: limit)));
 
+        await Assert.ThrowsAsync<ClusterLogException>(
+            () => _client.Admin.Queues.CreateAsync("invalid", new() { Settings = limit, Replicas = 3 }, Token));
+
         var topics = await _client.Admin.ListTopicsAsync(Token);
+        Assert.DoesNotContain(topics, one => one.Name == "invalid.dead");
         foreach (var name in (string[])["jobs", "created", "declared"])
         {
             var queue = await _client.Admin.DescribeSubscriptionAsync(name, Token);

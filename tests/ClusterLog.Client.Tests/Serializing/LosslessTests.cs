@@ -25,6 +25,7 @@ public sealed partial class LosslessTests
         Assert.Throws<NotSupportedException>(() => RoundTrip<Person[]>([new Employee("a", 1)]));
         Assert.Throws<NotSupportedException>(() => RoundTrip(new Stack<int>([1, 2])));
         Assert.Throws<NotSupportedException>(() => RoundTrip(BigInteger.One));
+        Assert.Throws<NotSupportedException>(() => RoundTrip(new Page { Total = 5 }));
         Assert.Throws<NotSupportedException>(() => RoundTrip<Person>(new Guest("a")));
         Assert.Throws<NotSupportedException>(() => RoundTrip(new([(1, 2)]), Serializers.Json(Routes.Default.Route)));
         Assert.Throws<EncoderFallbackException>(() => RoundTrip("\ud83d"));
@@ -84,6 +85,11 @@ public sealed partial class LosslessTests
     public record Person(string Name);
 
     public sealed record Guest(string Name) : Person(Name);
+
+    private sealed class Page : List<int>
+    {
+        public int Total { get; set; }
+    }
 
     private sealed class Twin
     {

@@ -57,12 +57,18 @@ internal sealed class QueueService(ClientServices services)
         }
 
         var command = new CreateQueueCommand(TopicOf(request, body), new(body.Name, body.Name, body.CreationId, [], settings), changes);
-        if (!services.Metadata.Snapshot.Subscriptions.ContainsKey(body.Name))
+        long id;
+        try
         {
+            id = await _catalog.CommitAsync(request, command, timeoutMs);
+        }
+        catch (BrokerException error) when (error.Code == ErrorCode.UnknownTopic)
+        {
+            // Only now, so that an invalid queue leaves no topic behind.
             await QueueDefaults.CreateDeadLetterTopicAsync(services, request, body.Name, settings, timeoutMs);
+            id = await _catalog.CommitAsync(request, command, timeoutMs);
         }
 
-        var id = await _catalog.CommitAsync(request, command, timeoutMs);
         await services.CatalogPeers.ElectAsync(body.Name, request.Caller.Closed);
         await services.MetadataService.WaitForLeadersAsync(body.Name, services.AdminTimeout(timeoutMs), request.Caller.Closed);
         return id;
