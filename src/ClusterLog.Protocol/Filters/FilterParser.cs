@@ -97,7 +97,7 @@ internal sealed class FilterParser
     private FilterCondition ReadTest()
     {
         var isName = _token.Kind == FilterTokenKind.Name || (_token.Kind == FilterTokenKind.Word && !Keywords.Contains(_token.Text));
-        var expected = _nameOfPath is null ? "a header name, NOT or '('" : "key, value, a header name, NOT or '('";
+        var expected = _nameOfPath is null ? "a header name, NOT or '('" : "key, value or a header name";
         var name = isName ? Take().Text : throw Expected(expected);
         if (_nameOfPath is not null)
         {

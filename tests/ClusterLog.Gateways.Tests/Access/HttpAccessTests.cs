@@ -178,6 +178,7 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
         Open("/assets/{name}", "GET /assets/logo.svg", "The login page needs them."),
         Open("/login", "POST /login", "It is the login.", "302"),
         Open("/logout", "POST /logout", "It ends only the caller's session.", "302"),
+        Open("/download/topics/{topic}/search", "GET /download/topics/x/search", "It is search, by cookie.", "401"),
         Open("/_blazor", "GET /_blazor", "It needs a session, and carries the pages, which check rights.", "401"),
     ]);
 

@@ -1,7 +1,6 @@
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.State.Queues;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Shards;
 

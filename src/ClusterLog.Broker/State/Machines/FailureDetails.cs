@@ -1,6 +1,6 @@
 using ClusterLog.Raft;
 
-namespace ClusterLog.Broker.State.Queues;
+namespace ClusterLog.Broker.State.Machines;
 
 /// <summary>
 /// The exceptions of dead records, until their letters are stored. They are too large for a queue's replicated state,
