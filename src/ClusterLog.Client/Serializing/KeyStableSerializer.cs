@@ -18,5 +18,16 @@ internal sealed class KeyStableSerializer<T>(ISerializer<T> keys, Func<ISerializ
 
     public void Serialize(T value, IBufferWriter<byte> output) => keys.Serialize(value, output);
 
-    public T Deserialize(ReadOnlyMemory<byte> bytes) => (Reader ?? keys).Deserialize(bytes);
+    public T Deserialize(ReadOnlyMemory<byte> bytes)
+    {
+        try
+        {
+            return (Reader ?? keys).Deserialize(bytes);
+        }
+        catch (Exception error) when (Reader is not null && error is NotSupportedException or InvalidOperationException)
+        {
+            // A read-only member has a type that cannot be created. Programs rely on reading the rest of such a record.
+            return keys.Deserialize(bytes);
+        }
+    }
 }

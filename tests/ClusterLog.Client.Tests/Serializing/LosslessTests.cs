@@ -73,6 +73,14 @@ public sealed partial class LosslessTests
         Assert.Equal((0, 0), (empty.Key?.Length, empty.Value?.Length));
     }
 
+    [Fact]
+    public void Json_StoredWithAReadOnlyMemberThatCannotBeCreated_IsStillRead()
+    {
+        var stored = """{"id":7,"events":[{}]}"""u8.ToArray();
+
+        Assert.Equal(7, Serializers.Default<Entity>().Deserialize(stored).Id);
+    }
+
     private static ProducerRecord Write<T>(T value, ISerializer<T> serializer) =>
         RecordBuffer.Take().Write(new("t"), value, serializer, value, serializer);
 
@@ -80,6 +88,11 @@ public sealed partial class LosslessTests
     {
         serializer ??= Serializers.Default<T>();
         return serializer.Deserialize(Write(value, serializer).Value!.Value);
+    }
+
+    public sealed record Entity(int Id)
+    {
+        public IReadOnlyList<IFormattable> Events { get; } = [];
     }
 
     public record Person(string Name);
