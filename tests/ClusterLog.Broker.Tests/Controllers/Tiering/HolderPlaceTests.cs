@@ -34,6 +34,7 @@ public sealed class HolderPlaceTests : IDisposable
         var options = new BrokerOptions { BrokerId = 1, Cluster = [new(1, "b.prod", 9401)], DataDirectory = path };
         var place = TieringParts.PlaceOf(options);
         Assert.Matches($"^b.prod b.prod {Regex.Escape(path)} [1-9][0-9]*$", place);
+        Assert.Equal($"b.prod b.prod {path} {FolderIdentity.Of(Path.Combine(path, "wal"))}", place);
 
         options.PeerListen = new("192.0.2.1", 9401);
         options.DataDirectory = $"{path}/,/b";
