@@ -1,5 +1,8 @@
 using System.Collections.Concurrent;
 using ClusterLog.Client;
+using ClusterLog.Client.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Invoices;
 
@@ -27,25 +30,24 @@ internal sealed class Office(IReadOnlyList<string> bootstrap)
     {
         while (!closing.IsCancellationRequested)
         {
-            await using var client = new ClusterLogClient(new ClusterLogClientOptions { Bootstrap = bootstrap });
             var crash = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             var options = new WorkerOptions { Workers = 5, StopTimeout = TimeSpan.Zero };
-            var working = client.WorkAsync(Subscription, (task, token) => WriteAsync(task, crash, token), options, closing);
-            if (await Task.WhenAny(working, crash.Task) == working)
-            {
-                await working;
-                return;
-            }
+            var builder = Host.CreateEmptyApplicationBuilder(null);
+            builder.Services.AddSingleton<IHostLifetime, WithoutSignals>();
+            builder.Configuration["ClusterLog:Bootstrap"] = string.Join(',', bootstrap);
+            builder.AddClusterLog().AddQueueHandler<int>(
+                Subscription, (number, context) => WriteAsync(number, crash, context.CancellationToken), options);
+            using var host = builder.Build();
+            await host.StartAsync(CancellationToken.None);
+            await crash.Task.WaitAsync(closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
             // The connections are gone without a word. What it had comes to others when the leases run out.
-            await client.DisposeAsync();
-            await working.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await host.Services.GetRequiredService<ClusterLogClient>().DisposeAsync();
         }
     }
 
-    private async Task WriteAsync(LeasedRecord task, TaskCompletionSource crash, CancellationToken cancellationToken)
+    private async Task WriteAsync(int number, TaskCompletionSource crash, CancellationToken cancellationToken)
     {
-        var number = BitConverter.ToInt32(task.Record.Value!.Value.Span);
         if (number % 500 == 50 && _crashedAt.TryAdd(number, true))
         {
             crash.TrySetResult();
@@ -58,5 +60,13 @@ internal sealed class Office(IReadOnlyList<string> bootstrap)
 
         await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, cancellationToken);
         _written[number] = true;
+    }
+
+    /// <summary>Leaves Ctrl+C to the program, which has four hosts.</summary>
+    private sealed class WithoutSignals : IHostLifetime
+    {
+        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

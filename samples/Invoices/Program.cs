@@ -6,6 +6,7 @@
 //
 // Ends with 0 if every invoice was written.
 using System.Diagnostics;
+using System.Text.Json;
 using ClusterLog.Client;
 using ClusterLog.Client.Testing;
 using ClusterLog.Protocol;
@@ -55,7 +56,7 @@ async Task BurstAsync()
     await using var producer = client.CreateProducer();
     for (var number = 1; number <= count; number++)
     {
-        await producer.EnqueueAsync(new ProducerRecord("invoices", BitConverter.GetBytes(number)));
+        await producer.EnqueueAsync(new ProducerRecord("invoices", JsonSerializer.SerializeToUtf8Bytes(number)));
     }
 
     await producer.FlushAsync();

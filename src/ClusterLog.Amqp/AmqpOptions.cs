@@ -10,6 +10,9 @@ internal sealed record AmqpOptions(int MessageBytesMax, long MemoryBytesMax)
     /// <summary>The broker's record limit, for topics without their own.</summary>
     public int RecordBytesMax { get; init; } = ProtocolLimits.RecordBytesMax;
 
+    /// <summary>Whether copies go through the caller's shared producer, for a writer of one message.</summary>
+    public bool SharesProducer { get; init; }
+
     /// <summary>Channels per connection, negotiated with the client.</summary>
     public int ChannelsMax { get; init; } = 2047;
 

@@ -21,6 +21,7 @@ internal static class AmqpSetup
         .AddSingleton(options)
         .AddSingleton<MemoryBudget>()
         .AddSingleton<TopologyCache>()
+        .AddSingleton<ExchangePublisher>()
         .AddSingleton(CreateGateway)
         .AddSingleton<IBackgroundJob, PolicyJob>()
         .AddSingleton<IBackgroundJob, LegacyLetterForwarder>()

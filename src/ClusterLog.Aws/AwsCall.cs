@@ -25,7 +25,11 @@ internal sealed record AwsCall(AwsRequest Request, string Path, AwsOptions Names
     /// <summary>Takes the queues that the request uses, for the connection registry.</summary>
     public HttpConnectionOwner? Connection { get; init; }
 
-    public required HttpResponse Response { get; init; }
+    /// <summary>Null for a native client.</summary>
+    public HttpResponse? Response { get; init; }
+
+    /// <summary>Null if the public URL tells.</summary>
+    public bool? IsEncrypted { get; init; }
 
     /// <summary>Takes the events of a Kinesis response. Null for SQS and SNS.</summary>
     public KinesisExchange? Kinesis { get; init; }
@@ -52,7 +56,7 @@ internal sealed record AwsCall(AwsRequest Request, string Path, AwsOptions Names
     {
         // A proxy that ends TLS has an https public URL.
         if (policy is { RequiresTls: true } && right is AclOperation.Read or AclOperation.Write
-            && !Names.PublicUrl!.StartsWith("https:", StringComparison.OrdinalIgnoreCase))
+            && !(IsEncrypted ?? Names.PublicUrl!.StartsWith("https:", StringComparison.OrdinalIgnoreCase)))
         {
             throw new AwsException("AccessDenied", "The Policy denies requests without TLS.", 403);
         }

@@ -16,6 +16,7 @@ internal static class AwsSetup
         .AddSingleton<Actions>()
         .AddSingleton<SigningCertificates>()
         .AddSingleton<Publishing>()
+        .AddSingleton<TopicPublisher>()
         .AddSingleton<SubscriptionActions>()
         .AddSingleton<SentIds>()
         .AddSingleton<Sending>()

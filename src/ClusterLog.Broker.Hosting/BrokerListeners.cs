@@ -132,6 +132,7 @@ internal sealed class BrokerListeners : IAsyncDisposable
     {
         Sessions = parts.Sessions,
         Metrics = parts.Metrics,
+        Survey = parts.Survey,
         Options = parts.Options,
     };
 

@@ -80,7 +80,7 @@ internal sealed partial class BrokerParts
     private List<IFeatureJob> FeatureJobs { get; } = [];
 
     /// <summary>What metrics show and nobody counts all the time.</summary>
-    private MetricsSurvey Survey { get; set; } = null!;
+    public MetricsSurvey Survey { get; private set; } = null!;
 
     public LagReader Lags { get; private set; } = null!;
 

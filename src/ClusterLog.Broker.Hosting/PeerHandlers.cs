@@ -42,7 +42,7 @@ internal static class PeerHandlers
             .Add(CatalogPeers.Call, (_, request, token) => clients.CatalogPeers.AnswerAsync(request, token))
             .Add(LoginTickets.Call, (_, request, token) => clients.Tickets.AnswerAsync(request, token))
             .Add(MasterKeySurvey.Call, (_, _) => clients.MasterKeys.Answer())
-            .Add(GatewayQuestions.Call, (_, question) => clients.GatewayQuestions.Answer(question))
+            .Add(GatewayQuestions.Call, question => clients.GatewayQuestions.AnswerAsync(question))
             .Add(PauseLink.Call, (_, question, token) => new PauseLink(clients).AnswerAsync(question, token))
             .Add(OffsetCopyLink.Call, new OffsetCopyLink(clients).AnswerAsync)
             .Add(ShareLeaders.Call, new ShareLeaders(clients).AnswerAsync);

@@ -32,6 +32,29 @@ public static class ClusterLogEntityFramework
     }
 
     /// <summary>
+    /// Adds a typed handler for a group, which takes effect once per message. It runs in a transaction of its scope's
+    /// <typeparamref name="TContext"/>, which is saved and committed before the message is acknowledged.
+    /// </summary>
+    public static ClusterLogBuilder AddInboxGroupHandler<TContext, TMessage, THandler>(
+        this ClusterLogBuilder builder,
+        string group,
+        string topic,
+        HandlerOptions? handling = null,
+        InboxOptions? inbox = null)
+        where TContext : DbContext
+        where THandler : class, IHandler<TMessage> =>
+        AddInbox<TContext, THandler>(builder, $"group:{group}", inbox)
+            .AddGroupHandler<TMessage, InboxHandler<TContext, TMessage, THandler>>(group, topic, handling);
+
+    /// <summary>As <see cref="AddInboxGroupHandler"/>, for a queue.</summary>
+    public static ClusterLogBuilder AddInboxQueueHandler<TContext, TMessage, THandler>(
+        this ClusterLogBuilder builder, string queue, WorkerOptions? options = null, InboxOptions? inbox = null)
+        where TContext : DbContext
+        where THandler : class, IHandler<TMessage> =>
+        AddInbox<TContext, THandler>(builder, $"subscription:{queue}", inbox)
+            .AddQueueHandler<TMessage, InboxHandler<TContext, TMessage, THandler>>(queue, options);
+
+    /// <summary>
     /// Adds a hosted worker whose handler takes effect once per record. The handler runs in a transaction of its
     /// scope's <typeparamref name="TContext"/>, which is saved and committed before the record is acknowledged.
     /// </summary>

@@ -1,5 +1,4 @@
 using ClusterLog.Client.Groups;
-using ClusterLog.Client.Queues;
 using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,10 +9,10 @@ namespace ClusterLog.Client.Hosting;
 /// <summary>Copies a group's failed records to GROUP.dead, which it creates when needed. Thread safe.</summary>
 internal sealed class GroupDeadLetters(IServiceProvider services, string? key, string group)
 {
-    private readonly string _topic = TopicName.IsValid(group + DeadLetterSetup.Suffix)
-        ? group + DeadLetterSetup.Suffix
+    private readonly string _topic = TopicName.IsValid(group + RedriveSubscription.TopicSuffix)
+        ? group + RedriveSubscription.TopicSuffix
         : throw new InvalidOperationException(
-            $"'{group}{DeadLetterSetup.Suffix}' is no valid topic name. Rename the group, or set OnFailed.");
+            $"'{group}.dead' is no valid topic name. Rename the group, or set OnFailed.");
 
     /// <summary>Retries until it succeeds: giving up would lose the record or stop the host.</summary>
     public async Task SendAsync(FailedRecord failed, CancellationToken cancellationToken)

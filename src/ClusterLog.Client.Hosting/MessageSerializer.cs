@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using ClusterLog.Client.Serializing;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -37,14 +36,14 @@ public abstract class MessageSerializer
         }
 
         var bytes = Serialize(message);
-        Verify<T>(bytes);
+        Verify(message, bytes);
         return bytes;
     }
 
     /// <summary>Creates the serializer for a type. Its result is cached.</summary>
     protected abstract ISerializer<T> Create<T>();
 
-    private protected virtual void Verify<T>(ReadOnlyMemory<byte> bytes)
+    private protected virtual void Verify<T>(T message, ReadOnlyMemory<byte> bytes)
     {
     }
 
@@ -59,8 +58,13 @@ public abstract class MessageSerializer
     {
         protected override ISerializer<T> Create<T>() => Serializers.FindPlain<T>() ?? Serializers.Json<T>(options);
 
-        private protected override void Verify<T>(ReadOnlyMemory<byte> bytes)
+        private protected override void Verify<T>(T message, ReadOnlyMemory<byte> bytes)
         {
+            if (Serializers.FindPlain<T>() is not null)
+            {
+                return;
+            }
+
             ReadOnlyMemory<byte> again;
             try
             {
@@ -71,12 +75,10 @@ public abstract class MessageSerializer
                 throw new NotSupportedException($"No handler could read this {typeof(T).Name}: {error.Message}", error);
             }
 
-            // The entries of a dictionary may come back in another order.
-            if (!bytes.Span.SequenceEqual(again.Span)
-                && !JsonNode.DeepEquals(JsonNode.Parse(bytes.Span), JsonNode.Parse(again.Span)))
+            // A message that differs from itself, such as by a property that reads the clock, proves nothing.
+            if (!JsonContracts.AreEqual(bytes, again) && JsonContracts.AreEqual(bytes, Serialize(message)))
             {
-                throw new NotSupportedException(
-                    $"This {typeof(T).Name} would not come back equal. Give its properties setters, or [JsonIgnore].");
+                throw JsonContracts.NotEqual(typeof(T));
             }
         }
     }

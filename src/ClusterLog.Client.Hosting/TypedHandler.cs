@@ -1,5 +1,5 @@
-using ClusterLog.Client.Queues;
 using ClusterLog.Client.Records;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Hosting;
 
@@ -69,11 +69,18 @@ internal sealed class TypedHandler<TMessage>(ClusterLogBuilder builder, Type? ha
     }
 
     // A pattern that matched dead-letter topics would pass a failing record around forever.
-    private static bool IsUnwantedLetter(GroupConsumerOptions group, ConsumedRecord record) =>
-        record.Topic.EndsWith(DeadLetterSetup.Suffix, StringComparison.Ordinal)
-        && group.TopicPattern?.EndsWith(DeadLetterSetup.Suffix, StringComparison.Ordinal) is false
-        && !group.Topics.Contains(record.Topic)
-        && LetterHeaders.AreOfLetter(record.Headers);
+    private static bool IsUnwantedLetter(GroupConsumerOptions group, ConsumedRecord record)
+    {
+        const string Suffix = RedriveSubscription.TopicSuffix;
+        if (!record.Topic.EndsWith(Suffix, StringComparison.Ordinal) || !LetterHeaders.AreOfLetter(record.Headers))
+        {
+            return false;
+        }
+
+        var wantsLetters = group.Topics.Contains(record.Topic)
+            || group.TopicPattern?.EndsWith(Suffix, StringComparison.Ordinal) is true;
+        return !wantsLetters || record.Topic == group.Group + Suffix;
+    }
 
     private static MessageContext ContextOf(
         IServiceProvider scope, ConsumedRecord record, LeasedRecord? lease, CancellationToken token) =>

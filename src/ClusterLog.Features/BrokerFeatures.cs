@@ -37,6 +37,6 @@ internal static class BrokerFeatures
     private static IEnumerable<ApiRoute> AddRoutes(ClientServices services)
     {
         services.CatalogRules = new GatewayCatalogRules();
-        return [];
+        return [PublishRoutes.Of(services)];
     }
 }

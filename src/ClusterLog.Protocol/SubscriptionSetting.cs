@@ -1,10 +1,13 @@
+using ClusterLog.Protocol.Text;
+
 namespace ClusterLog.Protocol;
 
 /// <summary>
 /// The names of the settings with which subscriptions are created, altered and described. Values are text, and the
 /// value <c>default</c> resets a setting. For the defaults, see docs/reference/topic-settings.md.
 /// </summary>
-public static class SubscriptionSetting
+[WithSummaries]
+public static partial class SubscriptionSetting
 {
     /// <summary>
     /// Visibility timeout: how long a worker holds a record without extending its lease, from 0 to <c>12h</c>.

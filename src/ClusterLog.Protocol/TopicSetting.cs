@@ -1,10 +1,13 @@
+using ClusterLog.Protocol.Text;
+
 namespace ClusterLog.Protocol;
 
 /// <summary>
 /// The names of the settings with which topics are created, altered and described. Values are text, and the value
 /// <c>default</c> resets a setting. For the defaults, see docs/reference/topic-settings.md.
 /// </summary>
-public static class TopicSetting
+[WithSummaries]
+public static partial class TopicSetting
 {
     /// <summary>
     /// How records are removed: <c>delete</c> (by retention), <c>compact</c> (keep each key's latest record and ignore

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using ClusterLog.Gateways;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Web.Operations;
 
 namespace ClusterLog.Web;
@@ -7,6 +8,8 @@ namespace ClusterLog.Web;
 /// <summary>The settings of one broker's HTTP API and console. A singleton service.</summary>
 internal sealed record WebOptions : GatewayOptions
 {
+    public const string DownloadRoot = "/download";
+
     [SetsRequiredMembers]
     public WebOptions(GatewayOptions shared)
         : base(shared)
@@ -29,4 +32,8 @@ internal sealed record WebOptions : GatewayOptions
 
     /// <summary>Maximum size of a request body. Larger ones get 413.</summary>
     public int BodyBytesMax { get; init; }
+
+    public IReadOnlyList<SettingHelp> TopicSettings { get; init; } = [];
+
+    public IReadOnlyList<SettingHelp> QueueSettings { get; init; } = [];
 }

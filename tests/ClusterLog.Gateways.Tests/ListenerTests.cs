@@ -3,6 +3,7 @@ using System.Text;
 using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Server.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;
 
 namespace ClusterLog.Gateways.Tests;
@@ -12,11 +13,13 @@ public class ListenerTests(SecureCluster secure)
     private const string Metrics = "GET /metrics HTTP/1.0\r\n\r\n";
 
     [Fact]
-    public void AddTo_Defaults_AddsNothing()
+    public void AddTo_Defaults_AddsNoGateway()
     {
         var options = new BrokerOptions();
         GatewayHosting.AddTo(options);
-        Assert.Null(options.AddHttpServices);
+        var services = new ServiceCollection();
+        options.AddHttpServices!(services);
+        Assert.Equal([typeof(RoutePublishing), typeof(SampleSource)], services.Select(one => one.ImplementationType));
     }
 
     [Fact]

@@ -1,12 +1,15 @@
 using System.Net;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using ClusterLog.Amqp.Connections;
 using ClusterLog.Client;
 using ClusterLog.Gateways;
+using ClusterLog.Gateways.Routes;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
+using ClusterLog.Protocol.Tracking;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
@@ -15,7 +18,8 @@ namespace ClusterLog.Amqp.Management;
 
 /// <summary>Serves one HTTP request: checks its origin, logs the caller in, runs the route and answers.</summary>
 internal sealed class ManagementEndpoint(
-    ManagementOptions options, AmqpGateway gateway, ILogger<ManagementEndpoint> logger)
+    ManagementOptions options, AmqpGateway gateway, IServiceProvider services, ILogger<ManagementEndpoint> logger)
+    : IManagementApi
 {
     private static readonly int BodyBytesMax = ManagementRoutes.All.Max(static route => route.BodyBytesMax);
 
@@ -42,7 +46,7 @@ internal sealed class ManagementEndpoint(
             HttpConnectionOwner.Identify(context, caller.Session.User);
             route = ManagementRoutes.Find(context.Request.Method, path);
             bodyLimit.MaxRequestBodySize = route.BodyBytesMax;
-            reply = await RunAsync(context, route, path, caller, user);
+            reply = await RunAsync(context, route, path, caller, user, context.Response.RegisterForDispose);
         }
         catch (Exception failure) when (!context.RequestAborted.IsCancellationRequested)
         {
@@ -56,6 +60,30 @@ internal sealed class ManagementEndpoint(
         }
 
         await WriteAsync(context, reply, path);
+    }
+
+    public async Task<JsonNode?> CallAsync(
+        GatewayCaller caller, string method, string target, byte[] body, CancellationToken cancellationToken)
+    {
+        var context = new DefaultHttpContext { RequestServices = services, RequestAborted = cancellationToken };
+        context.Request.QueryString = target.Split('?', 2) is [_, var query] ? new($"?{query}") : default;
+        context.Request.Body = new MemoryStream(body);
+        context.Request.ContentLength = body.Length;
+        List<IDisposable> held = [];
+        try
+        {
+            var path = ManagementRoutes.Split($"/api/{target}");
+            var route = ManagementRoutes.Find(method, path);
+            return (await RunAsync(context, route, path, caller, caller.Session.User, held.Add)).Body;
+        }
+        catch (Exception failure) when (ManagementException.From(failure) is { } error)
+        {
+            return error.ToReply().Body;
+        }
+        finally
+        {
+            held.ForEach(static share => share.Dispose());
+        }
     }
 
     private void CheckOrigin(HttpRequest request)
@@ -91,10 +119,15 @@ internal sealed class ManagementEndpoint(
     }
 
     private async Task<ManagementReply> RunAsync(
-        HttpContext context, ManagementRoute route, string[] path, GatewayCaller caller, string user)
+        HttpContext context,
+        ManagementRoute route,
+        string[] path,
+        GatewayCaller caller,
+        string user,
+        Action<IDisposable> hold)
     {
         var query = new ListQuery(context.Request.Query);
-        var body = await RequestBody.ReadAsync(context, bytes => Reserve(context, bytes));
+        var body = await RequestBody.ReadAsync(context, bytes => hold(Reserve(caller, bytes)));
 
         // Requests reach different brokers, and each must see what the one before it changed.
         if (!route.IsLocal && !await gateway.Broker.TrySyncAsync())
@@ -111,7 +144,7 @@ internal sealed class ManagementEndpoint(
             Lease = lease,
             User = user,
             BodyBytes = body,
-            Reserve = bytes => Reserve(context, bytes),
+            Reserve = bytes => hold(Reserve(caller, bytes)),
             Aborted = aborted.Token,
         };
         try
@@ -125,14 +158,9 @@ internal sealed class ManagementEndpoint(
         }
     }
 
-    private void Reserve(HttpContext context, int bytes)
-    {
-        if (!_memory.TryReserve(context, bytes))
-        {
-            throw ManagementException.Unavailable(
-                $"Requests in progress hold {options.BufferedBytesMax >> 20} MiB. Try again.");
-        }
-    }
+    private IDisposable Reserve(GatewayCaller caller, int bytes) =>
+        _memory.TryReserve(CallerNetwork.Of(caller.Address), bytes) ?? throw ManagementException.Unavailable(
+            $"Requests in progress hold {options.BufferedBytesMax >> 20} MiB. Try again.");
 
     private static async Task WriteAsync(HttpContext context, ManagementReply reply, string[] path)
     {

@@ -1,3 +1,4 @@
+using ClusterLog.Gateways.Routes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -7,7 +8,9 @@ namespace ClusterLog.Amqp.Management;
 internal static class ManagementSetup
 {
     public static void AddServices(IServiceCollection services, Func<IServiceProvider, ManagementOptions> options) =>
-        services.AddSingleton(options).AddSingleton<ManagementEndpoint>();
+        services.AddSingleton(options)
+            .AddSingleton<ManagementEndpoint>()
+            .AddSingleton<IManagementApi>(static provider => provider.GetRequiredService<ManagementEndpoint>());
 
     /// <summary>Serves every request of the listener.</summary>
     public static RequestDelegate CreateHandler(IServiceProvider services) =>

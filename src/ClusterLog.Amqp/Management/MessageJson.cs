@@ -17,6 +17,8 @@ internal static class MessageJson
            select (property, JsonNamingPolicy.SnakeCaseLower.ConvertName(property.ToString())),
     ];
 
+    public static string[] PropertyNames { get; } = [.. Properties.Select(static one => one.Name)];
+
     /// <summary>As in RabbitMQ, unknown properties are ignored.</summary>
     public static Message Read(string exchange, JsonBody body)
     {
@@ -27,6 +29,12 @@ internal static class MessageJson
             Headers = properties.Find("headers") is null ? null : properties.Table("headers"),
             Body = ReadPayload(body),
         };
+        ReadProperties(properties, message);
+        return message;
+    }
+
+    public static void ReadProperties(JsonBody properties, Message message)
+    {
         foreach (var (property, name) in Properties.Where(one => properties.Find(one.Name) is not null))
         {
             message[property] = Message.TypeOf(property) switch
@@ -37,8 +45,6 @@ internal static class MessageJson
                 var type => Field.Of(properties.Integer(name)!.Value, type),
             };
         }
-
-        return message;
     }
 
     /// <param name="message">The message.</param>

@@ -13,6 +13,9 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
 
     public Confirms Confirms { get; } = new(connection, channel, writer);
 
+    /// <summary>Whether the last message matched any queue.</summary>
+    public bool WasRouted { get; private set; }
+
     /// <summary>Also replaces the direct reply-to pseudo-queue with the channel's reply queue.</summary>
     public void Validate(Message message, string? replyQueue)
     {
@@ -69,6 +72,7 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
 
         RefuseDelayedStream(queues);
         RecordUses(queues);
+        WasRouted = queues.Count > 0;
         if (canRoute && isUnbound && publication.IsMandatory)
         {
             lock (connection.Gate)

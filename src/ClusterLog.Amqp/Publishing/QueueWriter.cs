@@ -25,6 +25,8 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options, Action<
 
     public long MetadataVersion => host.Broker.Version;
 
+    private Producer Producer => options.SharesProducer ? host.Lease.Producer : _producer!;
+
     /// <summary>Whether a failed copy's queue has been deleted. The copy then counts as delivered.</summary>
     public bool IsQueueGone(in DeliveryReport report) => report.Error is not null && host.Broker.FindTopic(report.Topic) is null;
 
@@ -87,7 +89,7 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options, Action<
                     : this;
                 await (writer._known.ContainsKey(queue.Id)
                     ? Task.CompletedTask : writer.AddAsync(queue, cancellationToken));
-                await writer._producer!.EnqueueAsync(record, report, cancellationToken);
+                await writer.Producer.EnqueueAsync(record, report, cancellationToken);
             }
             catch (ClusterLogException error) when (isRouted || error.Code != ErrorCode.RecordTooLarge)
             {
@@ -106,7 +108,7 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options, Action<
         Queue queue, ProducerRecord record, Action<DeliveryReport> onDelivery, CancellationToken cancellationToken)
     {
         await (_known.ContainsKey(queue.Id) ? Task.CompletedTask : AddAsync(queue, cancellationToken));
-        await _producer!.EnqueueAsync(record, onDelivery, cancellationToken);
+        await Producer.EnqueueAsync(record, onDelivery, cancellationToken);
     }
 
     public async ValueTask DisposeAsync()
@@ -133,6 +135,10 @@ internal sealed class QueueWriter(VirtualHost host, AmqpOptions options, Action<
         }
 
         _known[queue.Id] = queue;
+        if (options.SharesProducer)
+        {
+            return;
+        }
 
         // At its default, a producer follows each topic's limit. Above it, the brokers decide.
         var recordBytesMax = options.RecordBytesMax <= ProtocolLimits.RecordBytesMax

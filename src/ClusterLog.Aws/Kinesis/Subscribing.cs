@@ -43,7 +43,7 @@ internal sealed class Subscribing
         var records = await ReadAsync(call, reader, mayWait: false);
         using var claim = _registry.Open(start.TopicId, consumer.Key.Name, start.Shard, _times.Exclusive);
         await TakeOverElsewhereAsync(call, new(start.TopicId, consumer.Key.Name, start.Shard));
-        call.Connection?.Hold(call.Response, ResourceUse.Consumer(stream.Name));
+        call.Connection?.Hold(call.Response!, ResourceUse.Consumer(stream.Name));
         call.Broker.AddKinesisSubscriptions(1);
         try
         {

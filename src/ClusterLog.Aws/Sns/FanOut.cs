@@ -32,6 +32,10 @@ internal sealed class FanOut(AwsCall call, Topic topic, SigningCertificates cert
     {
         var subscriptions = FindSubscriptions(notifications.Count);
         var routes = notifications.ConvertAll(notification => subscriptions.FindAll(notification.IsFor));
+        foreach (var (notification, route) in notifications.Zip(routes))
+        {
+            notification.IsRouted = route.Count > 0;
+        }
 
         // First, so that a denied request stores nothing, and the copies enter each queue in order.
         var targets = notifications.Zip(routes)

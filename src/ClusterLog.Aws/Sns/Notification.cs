@@ -51,6 +51,9 @@ internal sealed class Notification
 
     public string? SequenceNumber { get; set; }
 
+    /// <summary>Whether any subscription matched.</summary>
+    public bool IsRouted { get; set; }
+
     /// <summary>Filters do not see binary attributes.</summary>
     public static JsonElement FilterInputOf(IEnumerable<MessageAttribute> attributes) =>
         JsonSerializer.SerializeToElement(attributes.Where(static one => !one.IsBinary).ToDictionary(

@@ -17,13 +17,19 @@ internal sealed class Publishing(SigningCertificates certificates)
     private readonly Lock _gate = new();
     private long _sequence;
 
-    public async Task<Reply?> PublishAsync(AwsCall call)
+    public async Task<Reply?> PublishAsync(AwsCall call) =>
+        ToReply(await PublishAsync(call, Topic.Of(call, AclOperation.Write)));
+
+    public async Task<Notification> PublishAsync(AwsCall call, Topic topic)
     {
-        var topic = Topic.Of(call, AclOperation.Write);
         var notification = Read(call, topic, call.Input);
-        return notification.Message.Bytes <= topic.MessageBytesMax
-            ? await (await FanOutAsync(call, topic, [notification]))[0]
-            : throw AwsException.Invalid("Invalid parameter: Message too long");
+        if (notification.Message.Bytes > topic.MessageBytesMax)
+        {
+            throw AwsException.Invalid("Invalid parameter: Message too long");
+        }
+
+        await (await FanOutAsync(call, topic, [notification]))[0];
+        return notification;
     }
 
     public Task<Reply?> PublishBatchAsync(AwsCall call)
@@ -44,8 +50,11 @@ internal sealed class Publishing(SigningCertificates certificates)
     private static async Task<Reply> CompleteAsync(Notification notification, Task copies)
     {
         await copies;
-        return new() { ["MessageId"] = notification.Id, ["SequenceNumber"] = notification.SequenceNumber };
+        return ToReply(notification);
     }
+
+    private static Reply ToReply(Notification notification) =>
+        new() { ["MessageId"] = notification.Id, ["SequenceNumber"] = notification.SequenceNumber };
 
     private Notification Read(AwsCall call, Topic topic, Parameters input) =>
         new(topic, input, call.Trace) { SequenceNumber = topic.IsFifo ? NextSequenceNumber(call.Now) : null };

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Controllers.Sessions;
+using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Broker.Hosting.Telemetry;
 using ClusterLog.Broker.Services;
@@ -20,4 +21,6 @@ internal sealed record GatewayAccess(
     public required HostMetrics Metrics { get; init; }
 
     public required BrokerOptions Options { get; init; }
+
+    public required MetricsSurvey Survey { get; init; }
 }

@@ -177,8 +177,10 @@ internal sealed class ApiTable
         }),
         ApiRoute.Async<SettleRequest>(async (request, body) =>
         {
+            var items = body.DiscardsRejected ? body.Items : await RejectedRecords.PrepareAsync(
+                request, body.Subscription, body.Topic, body.Items, body.TimeoutMs);
             var result = await settle.SettleAsync(
-                request, body.Subscription, new(body.Topic, body.Partition, body.TopicId), body.Items, body.TimeoutMs,
+                request, body.Subscription, new(body.Topic, body.Partition, body.TopicId), items, body.TimeoutMs,
                 body.Transaction.ToProducer());
             request.Succeed(new SettleResponse(result.Errors) { Outdated = result.Outdated });
         }),

@@ -111,7 +111,7 @@ internal sealed class RequestDispatcher : IClientProtocol
     }
 
     // A produce request is held to its topic's limit, which waits for the level too.
-    private bool CarriesLargeRecords(ApiKey api) => api == ApiKey.Produce
+    private bool CarriesLargeRecords(ApiKey api) => api is ApiKey.Produce or ApiKey.PublishRouted
         || (api == ApiKey.ImportPartition && _services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Compatibility);
 
     private bool StartWithinQuota(ref WireReader reader, ClientRequest request, long bytes)

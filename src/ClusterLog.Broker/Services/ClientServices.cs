@@ -121,6 +121,9 @@ internal sealed class ClientServices
 
     public GatewayQuestions GatewayQuestions => LazyInitializer.EnsureInitialized(ref field, () => new(this));
 
+    /// <summary>Null in a host without front ends.</summary>
+    public IRoutePublisher? RoutePublisher { get; set; }
+
     public LeasedLetters LeasedLetters =>
         field ??= new(Options.BrokerId, Metadata, Shards, ColdFetches.Leases, Leaders, Peers, Time);
 

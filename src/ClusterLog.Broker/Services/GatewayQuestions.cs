@@ -15,7 +15,7 @@ internal sealed class GatewayQuestions(ClientServices services)
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
 
-    private readonly ConcurrentDictionary<string, Func<ReadOnlyMemory<byte>, byte[]>> _handlers = [];
+    private readonly ConcurrentDictionary<string, Func<ReadOnlyMemory<byte>, Task<byte[]>>> _handlers = [];
 
     /// <summary>The other brokers that can be asked now.</summary>
     public IEnumerable<int> Brokers => services.Metadata.Snapshot.Brokers.Keys.Where(
@@ -23,19 +23,25 @@ internal sealed class GatewayQuestions(ClientServices services)
             && broker != services.Options.BrokerId
             && services.Peers.IsConnected(new(broker)));
 
-    public void Serve(string subject, Func<ReadOnlyMemory<byte>, byte[]> answer) => _handlers[subject] = answer;
+    public void Serve(string subject, Func<ReadOnlyMemory<byte>, Task<byte[]>> answer) =>
+        _handlers[subject] = answer;
 
     /// <summary>Empty if the broker does not answer.</summary>
     public async Task<ReadOnlyMemory<byte>> AskAsync(
         int broker, string subject, byte[] body, CancellationToken cancellationToken)
     {
         var question = new GatewayQuestion(subject, body);
+        if (broker == services.Options.BrokerId)
+        {
+            return (await AnswerAsync(question)).Body;
+        }
+
         var answer = await Call.TryAskAsync(services.Peers, new(broker), question, AnswerTimeout, cancellationToken);
         return answer?.Body ?? default;
     }
 
-    public GatewayAnswer Answer(GatewayQuestion question) =>
-        new(_handlers.GetValueOrDefault(question.Subject)?.Invoke(question.Body));
+    public async Task<GatewayAnswer> AnswerAsync(GatewayQuestion question) =>
+        new(_handlers.TryGetValue(question.Subject, out var answer) ? await answer(question.Body) : []);
 }
 
 [WireRecord]

@@ -53,6 +53,7 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(QueueCountJson))]
 [JsonSerializable(typeof(QueueListJson))]
 [JsonSerializable(typeof(ExchangeListJson))]
+[JsonSerializable(typeof(PublishedJson))]
 [JsonSerializable(typeof(BindingListJson))]
 [JsonSerializable(typeof(SnsTopicListJson))]
 [JsonSerializable(typeof(SnsSubscriptionListJson))]

@@ -22,3 +22,6 @@ internal sealed record RouteChangedJson(string Action, string? Name, string? Vir
         _ => new(action, (route as SnsSubscriptionDefinition)?.Id),
     };
 }
+
+/// <summary>How many messages were published, and how many of those matched no route.</summary>
+internal sealed record PublishedJson(long Messages, long Unrouted);

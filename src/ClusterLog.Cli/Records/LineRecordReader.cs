@@ -72,6 +72,11 @@ internal sealed class LineRecordReader(
     {
         if (!content.IsEmpty)
         {
+            if (_isJson is null && content is [(byte)'[' or (byte)'{'] or [(byte)'[', (byte)'{', ..])
+            {
+                Warn("starts a JSON document, but each line is one record. Convert it with `jq -c .` or `jq -c .[]`.");
+            }
+
             _isJson = _isJson != false && content is [(byte)'{', .., (byte)'}'];
             if (_isJson.Value && _blankLine > 0 && !_warnedOfBlank)
             {
@@ -103,7 +108,7 @@ internal sealed class LineRecordReader(
     }
 
     // Concatenated files have marks at the start of later lines too.
-    private static ReadOnlyMemory<byte> WithoutMark(ReadOnlyMemory<byte> line) =>
+    public static ReadOnlyMemory<byte> WithoutMark(ReadOnlyMemory<byte> line) =>
         line.Span.StartsWith(InputEncoding.Utf8Mark) ? line[InputEncoding.Utf8Mark.Length..] : line;
 
     // Only the first line is searched: a file with CR line endings has no second one.

@@ -31,7 +31,9 @@ internal sealed class Inbox<TContext, THandler>
         ClusterLogModel.Require<InboxRow>(_context, nameof(ClusterLogModel.AddClusterLogInbox));
     }
 
-    public Task HandleOnceAsync(ConsumedRecord record, Func<THandler, Task> handle, CancellationToken cancellationToken)
+    public delegate Task Handle(THandler handler, IServiceProvider scope);
+
+    public Task HandleOnceAsync(ConsumedRecord record, Handle handle, CancellationToken cancellationToken)
     {
         var attempts = 0;
         return _context.Database.CreateExecutionStrategy().ExecuteAsync(
@@ -57,7 +59,7 @@ internal sealed class Inbox<TContext, THandler>
     /// A new scope, because the context still tracks the entities of the attempt that was rolled back.
     /// </summary>
     private async Task RetryAsync(
-        ConsumedRecord record, Func<THandler, Task> handle, CancellationToken cancellationToken)
+        ConsumedRecord record, Handle handle, CancellationToken cancellationToken)
     {
         var scope = _services.CreateAsyncScope();
         await using var disposal = scope.ConfigureAwait(false);
@@ -66,7 +68,7 @@ internal sealed class Inbox<TContext, THandler>
     }
 
     private async Task AttemptAsync(
-        ConsumedRecord record, Func<THandler, Task> handle, CancellationToken cancellationToken)
+        ConsumedRecord record, Handle handle, CancellationToken cancellationToken)
     {
         var messageId = IdOf(record) ?? await _services.GetRequiredService<PositionIds>()
             .GetAsync(_client.Access, record, cancellationToken).ConfigureAwait(false);
@@ -88,7 +90,7 @@ internal sealed class Inbox<TContext, THandler>
             return;
         }
 
-        await handle(_handler).ConfigureAwait(false);
+        await handle(_handler, _services).ConfigureAwait(false);
         await SaveAsync(cancellationToken).ConfigureAwait(false);
 
         // If the handler has swallowed a database error, the transaction may be doomed or rolled back, and PostgreSQL

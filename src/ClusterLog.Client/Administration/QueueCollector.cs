@@ -80,13 +80,14 @@ internal static class QueueCollector
             .OfType<string>()
             .Select(Enum.Parse<QueueProtocol>)
             .FirstOrDefault(isStreamGroup ? QueueProtocol.Redis : QueueProtocol.Native);
+        var attached = entries.Count(static entry =>
+            entry.Key.Kind == Attachment.Kind && Attachment.Of(entry).Role != AttachmentRole.Owner);
         var depth = new QueueDepth(
             queue.Partitions.Sum(static one => one.Ready),
             queue.Partitions.Sum(static one => one.Delayed),
             queue.Partitions.Sum(static one => one.Retrying),
             queue.Partitions.Sum(static one => one.InFlight),
-            entries.Count(static entry =>
-                entry.Key.Kind == Attachment.Kind && Attachment.Of(entry).Role != AttachmentRole.Owner));
+            Math.Max(attached, queue.Consumers));
         return new(name.Name, name.VirtualHost, queue.Name, protocol, queue.Topic, depth, queue.DeadLetters)
         {
             IsPaused = queue.IsPaused,

@@ -26,6 +26,7 @@ public sealed partial class ClusterLogClient : IClusterLogClient
         _logWatcher = new(_access);
         Admin = new Admin(_access);
         Channels = new ChannelClient(_access);
+        Routes = new RoutePublisher(_access);
     }
 
     /// <summary>The client's options.</summary>
@@ -36,6 +37,9 @@ public sealed partial class ClusterLogClient : IClusterLogClient
 
     /// <summary>Publishes and subscribes to broadcast messages that are not stored.</summary>
     public ChannelClient Channels { get; }
+
+    /// <summary>Publishes through exchanges and SNS topics.</summary>
+    public RoutePublisher Routes { get; }
 
     internal ClusterAccess Access => _access;
 

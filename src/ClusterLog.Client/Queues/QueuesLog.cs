@@ -30,10 +30,6 @@ internal static partial class QueuesLog
     public static partial void Refused(
         ILogger logger, string subscription, TopicPartition partition, long offset, SettleVerb verb, string reason);
 
-    [LoggerMessage(1505, LogLevel.Information,
-        "Queue {Subscription} had no dead-letter topic; its dead letters now go to {Topic}.")]
-    public static partial void DeadLetterTopicAdded(ILogger logger, string subscription, string topic);
-
     [LoggerMessage(1520, LogLevel.Information,
         "Subscription {Subscription}: offset {Offset} of {Partition} may have crashed a worker; "
         + "processing it in isolation.")]

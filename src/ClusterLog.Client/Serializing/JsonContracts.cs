@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Encodings.Web;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.Unicode;
 
@@ -33,8 +34,7 @@ internal static class JsonContracts
         }
 
         var members = contract.Properties.Where(static one => one.Get is not null && one.CustomConverter is null);
-        var elements = type.IsArray ? [type.GetElementType()!] : type.GenericTypeArguments;
-        foreach (var part in members.Select(static one => one.PropertyType).Concat(elements))
+        foreach (var part in members.Select(static one => one.PropertyType).Concat(ElementsOf(contract)))
         {
             if (contract.Options.TryGetTypeInfo(part, out var inner))
             {
@@ -42,4 +42,14 @@ internal static class JsonContracts
             }
         }
     }
+
+    public static Type[] ElementsOf(JsonTypeInfo contract) =>
+        contract.Type.IsArray ? [contract.Type.GetElementType()!] : contract.Type.GenericTypeArguments;
+
+    /// <summary>The entries of a dictionary may be in another order.</summary>
+    public static bool AreEqual(ReadOnlyMemory<byte> one, ReadOnlyMemory<byte> other) =>
+        one.Span.SequenceEqual(other.Span) || JsonNode.DeepEquals(JsonNode.Parse(one.Span), JsonNode.Parse(other.Span));
+
+    public static NotSupportedException NotEqual(Type type) =>
+        new($"This {type.Name} would not come back equal. Give its properties setters, or [JsonIgnore].");
 }

@@ -21,6 +21,9 @@ internal sealed class LosslessJson(JsonSerializerOptions given)
     private static readonly Type[] Stacks =
         [typeof(Stack<>), typeof(ConcurrentStack<>), typeof(ImmutableStack<>), typeof(IImmutableStack<>)];
 
+    private static readonly Type[] Compared =
+        [typeof(Dictionary<,>), typeof(SortedDictionary<,>), typeof(HashSet<>), typeof(SortedSet<>)];
+
     private readonly JsonSerializerOptions _keys = Derive(given, type => KeepKeyMembers(type, given));
     private readonly JsonSerializerOptions _reading = Derive(given, AddSetters);
     private readonly JsonSerializerOptions _values = new(Derive(given, RefuseLosses))
@@ -35,7 +38,7 @@ internal sealed class LosslessJson(JsonSerializerOptions given)
         var json = Known.GetValue(options, static one => new(one));
         try
         {
-            return new KeyStableSerializer<T>(With<T>(json._keys), () => With<T>(json._values))
+            return new KeyStableSerializer<T>(With<T>(json._keys), () => json.CreateValues(Create<T>(options)))
             {
                 Reader = With<T>(json._reading),
             };
@@ -45,6 +48,12 @@ internal sealed class LosslessJson(JsonSerializerOptions given)
             // A field cannot be included, as when it has the name of its property.
             return JsonContracts.Create((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
         }
+    }
+
+    private ISerializer<T> CreateValues<T>(ISerializer<T> reader)
+    {
+        var writer = With<T>(_values);
+        return VerifiedJson<T>.IfNeeded(_values.GetTypeInfo(typeof(T)), writer, reader);
     }
 
     private static JsonSerializer<T> With<T>(JsonSerializerOptions options)
@@ -92,7 +101,7 @@ internal sealed class LosslessJson(JsonSerializerOptions given)
         {
             if (value is null || field.FieldType.IsInstanceOfType(value))
             {
-                field.SetValue(owner, value);
+                field.SetValue(owner, WithComparerOf(field.GetValue(owner), value));
             }
             else if (value is not string && field.FieldType.IsAssignableTo(typeof(IEnumerable)))
             {
@@ -101,6 +110,19 @@ internal sealed class LosslessJson(JsonSerializerOptions given)
                 field.SetValue(owner, items.Deserialize(field.FieldType, options));
             }
         };
+    }
+
+    /// <summary>A dictionary or set that its owner made case-insensitive stays so.</summary>
+    private static object? WithComparerOf(object? initial, object? value)
+    {
+        var type = initial?.GetType();
+        if (type is not { IsGenericType: true } || type != value?.GetType()
+            || !Compared.Contains(type.GetGenericTypeDefinition()))
+        {
+            return value;
+        }
+
+        return Activator.CreateInstance(type, value, type.GetProperty("Comparer")!.GetValue(initial));
     }
 
     private static void RefuseLosses(JsonTypeInfo contract)

@@ -73,6 +73,10 @@ internal sealed class Callers : IHostedService, IAsyncDisposable
         return new(_sessions.GetOrAdd($"owner:{user}", () => acting), address);
     }
 
+    /// <summary>A user whom the broker has logged in. Equal logins share a session.</summary>
+    public GatewayCaller Adopt(IPAddress address, string user, string login, Func<bool> isValid) =>
+        new(_sessions.GetOrAdd($"login:{login}", () => new(user, new(), isValid)), address);
+
     /// <inheritdoc cref="ClientPool.RentAsync"/>
     public Task<ClientLease> RentAsync(GatewayCaller caller, CancellationToken cancellationToken) => _pool.RentAsync(caller, cancellationToken);
 

@@ -14,6 +14,8 @@ internal static class GatewayHosting
 {
     public static void AddTo(BrokerOptions options)
     {
+        options.AddHttpServices += static services =>
+            services.AddHostedService<RoutePublishing>().AddHostedService<SampleSource>();
         var hasAmqp = (options.Amqp.Listen ?? options.Amqp.Management.Listen) is not null;
         if (GatewayListener.All(options).Any(static one => one.IsOn) || options.Push.AllowedDestinations.Length > 0)
         {
@@ -26,19 +28,11 @@ internal static class GatewayHosting
 
         if (hasAmqp)
         {
-            options.AddHttpServices += services => AmqpSetup.AddServices(
-                services,
-                new(options.Amqp.EffectiveMessageBytesMax(options.Limits), options.Limits.BytesBufferedMax / 2)
-                {
-                    RecordBytesMax = options.Limits.RecordBytesMax,
-                    ConsumerTimeoutMs = options.Amqp.ConsumerTimeout > TimeSpan.Zero
-                        ? (long)options.Amqp.ConsumerTimeout.TotalMilliseconds
-                        : null,
-                });
+            options.AddHttpServices += services => AmqpSetup.AddServices(services, ToAmqpOptions(options));
             options.Amqp.ConnectionHandler = static services => AmqpSetup.CreateHandler(services);
+            ManagementHosting.AddTo(options);
         }
 
-        ManagementHosting.AddTo(options);
         if (options.SchemaRegistry.Listen is { } registry)
         {
             options.AddHttpServices += services =>
@@ -49,13 +43,10 @@ internal static class GatewayHosting
         if (options.Aws is { Listen: { } listen } aws)
         {
             string[] publicHost = Uri.TryCreate(aws.PublicUrl, UriKind.Absolute, out var url) ? [url.Host] : [];
-            options.AddHttpServices += services =>
-                AwsSetup.AddServices(services, new(aws.Region, aws.AccountId,
-                    aws.PublicUrl.Length > 0 ? aws.PublicUrl.TrimEnd('/') : null)
-                {
-                    AllowedHosts = [.. WebHosting.AllowedHostsOf(options, listen), .. publicHost],
-                    SigningCertUrl = aws.SigningCertUrl.Length > 0 ? aws.SigningCertUrl.TrimEnd('/') : null,
-                });
+            options.AddHttpServices += services => AwsSetup.AddServices(services, ToAwsOptions(options) with
+            {
+                AllowedHosts = [.. WebHosting.AllowedHostsOf(options, listen), .. publicHost],
+            });
             options.Aws.RequestHandler = static services => AwsSetup.CreateHandler(services);
         }
 
@@ -76,4 +67,22 @@ internal static class GatewayHosting
         RequestTimeout = options.Gateways.RequestTimeout,
         Producer = ("gateway", TimeSpan.Zero),
     };
+
+    public static AmqpOptions ToAmqpOptions(BrokerOptions options) =>
+        new(options.Amqp.EffectiveMessageBytesMax(options.Limits), options.Limits.BytesBufferedMax / 2)
+        {
+            RecordBytesMax = options.Limits.RecordBytesMax,
+            ConsumerTimeoutMs = options.Amqp.ConsumerTimeout > TimeSpan.Zero
+                ? (long)options.Amqp.ConsumerTimeout.TotalMilliseconds
+                : null,
+        };
+
+    public static AwsOptions ToAwsOptions(BrokerOptions options)
+    {
+        var aws = options.Aws;
+        return new(aws.Region, aws.AccountId, aws.PublicUrl.Length > 0 ? aws.PublicUrl.TrimEnd('/') : null)
+        {
+            SigningCertUrl = aws.SigningCertUrl.Length > 0 ? aws.SigningCertUrl.TrimEnd('/') : null,
+        };
+    }
 }

@@ -11,7 +11,8 @@ internal sealed class LocalPeers(GatewayQuestions questions) : IGatewayPeers
 
     public void Serve<TQuestion, TAnswer>(string subject, Func<TQuestion, TAnswer> answer) => questions.Serve(
         subject,
-        question => JsonSerializer.SerializeToUtf8Bytes(answer(JsonSerializer.Deserialize<TQuestion>(question.Span)!)));
+        question => Task.FromResult(
+            JsonSerializer.SerializeToUtf8Bytes(answer(JsonSerializer.Deserialize<TQuestion>(question.Span)!))));
 
     public async Task<TAnswer?> AskAsync<TAnswer>(
         int broker, string subject, object question, CancellationToken cancellationToken)

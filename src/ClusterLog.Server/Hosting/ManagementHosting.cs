@@ -14,10 +14,8 @@ internal static class ManagementHosting
 {
     public static void AddTo(BrokerOptions options)
     {
-        if (options.Amqp.Management.Listen is not { } listen)
-        {
-            return;
-        }
+        // The console calls it too, so it exists without its listener.
+        var listen = options.Amqp.Management.Listen ?? options.HttpListen;
 
         options.AddHttpServices += services => ManagementSetup.AddServices(services, provider => new(
             options.BrokerId,

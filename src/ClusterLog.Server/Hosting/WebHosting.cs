@@ -1,6 +1,8 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting.Options;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Gateways.Sessions;
+using ClusterLog.Protocol;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Web;
 using ClusterLog.Web.Operations;
@@ -33,6 +35,8 @@ internal static class WebHosting
     private static WebOptions ToWebOptions(BrokerOptions options) => new(GatewayHosting.ToGatewayOptions(options))
     {
         Section = "Web",
+        TopicSettings = TopicDescriptors.Table.Describe(TopicSetting.SummaryOf),
+        QueueSettings = SubscriptionDescriptors.Table.Describe(SubscriptionSetting.SummaryOf),
         Producer = ("http", TimeSpan.FromMilliseconds(2)),
         CookieSuffix = $"{options.BrokerId}-{options.HttpListen.Port}",
         Authorization = Enum.Parse<AclMode>($"{options.Authorization.Mode}"),

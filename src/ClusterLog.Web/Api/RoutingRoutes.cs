@@ -26,6 +26,8 @@ internal static class RoutingRoutes
             .Named("createExchange", "Create an exchange, unless an equal one exists");
         amqp.MapDelete("/exchanges/{exchange}", DeleteExchangeAsync)
             .Named("deleteExchange", "Delete an exchange and its bindings").Produces(NoContent);
+        amqp.MapPost("/exchanges/{exchange}/publish", RoutedPublishing.ToExchangeAsync)
+            .Named("publishToExchange", "Publish a message through an exchange");
         amqp.MapGet("/bindings", ListBindingsAsync)
             .Named("listBindings", "List bindings, or those of one source exchange or one queue");
         amqp.MapPost("/bindings", static (ApiCall call, BindingFields body) => CreateAsync(call, body.ToDefinition()))
@@ -45,6 +47,8 @@ internal static class RoutingRoutes
         sns.MapDelete("/topics/{name}", static (ApiCall call, string name) =>
                 DeleteAsync(call, new SnsTopicDefinition(name)))
             .Named("deleteSnsTopic", "Delete an SNS topic and its subscriptions").Produces(NoContent);
+        sns.MapPost("/topics/{name}/publish", RoutedPublishing.ToSnsTopicAsync)
+            .Named("publishToSnsTopic", "Publish a message through an SNS topic");
         sns.MapGet("/subscriptions", static (ApiCall call, int? limit, string? cursor, string? topic, string? queue) =>
                 ListAsync<SnsSubscriptionDefinition>(
                     call, new(limit, cursor), one => IsIn(topic, one.Topic) && IsIn(queue, one.Queue)))

@@ -12,7 +12,7 @@ namespace ClusterLog.Web.Api;
 internal static class SearchRoutes
 {
     /// <summary>The console's copy of the route is outside the API, which does not accept its cookie.</summary>
-    public const string DownloadRoot = "/download";
+    public const string DownloadRoot = WebOptions.DownloadRoot;
 
     private const string Pattern = "/topics/{topic}/search";
 

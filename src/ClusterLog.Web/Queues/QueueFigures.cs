@@ -14,6 +14,8 @@ internal sealed class QueueFigures(IReadOnlyList<SubscriptionProgress> partition
 
     public TimeSpan? OldestAge => partitions.Max(static one => one.TimeLag);
 
+    public double IncomingPerSecond => partitions.Sum(static one => one.LastMinute.Produced ?? 0) / WindowSeconds;
+
     public double DonePerSecond => partitions.Sum(static one => one.LastMinute.Acked) / WindowSeconds;
 
     public double RetriesPerSecond => partitions.Sum(static one => one.LastMinute.Redelivered) / WindowSeconds;

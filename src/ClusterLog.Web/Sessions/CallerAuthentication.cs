@@ -29,7 +29,8 @@ internal sealed class CallerAuthentication(RequestDelegate next, WebOptions opti
             context.Features.Get<TrackedConnection>()?.HasLogin = true;
             context.User = new(new CallerIdentity(session, CallerIdentity.AddressOf(context)));
         }
-        else if (isApi || request.Path.StartsWithSegments("/_blazor") || request.Path.StartsWithSegments("/download"))
+        else if (isApi || request.Path.StartsWithSegments("/_blazor")
+            || request.Path.StartsWithSegments(WebOptions.DownloadRoot))
         {
             throw new ClusterLogException(ErrorCode.AuthenticationRequired, "A login is required: send Basic or Bearer credentials.");
         }

@@ -1,7 +1,9 @@
 using ClusterLog.Protocol.Naming;
+using ClusterLog.Web.History;
 using ClusterLog.Web.Ui.Cluster;
 using ClusterLog.Web.Ui.Controls;
 using ClusterLog.Web.Ui.Layout;
+using ClusterLog.Web.Ui.Routing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Components.Server.Circuits;
 using Microsoft.Extensions.DependencyInjection;
@@ -43,6 +45,9 @@ internal static class ConsoleSetup
         services.AddScoped<ConsoleSession>();
         services.AddScoped<CircuitHandler>(static provider => provider.GetRequiredService<ConsoleSession>());
         services.AddScoped<ClusterMonitor>();
+        services.AddScoped<ManagementClient>();
+        services.AddSingleton<RecentHistory>();
+        services.AddHostedService(static provider => provider.GetRequiredService<RecentHistory>());
     }
 
     public static void Map(WebApplication application)

@@ -30,6 +30,20 @@ public sealed class TypedHandlerTests : IAsyncLifetime
         await _cluster.DisposeAsync();
     }
 
+    [Fact(Timeout = TimeoutMs)]
+    public async Task Reject_OnAPatternWithoutDeadLetters_SettlesTheRecord()
+    {
+        var none = new Dictionary<string, string> { ["failures.max"] = "0", ["dead.letter.topic"] = "none" };
+        await _client.Admin.CreateSubscriptionAsync("all", "job*", new() { Settings = none }, Token);
+        await using var producer = _client.CreateProducer();
+        await producer.ProduceAsync(new("jobs", "bad"u8.ToArray()), Token);
+        await using var worker = _client.OpenWorker("all");
+
+        await worker.RejectAsync(await worker.ReceiveAsync(1, cancellationToken: Token), "invalid", Token);
+
+        Assert.Equal(new QueueDepth(0, 0, 0, 0, 0), await _client.Admin.Queues.CountAsync("all", Token));
+    }
+
     [Theory(Timeout = TimeoutMs)]
     [InlineData(false)]
     [InlineData(true)]

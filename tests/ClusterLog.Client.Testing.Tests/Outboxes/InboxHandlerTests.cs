@@ -18,8 +18,10 @@ public sealed class InboxHandlerTests(OutboxCluster fixture) : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _shop.DisposeAsync();
 
-    [Fact]
-    public async Task Handlers_DuplicateIds_TakeEffectOncePerConsumerAndTopic()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Handlers_DuplicateIds_TakeEffectOncePerConsumerAndTopic(bool isTyped)
     {
         await _shop.CreateTopicAsync(1, ("deduplication.window", "0"));
         var other = _shop.Topic + "-other";
@@ -28,8 +30,9 @@ public sealed class InboxHandlerTests(OutboxCluster fixture) : IAsyncDisposable
         await ProduceAsync(_shop.Topic, ("a", "id"), ("a", "id"), ("a", "id"), ("b", "ID"));
         await ProduceAsync(other, ("c", "id"));
 
-        await StartAsync(clusterLog => clusterLog
-            .AddInboxWorker<ShopContext, Worker>(_shop.Topic, new WorkerOptions { Workers = 4 })
+        await StartAsync(clusterLog => (isTyped
+                ? clusterLog.AddInboxQueueHandler<ShopContext, string, Typed>(_shop.Topic, new() { Workers = 4 })
+                : clusterLog.AddInboxWorker<ShopContext, Worker>(_shop.Topic, new WorkerOptions { Workers = 4 }))
             .AddInboxConsumer<ShopContext, Consumer>(_shop.Topic, _shop.Topic, other));
 
         await _shop.WaitForLogAsync(Skipped, 4);
@@ -176,5 +179,11 @@ public sealed class InboxHandlerTests(OutboxCluster fixture) : IAsyncDisposable
     {
         public Task HandleAsync(ConsumedRecord record, CancellationToken cancellationToken) =>
             script.HandleAsync(context, record);
+    }
+
+    private sealed class Typed(Script script) : IHandler<string>
+    {
+        public Task HandleAsync(string message, MessageContext context) =>
+            script.HandleAsync(context.Services.GetRequiredService<ShopContext>(), context.Record);
     }
 }

@@ -15,6 +15,7 @@ public sealed partial class LosslessTests
         Assert.Equal("a", RoundTrip(new Twin { Name = "a" }).Name);
         Assert.Equal((1, 2), RoundTrip<(int, int)?>((1, 2)));
         Assert.Equal(new Money(5), RoundTrip(new Money(5)));
+        Assert.Equal(1, RoundTrip(new Labels { Counts = { ["a"] = 1 } }).Counts["A"]);
         Assert.Equal("b", RoundTrip(new Dictionary<string, string> { ["a"] = "b" })["a"]);
         Assert.Equivalent(new Cart().Add("cup"), RoundTrip(new Cart().Add("cup")), strict: true);
     }
@@ -25,6 +26,7 @@ public sealed partial class LosslessTests
         Assert.Throws<NotSupportedException>(() => RoundTrip<Person[]>([new Employee("a", 1)]));
         Assert.Throws<NotSupportedException>(() => RoundTrip(new Stack<int>([1, 2])));
         Assert.Throws<NotSupportedException>(() => RoundTrip(BigInteger.One));
+        Assert.Throws<NotSupportedException>(() => RoundTrip(new[] { System.Drawing.Color.Red }));
         Assert.Throws<NotSupportedException>(() => RoundTrip(new Page { Total = 5 }));
         Assert.Throws<NotSupportedException>(() => RoundTrip<Person>(new Guest("a")));
         Assert.Throws<NotSupportedException>(() => RoundTrip(new([(1, 2)]), Serializers.Json(Routes.Default.Route)));
@@ -147,4 +149,9 @@ public sealed partial class LosslessTests
 
     [JsonSerializable(typeof(Route))]
     private sealed partial class Routes : JsonSerializerContext;
+
+    public sealed class Labels
+    {
+        public Dictionary<string, int> Counts { get; } = new(StringComparer.OrdinalIgnoreCase);
+    }
 }

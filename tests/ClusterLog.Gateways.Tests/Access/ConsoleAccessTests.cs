@@ -39,6 +39,8 @@ public sealed partial class ConsoleAccessTests(AccessCluster cluster) : IClassFi
         Of("/transactions", "Describe TransactionalId b-shop") with { Lists = "b-shop" },
         Of("/exchanges", "Describe Topic b-shop-x") with { Lists = "b-shop" },
         Of("/exchanges/view?name=$-x", "Describe Topic b-shop-x") with { NotFound = "UnknownTopic" },
+        Of("/policies", "") with { OpenBecause = "The management API filters the list." },
+        Of("/definitions", "") with { OpenBecause = "It loads nothing." },
         Of("/sns", "Describe Topic sns.b-shop") with { Lists = "b-shop" },
         Of("/sns/view?name=$", "Describe Topic sns.b-shop") with { NotFound = "UnknownTopic" },
         Of("/push", "Describe Subscription b-shop-push") with { Lists = "b-shop" },

@@ -109,6 +109,8 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
         Route("testExchange", "POST exchanges/$-x/test {}", "Describe Topic b-shop-x"),
         Route("describeSnsTopic", "GET sns/topics/$", "Describe Topic sns.b-shop"),
         Route("testSnsTopic", "POST sns/topics/$/test {}", "Describe Topic sns.b-shop"),
+        Of("publishToExchange", "POST exchanges/$-x/publish {'value':'m'}", "Write Topic b-shop-x"),
+        Of("publishToSnsTopic", "POST sns/topics/$/publish {'value':'m'}", "Write Topic sns.b-shop"),
         List("listPush", "push", "Describe Subscription b-shop-push"),
         Of("setPush", "PUT subscriptions/$-push/push {'url':'{push}'}", Push),
         Route("changePush", "PATCH subscriptions/$-push/push {'concurrency':2}", Push),

@@ -131,6 +131,10 @@ public sealed partial class NativeAccessTests(AccessCluster cluster) : IClassFix
         Of(n => new ListConnectionsRequest(default, "", n, "", 0), "Describe Topic b-shop", variant: "topic"),
         Of(n => new ListConnectionsRequest(default, "", "", n, 0), "Describe Subscription b-shop", variant: "queue"),
         Of(n => new CloseConnectionRequest(n, ""), Alter, UnknownConnection),
+        Of(n => new PublishRoutedRequest(new RoutedMessage(true, $"{n}-x", "/", "", default, [], default)),
+            "Write Topic b-shop-x"),
+        Of(n => new PublishRoutedRequest(new RoutedMessage(false, n, "", "", "{}"u8.ToArray(), [], "m"u8.ToArray())),
+            "Write Topic sns.b-shop", variant: "SNS"),
         Of(n => new PublishToChannelsRequest([new(ChannelKey.Of(ChannelKind.Channel, n), default)]),
             "Write Channel b-shop", inner: reply => reply.Body<PublishToChannelsResponse>().Results[0].Error),
         Of(_ => new UpdateSubscriberRequest(1, SubscriberAction.Open, []), "Read Channel b-shop") with

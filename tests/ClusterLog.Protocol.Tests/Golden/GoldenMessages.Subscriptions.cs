@@ -67,6 +67,15 @@ internal static partial class GoldenMessages
         Response(ApiKey.Receive, 32, new ReceiveResponse(string.Empty, -1, 60000, [], []), "ReceiveResponse.None"),
         new GoldenRequest<SettleRequest>("SettleRequest.Details", 1, new(Mails, Topic, 3, 5,
             [new(7, 1, 9, SettleVerb.Reject, 0, "bad") { Details = "at Main" }]) { Transaction = new(7, 2) }),
+        new GoldenRequest<SettleRequest>("SettleRequest.Details.Discards", 1, new(Mails, Topic, 3, 5, [])
+        {
+            DiscardsRejected = true,
+        }),
+        new GoldenRequest<SettleRequest>("SettleRequest.Ids.Transaction.Discards", 1, new(Mails, Topic, 3, 5, [])
+        {
+            Transaction = new(7, 2),
+            DiscardsRejected = true,
+        }),
         new GoldenRequest<SettleRequest>("SettleRequest", 33, new(Mails, Topic, 3, 30000,
         [
             new(41, 1, 1L << 33, SettleVerb.Ack, 0, string.Empty),
@@ -117,6 +126,11 @@ internal static partial class GoldenMessages
             8)),
         new GoldenRequest<CloseConnectionRequest>("CloseConnectionRequest", 176, new("1-a-8", "r")),
         Response(ApiKey.CloseConnection, 176, new CloseConnectionResponse()),
+        new GoldenRequest<PublishRoutedRequest>(
+            "PublishRoutedRequest",
+            177,
+            new(new RoutedMessage(true, "x", "/", "k", "{}"u8.ToArray(), [], "v"u8.ToArray()))),
+        Response(ApiKey.PublishRouted, 177, new PublishRoutedResponse(new RoutedOutcome(true, "i", default, ""))),
         new GoldenRequest<PublishToChannelsRequest>(
             "PublishToChannelsRequest", 234, new([new(ChannelKey.Of(ChannelKind.Shard, "c"), "v"u8.ToArray())])),
         Response(ApiKey.PublishToChannels, 234, new PublishToChannelsResponse([new(2, ErrorCode.None, "")])),

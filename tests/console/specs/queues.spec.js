@@ -8,10 +8,10 @@ test('create, purge and delete a queue with any name', async ({ page, cluster, l
   const shown = 'mail/eu é (vhost shop)';
   await logIn('/queues');
   await submit(page, {}, 'Create queue');
-  await submit(dialog, { Name: 'mail/eu é', 'Virtual host': 'shop', Settings: 'lease' }, 'Create');
-  await expect(dialog.getByRole('alert')).toContainText('one name=value per line');
+  await submit(dialog, { Name: 'mail/eu é', 'Virtual host': 'shop', lease: 'long' }, 'Create');
+  await expect(dialog.getByRole('alert')).toContainText('must be a duration');
   await screenshot(page, 'create-queue');
-  await submit(dialog, { Settings: 'lease=5m' }, 'Create');
+  await submit(dialog, { lease: '5m' }, 'Create');
   await expectPage(page, shown);
 
   await post(cluster, 'bindings', { source: 'amq.fanout', destination: 'mail/eu é', virtualHost: 'shop' });

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using ClusterLog.Gateways.Routes;
 using ClusterLog.Protocol.Text;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Net.Http.Headers;
@@ -9,7 +10,7 @@ namespace ClusterLog.Amqp.Management.Migration;
 /// <summary>Finds the JSON of a definitions file in a request.</summary>
 internal static class DefinitionsText
 {
-    public const int BytesMax = 16 << 20;
+    public const int BytesMax = IManagementApi.DefinitionsBytesMax;
 
     /// <summary>About 70,000 definitions, which is more than the catalog holds.</summary>
     private const int TokensMax = 1_200_000;

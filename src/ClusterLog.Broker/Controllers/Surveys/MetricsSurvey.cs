@@ -25,6 +25,10 @@ internal sealed class MetricsSurvey(
     private Task _looking = Task.CompletedTask;
     private long? _lookedAt;
 
+    public GroupLagSurvey Groups => groups;
+
+    public QueueSurvey Queues => queues;
+
     /// <summary>
     /// The figures of the last look. Begins another where that is long ago, for exporters that read again and again and do not wait.
     /// </summary>

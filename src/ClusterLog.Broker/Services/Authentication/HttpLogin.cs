@@ -30,6 +30,9 @@ internal sealed class HttpLogin(Authenticator authenticator, ClientServices serv
         return StepAsync(session, SaslMechanisms.External, string.Empty);
     }
 
+    /// <summary>Whether a native client's login still holds.</summary>
+    public bool IsValid(Principal principal) => authenticator.IsValid(principal);
+
     public void CheckThrottle(IPAddress address, string user) => authenticator.Throttle(CallerAt(address, CancellationToken.None), user, hasFailed: false);
 
     /// <summary>The key's user; null for an unknown key. Not throttled, because secrets are too long to guess.</summary>

@@ -62,7 +62,8 @@ internal sealed class QueueService(ClientServices services)
         {
             id = await _catalog.CommitAsync(request, command, timeoutMs);
         }
-        catch (BrokerException error) when (error.Code == ErrorCode.UnknownTopic)
+        catch (BrokerException error) when (error.Code == ErrorCode.UnknownTopic
+            && settings.DeadLetterTopic == body.Name + SubscriptionInfo.DeadLetterSuffix)
         {
             // Only now, so that an invalid queue leaves no topic behind.
             await QueueDefaults.CreateDeadLetterTopicAsync(services, request, body.Name, settings, timeoutMs);

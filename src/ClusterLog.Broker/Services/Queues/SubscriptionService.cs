@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Services.Admin;
+using ClusterLog.Broker.Services.Registry;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
@@ -141,12 +142,17 @@ internal sealed class SubscriptionService(ClientServices services)
         }
 
         var partitions = await _reader.ReadAsync(asked);
+
+        // Workers ask by name, too often for a pass over all connections.
+        var consumers = new ConsumerCensus(names.Count == 0 ? services.Connections.All : []);
         return [.. asked.Zip(partitions, (subscription, topics) => new ListedSubscription(
             subscription.Name,
             subscription.Topic,
             SubscriptionSettingsText.Format(subscription.Settings),
             subscription.Patterns is null ? [.. topics.SelectMany(static topic => topic.Partitions)] : [])
         {
+            GatewayConsumers = consumers.Of(subscription.Name, isDirect: false),
+            DirectConsumers = consumers.Of(subscription.Name, isDirect: true),
             Topics = subscription.Patterns is null ? [] : [.. topics.Where(topic => request.Access.CanSee(AclResourceType.Topic, topic.Topic))],
         })];
     }

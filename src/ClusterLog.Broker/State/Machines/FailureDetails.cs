@@ -3,8 +3,8 @@ using ClusterLog.Raft;
 namespace ClusterLog.Broker.State.Machines;
 
 /// <summary>
-/// The exceptions of dead records, until their letters are stored. They are too large for a queue's replicated state,
-/// so a letter lacks its exception if the leader changes in between. When full, the oldest go. Thread safe.
+/// The latest exceptions of dead records, for their letters. They are too large for a queue's replicated state, so a
+/// letter lacks its exception if the leader changes before it is stored. When full, the oldest go. Thread safe.
 /// </summary>
 internal sealed class FailureDetails
 {

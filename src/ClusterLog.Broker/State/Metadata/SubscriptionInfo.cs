@@ -26,7 +26,7 @@ internal sealed record SubscriptionInfo(
     SubscriptionSettings Settings)
 {
     /// <summary>How the names of topics for dead letters end that nobody has chosen.</summary>
-    public const string DeadLetterSuffix = ".dead";
+    public const string DeadLetterSuffix = RedriveSubscription.TopicSuffix;
 
     /// <summary>The <see cref="TopicStarts"/> of what begins with the first record everywhere.</summary>
     public static ImmutableSortedDictionary<string, ImmutableArray<long>> NoStarts { get; } =

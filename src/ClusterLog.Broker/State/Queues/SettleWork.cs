@@ -127,9 +127,9 @@ internal sealed class SettleWork(
     {
         List<QueueRun> runs = [];
         _queues?.Table.Find(subscription.Id)?.Runs.Peek(item.Offset, item.Offset + item.Count, runs);
-        var text = ShortText.Cut(item.Details, SettledItem.DetailsBytesMax);
         foreach (var run in runs.Where(static run => run.State == RunState.Dead))
         {
+            var text = ShortText.Cut(item.Details, SettledItem.DetailsBytesMax);
             for (var letter = run.At; letter < run.At + run.Count; letter++)
             {
                 Details?.Add(new(Address.Group, subscription.Id, letter), text);

@@ -22,7 +22,7 @@ internal static class QueueListCommand
             virtualHost,
         };
         command.Details = "Lists every subscription that you may describe, except those that ClusterLog creates for "
-            + "itself. CONSUMERS counts AMQP consumers and attached clients.";
+            + "itself. CONSUMERS counts those of every protocol; a connection that polls counts for a minute.";
         return AccountRun.Bind(host, command, async run =>
         {
             var only = run.Parse.GetValue(virtualHost);

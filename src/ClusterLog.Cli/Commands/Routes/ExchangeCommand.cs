@@ -6,7 +6,7 @@ using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Cli.Commands.Routes;
 
-/// <summary>`clusterlog exchange create|list|delete`.</summary>
+/// <summary>`clusterlog exchange create|list|delete|publish`.</summary>
 internal static class ExchangeCommand
 {
     public const string Hint = "See `clusterlog exchange list`.";
@@ -17,7 +17,7 @@ internal static class ExchangeCommand
         new("Create an exchange", "clusterlog exchange create orders --type topic"),
         new("Print a table", "clusterlog exchange list"))
     {
-        New(host), List(host), Delete(host),
+        New(host), List(host), Delete(host), PublishCommand.ForExchange(host),
     };
 
     private static Command New(CliHost host)

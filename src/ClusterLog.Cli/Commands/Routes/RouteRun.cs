@@ -13,6 +13,8 @@ internal sealed class RouteRun(AccountRun run, string hint)
 {
     public ParseResult Parse => run.Parse;
 
+    public AccountRun Account => run;
+
     /// <param name="hint">Follows an error about a missing exchange or SNS topic.</param>
     public static Command Bind(CliHost host, CliCommand command, string hint, Func<RouteRun, Task<int>> action) =>
         AccountRun.Bind(host, command, async run =>

@@ -8,7 +8,7 @@ namespace ClusterLog.Cli.Commands.Routes;
 /// <summary>`clusterlog sns topic|subscription create|list|delete`.</summary>
 internal static class SnsCommand
 {
-    private const string Hint = "See `clusterlog sns topic list`.";
+    public const string Hint = "See `clusterlog sns topic list`.";
 
     private static readonly CommandExample CreateTopic = new("Create a topic", "clusterlog sns topic create orders");
 
@@ -30,6 +30,7 @@ internal static class SnsCommand
             {
                 NewSubscription(host), Subscriptions(host), DeleteSubscription(host),
             },
+            PublishCommand.ForSnsTopic(host),
         };
 
     private static Command NewTopic(CliHost host)

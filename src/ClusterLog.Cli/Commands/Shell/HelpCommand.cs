@@ -1,6 +1,5 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
-using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -29,5 +28,5 @@ internal static class HelpCommand
 
     private static Command Find(Command parent, string word) =>
         parent.Subcommands.FirstOrDefault(one => one.Name == word || one.Aliases.Contains(word))
-        ?? throw new UsageException($"There is no command '{PrintableText.Shorten(word)}'. See `clusterlog help`.");
+        ?? throw new UsageException(UsageErrors.Unmatched(parent, word));
 }

@@ -5,5 +5,7 @@ namespace ClusterLog.Client;
 /// <param name="Delayed">Never delivered and not due yet.</param>
 /// <param name="Retrying">Returned with a delay that has not passed.</param>
 /// <param name="InFlight">Under a lease that has not expired.</param>
-/// <param name="Consumers">Consumers attached by <see cref="QueueAdmin.AttachAsync"/>.</param>
+/// <param name="Consumers">
+/// In a list, the consumers of all protocols. In a count, those attached by <see cref="QueueAdmin.AttachAsync"/>.
+/// </param>
 public sealed record QueueDepth(long Ready, long Delayed, long Retrying, long InFlight, int Consumers);

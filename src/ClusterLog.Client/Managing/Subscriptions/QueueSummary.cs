@@ -8,7 +8,7 @@ namespace ClusterLog.Client;
 /// <param name="StoredName">The name of its subscription, which the client's other methods and the metrics use.</param>
 /// <param name="Protocol">The protocol through which it was created.</param>
 /// <param name="Topic">The stored name of its topic, or its topic pattern.</param>
-/// <param name="Depth">Its unfinished records as the leaders last saw them, and its attached consumers.</param>
+/// <param name="Depth">Its unfinished records as the leaders last saw them, and its consumers of all protocols.</param>
 /// <param name="DeadLetters">
 /// The number of remaining dead letters; see <see cref="SubscriptionDescription.DeadLetters"/>.
 /// </param>

@@ -92,6 +92,7 @@ internal static class SubscriptionCollector
         {
             Unanswered = FindUnanswered(topics.SelectMany(static topic => PartitionsOf(topic.Topic, topic.PartitionCount)), partitions),
             LetterPlaces = LettersLeft.Merge(told),
+            Consumers = told.Sum(static one => one.GatewayConsumers) + told.Max(static one => one.DirectConsumers),
         };
     }
 

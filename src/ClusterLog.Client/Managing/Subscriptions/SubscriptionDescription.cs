@@ -29,6 +29,9 @@ public sealed record SubscriptionDescription(
     /// <summary>Whether delivery is paused; see <see cref="SubscriptionSetting.Paused"/>.</summary>
     public bool IsPaused => Settings.Any(static setting => setting is (SubscriptionSetting.Paused, "true"));
 
+    /// <summary>The connected consumers of all protocols. Brokers count them only for a list.</summary>
+    internal int Consumers { get; init; }
+
     /// <summary>The topic that its settings name for dead letters; null for none.</summary>
     internal string? DeadLetterTopic => DeadLetterQueue.TopicOf(Settings);
 

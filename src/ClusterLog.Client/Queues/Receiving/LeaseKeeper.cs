@@ -33,7 +33,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         ClusterAccess access, string subscription, ReceiverOptions options, LeaseTable leases, Action onReleased)
     {
         (_access, _subscription, _options, Leases, _onReleased) = (access, subscription, options, leases, onReleased);
-        _sender = new SettleSender(access, subscription, keepsRejected: !options.DiscardsRejected);
+        _sender = new SettleSender(access, subscription, options.DiscardsRejected);
         _run = options.Mode == ReceiveMode.Request ? Task.CompletedTask : Task.Run(ProcessAsync);
     }
 

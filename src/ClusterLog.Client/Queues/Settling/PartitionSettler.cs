@@ -27,8 +27,8 @@ internal sealed class PartitionSettler(
     private bool _isRunning;
     private TopicPartition _partition = partition;
 
-    /// <summary>Whether a reject gives the queue a dead-letter topic, if it has none.</summary>
-    public bool KeepsRejected { get; init; }
+    /// <inheritdoc cref="SettleRequest.DiscardsRejected"/>
+    public bool DiscardsRejected { get; init; }
 
     /// <summary>When nothing is under way.</summary>
     public Task Run
@@ -106,12 +106,7 @@ internal sealed class PartitionSettler(
                     await access.Backoff.DelayAsync(failures, last?.RetryAfter ?? default, stopping).ConfigureAwait(false);
                 }
 
-                var response = await AskAsync(batch.ToItems()).ConfigureAwait(false);
-                if (batch.Take(response, KeepsRejected))
-                {
-                    await AddDeadLetterTopicAsync().ConfigureAwait(false);
-                }
-
+                batch.Take(await AskAsync(batch.ToItems()).ConfigureAwait(false));
                 failures = 0;
                 if (batch is { IsOpen: false, Busy.Count: > 0 })
                 {
@@ -182,7 +177,11 @@ internal sealed class PartitionSettler(
         {
             return await access.CallAsync<SettleRequest, SettleResponse>(
                 leader.Address,
-                new SettleRequest(subscription, partition.Topic, partition.Partition, access.BrokerTimeoutMs, items) { TopicId = topicId },
+                new SettleRequest(subscription, partition.Topic, partition.Partition, access.BrokerTimeoutMs, items)
+                {
+                    TopicId = topicId,
+                    DiscardsRejected = DiscardsRejected,
+                },
                 stopping,
                 Lane.Workers).ConfigureAwait(false);
         }
@@ -191,13 +190,5 @@ internal sealed class PartitionSettler(
             access.Metadata.Learn(partition, hint);
             throw;
         }
-    }
-
-    private async Task AddDeadLetterTopicAsync()
-    {
-        await DeadLetterSetup.EnsureAsync(access, subscription, stopping).ConfigureAwait(false);
-
-        // The leader may learn of it a little later.
-        await access.Backoff.DelayAsync(failures: 1, default, stopping).ConfigureAwait(false);
     }
 }

@@ -40,11 +40,8 @@ internal sealed class SettleBatch(IEnumerable<SettlingRecord> records)
     }
 
     /// <summary>Takes the answers to those items.</summary>
-    /// <param name="keepsRejected">Whether rejects stay open when the queue has no dead-letter topic.</param>
-    /// <returns>Whether any did.</returns>
-    public bool Take(SettleResponse response, bool keepsRejected = false)
+    public void Take(SettleResponse response)
     {
-        var lacksTopic = false;
         var errors = response.Errors;
         var outdated = 0;
         var rest = new List<SettlingRecord>();
@@ -68,11 +65,6 @@ internal sealed class SettleBatch(IEnumerable<SettlingRecord> records)
             {
                 Busy.AddRange(records);
             }
-            else if (keepsRejected && error == ErrorCode.InvalidArgument && IsValidReject(item))
-            {
-                rest.AddRange(records);
-                lacksTopic = true;
-            }
             else if (error == ErrorCode.LeaseLost && item.Count > 1)
             {
                 rest.AddRange(records);
@@ -84,7 +76,6 @@ internal sealed class SettleBatch(IEnumerable<SettlingRecord> records)
         }
 
         (_open, _isApart) = (rest, true);
-        return lacksTopic;
     }
 
     /// <summary>No more is to be asked.</summary>
@@ -94,7 +85,4 @@ internal sealed class SettleBatch(IEnumerable<SettlingRecord> records)
         _open = [];
         Busy.Clear();
     }
-
-    private static bool IsValidReject(SettledItem item) =>
-        item.Verb == SettleVerb.Reject && item.Offset >= 0 && item.Offset <= long.MaxValue - item.Count;
 }

@@ -66,8 +66,11 @@ internal sealed class SettleCall(IReadOnlyList<LeasedRecord> records, SettleVerb
         if (error is not ErrorCode.None and not ErrorCode.LeaseLost)
         {
             var record = Records[index].Record;
+            var reason = Verb == SettleVerb.Reject && error == ErrorCode.InvalidArgument
+                ? "the queue has no dead-letter topic, and the broker could not add one. Set dead.letter.topic"
+                : ErrorCodes.Describe(error);
             Fail(index, new ClusterLogException(
-                error, $"Offset {record.Offset} of {record.Partition} cannot be settled ({Verb}): {ErrorCodes.Describe(error)}."));
+                error, $"Offset {record.Offset} of {record.Partition} cannot be settled ({Verb}): {reason}."));
             return;
         }
 

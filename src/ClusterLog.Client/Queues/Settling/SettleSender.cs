@@ -18,14 +18,14 @@ internal sealed class SettleSender : IAsyncDisposable
 
     /// <param name="access">The cluster.</param>
     /// <param name="subscription">The subscription's name.</param>
-    public SettleSender(ClusterAccess access, string subscription, bool keepsRejected = true)
+    public SettleSender(ClusterAccess access, string subscription, bool discardsRejected = false)
     {
         _access = access;
         _stopping = CancellationTokenSource.CreateLinkedTokenSource(access.Stopping);
         var stopping = _stopping.Token;
         _open = id => new PartitionSettler(access, subscription, id.Partition, id.TopicId, stopping)
         {
-            KeepsRejected = keepsRejected,
+            DiscardsRejected = discardsRejected,
         };
     }
 

@@ -204,7 +204,9 @@ public sealed class Worker : IWorker
         {
             var queue = await new SubscriptionLookup(_access).FindAsync(Subscription, token).ConfigureAwait(false);
             var hasNoLimit = queue.Settings.Contains(new(SubscriptionSetting.FailuresMax, "0"));
-            return hasNoLimit ? SettleVerb.Reject : SettleVerb.Fail;
+            var wouldDrop = TopicName.IsPattern(queue.Topic)
+                && queue.Settings.Contains(new(SubscriptionSetting.DeadLetterTopic, "none"));
+            return hasNoLimit && !wouldDrop ? SettleVerb.Reject : SettleVerb.Fail;
         }
         catch (Exception problem) when (problem is ClusterLogException or OperationCanceledException)
         {

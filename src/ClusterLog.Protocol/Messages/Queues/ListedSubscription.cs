@@ -28,4 +28,12 @@ internal sealed partial record ListedSubscription(
     /// <summary>The reason of a demotion that keeps its dead letters from being redriven or purged.</summary>
     [WireOptional]
     public string Demotion { get; init; } = "";
+
+    /// <summary>In a list of all: the consumers that receive through this broker's gateways.</summary>
+    [WireOptional]
+    public int GatewayConsumers { get; init; }
+
+    /// <summary>In a list of all: its native and Kafka clients here. Each also connects to the other leaders.</summary>
+    [WireOptional]
+    public int DirectConsumers { get; init; }
 }

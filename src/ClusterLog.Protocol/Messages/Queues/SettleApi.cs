@@ -16,6 +16,12 @@ internal sealed partial record SettleRequest(
     /// <summary>Only in a <see href="docs/reference/protocol/transactions.md">transaction</see>.</summary>
     [WireOptional(IfNull = NullField.WriteNil)]
     public TransactionRef? Transaction { get; init; }
+
+    /// <summary>
+    /// If the subscription has no dead-letter topic, a Reject fails with InvalidArgument instead of adding one.
+    /// </summary>
+    [WireOptional]
+    public bool DiscardsRejected { get; init; }
 }
 
 /// <summary>The result of each item, after the commit.</summary>

@@ -78,6 +78,14 @@
     return fetch('/login', { signal: AbortSignal.timeout(SERVER_TIMEOUT_MS) }).then((response) => response.ok, () => false);
   }
 
+  window.saveFile = (name, text) => {
+    const link = document.createElement('a');
+    link.download = name;
+    link.href = URL.createObjectURL(new Blob([text], { type: 'application/json' }));
+    link.click();
+    URL.revokeObjectURL(link.href);
+  };
+
   window.attachSession = (reference) => {
     session = reference;
     reportVisibility();

@@ -1,15 +1,19 @@
 using ClusterLog.Client;
+using ClusterLog.Gateways;
+using ClusterLog.Web.History;
 using ClusterLog.Web.Ui.Controls;
 
 namespace ClusterLog.Web.Ui.Cluster;
 
 /// <summary>One tab's view of the brokers, shared by the health banner and the page. Its charts keep filling on every page.</summary>
-internal sealed class ClusterMonitor(ConsoleSession session, TimeProvider time)
+internal sealed class ClusterMonitor(ConsoleSession session, RecentHistory history, TimeProvider time)
 {
     private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(1.8);
+    private static readonly TimeSpan GapMin = TimeSpan.FromSeconds(15);
 
     private Task? _poll;
     private long _polledAt;
+    private (DateTimeOffset Time, BrokerReading[]? Brokers) _last;
 
     /// <summary>Set by the first successful <see cref="UpdateAsync"/>, like <see cref="Health"/>.</summary>
     public ClusterStatus Status { get; private set; } = null!;
@@ -41,17 +45,33 @@ internal sealed class ClusterMonitor(ConsoleSession session, TimeProvider time)
     {
         // It has its own timeout, and must outlive the page that happened to start it.
         var status = await session.Client.Admin.PollStatusAsync([], 0, CancellationToken.None);
-        var now = time.GetUtcNow();
-        if (Status is not null)
+        var readings = Traffic.ReadingsOf(status);
+        if (readings.Length > 0)
         {
-            var traffic = new Traffic(Status, status);
+            // Only where the tab has not polled: before it opened, and while it was hidden.
+            foreach (var (then, brokers) in history.OfCluster().Where(round => round.Time - _last.Time > GapMin))
+            {
+                Add(then, brokers);
+            }
+
+            Add(time.GetUtcNow(), readings);
+        }
+
+        (Status, Health) = (status, HealthReport.Of(status));
+    }
+
+    private void Add(DateTimeOffset now, BrokerReading[] brokers)
+    {
+        if (_last.Brokers is not null)
+        {
+            var traffic = new Traffic(_last.Brokers, brokers);
             Records.Add(now, traffic.PerSecond(static broker => broker.RecordsIn), traffic.PerSecond(static broker => broker.RecordsOut));
             Bytes.Add(now, traffic.PerSecond(static broker => broker.BytesIn), traffic.PerSecond(static broker => broker.BytesOut));
             Latency.Add(now, traffic.LatencyMicroseconds(0.5), traffic.LatencyMicroseconds(0.99));
         }
 
-        long[] sizes = [.. status.Brokers.Select(static broker => broker.Summary?.LogBytes ?? 0)];
+        long[] sizes = [.. brokers.Select(static broker => broker.LogBytes)];
         Disk.Add(now, sizes.Sum(), sizes.Max());
-        (Status, Health) = (status, HealthReport.Of(status));
+        _last = (now, brokers);
     }
 }

@@ -1,20 +1,31 @@
 using ClusterLog.Client;
-using ClusterLog.Client.Managing;
+using ClusterLog.Gateways;
 
 namespace ClusterLog.Web.Ui.Cluster;
 
 /// <summary>Cluster-wide rates and latency between two polls. A broker that restarted or missed one of them is left out.</summary>
-internal sealed class Traffic(ClusterStatus earlier, ClusterStatus later)
+internal sealed class Traffic(BrokerReading[] earlier, BrokerReading[] later)
 {
-    private readonly (BrokerTotals Before, BrokerTotals After, double Seconds)[] _brokers =
+    private readonly (BrokerReading Before, BrokerReading After, double Seconds)[] _brokers =
     [
-        .. from before in earlier.Brokers
-           join after in later.Brokers on before.Id equals after.Id
-           where before.Summary is not null && after.Summary is not null && after.Uptime > before.Uptime
-           select (before.Summary!, after.Summary!, (after.Uptime - before.Uptime)!.Value.TotalSeconds),
+        .. from before in earlier
+           join after in later on before.Id equals after.Id
+           where after.Uptime > before.Uptime
+           select (before, after, (after.Uptime - before.Uptime).TotalSeconds),
     ];
 
-    public double PerSecond(Func<BrokerTotals, long> counter) =>
+    public static BrokerReading[] ReadingsOf(ClusterStatus status) =>
+    [
+        .. from broker in status.Brokers
+           where broker is { Summary: not null, Uptime: not null }
+           let totals = broker.Summary!
+           select new BrokerReading(
+               broker.Id.Value, broker.Uptime!.Value, totals.LogBytes,
+               totals.RecordsIn, totals.BytesIn, totals.RecordsOut, totals.BytesOut,
+               totals.LatencyBoundsUs, totals.LatencyCounts),
+    ];
+
+    public double PerSecond(Func<BrokerReading, long> counter) =>
         _brokers.Sum(broker => Math.Max(0, counter(broker.After) - counter(broker.Before)) / broker.Seconds);
 
     /// <summary>A quantile of produce latency, interpolated within its bucket as Prometheus does. 0 without requests.</summary>

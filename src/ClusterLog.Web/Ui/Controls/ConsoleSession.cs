@@ -25,6 +25,9 @@ internal sealed class ConsoleSession(
 
     public ClusterLogClient Client => _lease is { Ended.IsCancellationRequested: false } ? _lease.Client : throw SessionStore.Ended();
 
+    /// <summary>Call it once connected.</summary>
+    public GatewayCaller Caller => _lease!.Caller;
+
     /// <summary>Translates queue names. It knows the recorded ones once the session is connected.</summary>
     public NameTranslator Names { get; private set; } = new(static _ => null);
 

@@ -26,17 +26,4 @@ internal static class TopicFacts
     /// <summary>Whether a mirror's setting is this cluster's own. The others follow the source.</summary>
     public static bool IsLocalSetting(string name) => name is TopicSetting.RemoteStorage or "min.insync.replicas"
         || name.StartsWith("local.retention.", StringComparison.Ordinal);
-
-    /// <summary>The listed settings, and the defaults of the schema settings, so that those can be edited.</summary>
-    public static KeyValuePair<string, string>[] SettingsOf(TopicDescription topic)
-    {
-        KeyValuePair<string, string>[] defaults =
-        [
-            new(TopicSetting.SchemaValidation, "off"),
-            new(TopicSetting.SchemaSubject, "topic"),
-            new(TopicSetting.KeySchemaValidation, "off"),
-            new(TopicSetting.KeySchemaSubject, "topic"),
-        ];
-        return [.. topic.Config.UnionBy(defaults, static one => one.Key)];
-    }
 }

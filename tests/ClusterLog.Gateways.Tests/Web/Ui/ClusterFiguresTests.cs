@@ -26,7 +26,7 @@ public sealed class ClusterFiguresTests
     [Fact]
     public void Rates_AfterARestart_LeaveThatBrokerOut()
     {
-        var traffic = new Traffic(
+        var traffic = Between(
             Status(Broker(1, Idle), Broker(2, Idle), Broker(3, Idle with { RecordsIn = 900 })),
             Status(Broker(1, Idle with { RecordsIn = 20 }, 12), Broker(2, Idle with { RecordsIn = 20 }, 14), Broker(3, Idle with { RecordsIn = 5 }, 1)));
 
@@ -40,7 +40,7 @@ public sealed class ClusterFiguresTests
     [InlineData(0.99, 200)]
     public void Latency_OfSeveralBrokers_MergesTheirNewRequests(double quantile, double expected)
     {
-        var traffic = new Traffic(
+        var traffic = Between(
             Status(Broker(1, Idle with { LatencyCounts = [50, 0, 0] }), Broker(2, Idle)),
             Status(Broker(1, Idle with { LatencyCounts = [54, 0, 0] }, 11), Broker(2, Idle with { LatencyCounts = [0, 4, 2] }, 11)));
 
@@ -51,4 +51,7 @@ public sealed class ClusterFiguresTests
 
     private static BrokerStatus Broker(int id, BrokerTotals? summary, int uptimeSeconds = 10) =>
         new(new(id), "", "", "", true, "", TimeSpan.FromSeconds(uptimeSeconds), null) { Summary = summary };
+
+    private static Traffic Between(ClusterStatus earlier, ClusterStatus later) =>
+        new(Traffic.ReadingsOf(earlier), Traffic.ReadingsOf(later));
 }

@@ -11,6 +11,8 @@ internal sealed class ChoiceType<T>(params (string Text, T Value)[] choices) : S
     /// <summary>Rewrites other spellings of a keyword.</summary>
     public Func<string, string> Normalize { get; init; } = static text => text;
 
+    public override IReadOnlyList<string> Choices => Array.ConvertAll(choices, static choice => choice.Text);
+
     public override string? Parse(string name, string text, out T value)
     {
         var keyword = Normalize(text);

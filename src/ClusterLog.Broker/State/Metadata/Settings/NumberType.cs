@@ -84,7 +84,7 @@ internal sealed class NumberType : SettingType<long>
         _ => value.ToString(CultureInfo.InvariantCulture),
     };
 
-    private string DescribeAllowed()
+    public override string DescribeAllowed()
     {
         var keyword = _keyword is var (text, _) ? $"{text} or " : "";
         var range = _max != long.MaxValue ? $" from {FormatNumber(_min)} to {FormatNumber(_max)}"

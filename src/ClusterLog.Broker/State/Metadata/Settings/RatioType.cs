@@ -8,6 +8,8 @@ internal sealed class RatioType : SettingType<double>
 {
     private const string Allowed = "-1 or a number from 0 to 1, such as 0.5";
 
+    public override string DescribeAllowed() => Allowed;
+
     public override string? Parse(string name, string text, out double value) =>
         double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out value) && IsAllowed(value)
             ? null

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -26,6 +27,9 @@ internal sealed class Setting<TOwner, T>(
     public override bool IsText => type is TextType;
 
     public TOwner Set(TOwner owner, T value) => AreEqual(get(owner), value) ? owner : set(owner, value);
+
+    public override SettingHelp Describe(string description, TOwner defaults) =>
+        base.Describe(description, defaults) with { Choices = type.Choices, Allowed = type.DescribeAllowed() };
 
     public override bool Differs(TOwner one, TOwner other) => !AreEqual(get(one), get(other));
 

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Protocol.Serialization;
+using ClusterLog.Protocol.Text;
 using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -30,6 +31,12 @@ internal abstract class SettingDescriptor<TOwner>(string name)
 
     /// <summary>False if it holds the values of several settings, which users name instead.</summary>
     public virtual bool HasOwnName => true;
+
+    /// <summary>Whether forms show it first.</summary>
+    public bool IsCommon { get; init; }
+
+    public virtual SettingHelp Describe(string description, TOwner defaults) =>
+        new(Name, description, Format(defaults), [], "", IsCommon);
 
     public abstract bool Differs(TOwner one, TOwner other);
 

@@ -64,6 +64,10 @@ internal sealed class SettingTable<TOwner>
         return Writable.FirstOrDefault(setting => setting.Name == name || IsKafkaName(setting, name));
     }
 
+    /// <summary>The writable settings, for a form.</summary>
+    public SettingHelp[] Describe(Func<string, string> summaryOf) =>
+        [.. Writable.Select(setting => setting.Describe(summaryOf(setting.Name), _defaults))];
+
     /// <summary>The listed settings with their canonical names and values.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Format(TOwner settings) =>
     [

@@ -5,6 +5,12 @@ namespace ClusterLog.Broker.State.Metadata;
 /// <summary>The values that a setting allows, with their text and stored forms.</summary>
 internal abstract class SettingType<T>
 {
+    /// <summary>Empty unless it takes only keywords.</summary>
+    public virtual IReadOnlyList<string> Choices => [];
+
+    /// <summary>The unit and range of a number; otherwise empty.</summary>
+    public virtual string DescribeAllowed() => "";
+
     /// <summary>Parses what a user typed. The value can still fail <see cref="Refuse"/>.</summary>
     /// <returns>What is wrong with the text, or null.</returns>
     public abstract string? Parse(string name, string text, out T value);

@@ -16,6 +16,7 @@ internal static class SubscriptionDescriptors
         settings => settings.LeaseMs,
         (settings, value) => settings with { LeaseMs = value })
     {
+        IsCommon = true,
         Kafka = new("share.record.lock.duration.ms") { Synonym = "group.share.record.lock.duration.ms" },
     };
 
@@ -25,6 +26,7 @@ internal static class SubscriptionDescriptors
         settings => settings.FailuresMax,
         (settings, value) => settings with { FailuresMax = (int)value })
     {
+        IsCommon = true,
         Kafka = new("share.delivery.count.limit") { Synonym = "group.share.delivery.count.limit" },
     };
 
@@ -32,7 +34,10 @@ internal static class SubscriptionDescriptors
         SubscriptionSetting.Backoff,
         Delay,
         settings => settings.BackoffMs,
-        (settings, value) => settings with { BackoffMs = value });
+        (settings, value) => settings with { BackoffMs = value })
+    {
+        IsCommon = true,
+    };
 
     public static readonly Setting<SubscriptionSettings, long> BackoffMax = new(
         SubscriptionSetting.BackoffMax,
@@ -50,7 +55,10 @@ internal static class SubscriptionDescriptors
         SubscriptionSetting.DeadLetterTopic,
         new TextType(RefuseDeadLetterTopic),
         settings => settings.DeadLetterTopic,
-        (settings, value) => settings with { DeadLetterTopic = value });
+        (settings, value) => settings with { DeadLetterTopic = value })
+    {
+        IsCommon = true,
+    };
 
     public static readonly Setting<SubscriptionSettings, long> InFlightMax = new(
         SubscriptionSetting.InFlightMax,
@@ -67,6 +75,7 @@ internal static class SubscriptionDescriptors
         settings => settings.IsByKey,
         (settings, value) => settings with { IsByKey = value })
     {
+        IsCommon = true,
         Level = FeatureLevel.Deliveries,
     };
 
@@ -115,6 +124,7 @@ internal static class SubscriptionDescriptors
         settings => settings.Policy.TtlMs ?? 0,
         (settings, value) => settings with { Policy = settings.Policy with { TtlMs = OrNull(value) } })
     {
+        IsCommon = true,
         Level = FeatureLevel.Gateways,
     };
 

@@ -26,6 +26,7 @@ internal static class TopicDescriptors
         config => config.Cleanup,
         (config, value) => config with { Cleanup = value })
     {
+        IsCommon = true,
         Kafka = new("cleanup.policy")
         {
             Normalize = text => text switch
@@ -47,6 +48,7 @@ internal static class TopicDescriptors
         config => config.RetentionBytes,
         (config, value) => config with { RetentionBytes = value })
     {
+        IsCommon = true,
         Kafka = new("retention.bytes") { Normalize = KafkaSetting.NegativeAsUnlimited },
         LevelOfValue = LevelOfRetention,
     };
@@ -57,6 +59,7 @@ internal static class TopicDescriptors
         config => config.RetentionMs,
         (config, value) => config with { RetentionMs = value })
     {
+        IsCommon = true,
         Kafka = new("retention.ms") { Normalize = KafkaSetting.ForeverAsUnlimited },
         LevelOfValue = LevelOfRetention,
     };
@@ -82,6 +85,7 @@ internal static class TopicDescriptors
         config => config.MaxRecordBytes,
         (config, value) => config with { MaxRecordBytes = value })
     {
+        IsCommon = true,
         Level = FeatureLevel.Settings,
         Kafka = new("max.message.bytes")
         {
