@@ -1,7 +1,6 @@
 using System.Text.Json;
 using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Broker.Services.Admin;
-using ClusterLog.Client.Serializing;
 using ClusterLog.Gateways;
 using Microsoft.Extensions.Hosting;
 

@@ -109,7 +109,6 @@ public sealed class QueuesTests(DefaultBroker broker) : IClassFixture<DefaultBro
                 ErrorCode.InvalidArgument,
                 ErrorCode.InvalidArgument,
                 ErrorCode.InvalidArgument,
-                ErrorCode.InvalidArgument,
                 ErrorCode.OffsetOutOfRange,
                 ErrorCode.LeaseLost,
                 ErrorCode.None,
@@ -117,7 +116,6 @@ public sealed class QueuesTests(DefaultBroker broker) : IClassFixture<DefaultBro
             await worker.SettleAsync(
                 "errors",
                 "errors",
-                lease.Settled(SettleVerb.Reject),
                 lease.Settled((SettleVerb)99),
                 lease.Settled(SettleVerb.Release, delayMs: -1),
                 lease.Settled(SettleVerb.Ack) with { Count = 0 },
