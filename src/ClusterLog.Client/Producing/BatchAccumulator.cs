@@ -121,7 +121,7 @@ internal sealed partial class BatchAccumulator
     /// <param name="now">The time.</param>
     /// <param name="isIdle">Whether nothing of the partition is in flight.</param>
     /// <param name="dueAt">When the open batch has lingered enough.</param>
-    public bool IsDue(long now, bool isIdle, out long dueAt)
+    public bool IsDue(long now, bool isIdle, out long dueAt, bool isBrokerBusy = false)
     {
         lock (_gate)
         {
@@ -136,7 +136,7 @@ internal sealed partial class BatchAccumulator
                 return false;
             }
 
-            if (_lingerTicks == 0)
+            if (_lingerTicks == 0 || (isBrokerBusy && !isIdle))
             {
                 // While something is in flight the batch collects; its answer wakes the sender.
                 return isIdle;

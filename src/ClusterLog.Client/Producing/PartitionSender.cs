@@ -190,6 +190,9 @@ internal sealed partial class PartitionSender
         || (TryGetOpenConnection(now, out var connection)
             && _window.CanGrow(_inFlight, _sealedBatches, connection.Handshake.LargeBatches, connection.RequestCount));
 
+    private bool IsBrokerBusy(long now) => _outstanding > 0
+        && TryGetOpenConnection(now, out var connection) && connection.RequestCount >= SendWindow.BusyRequests;
+
     private long SendNew(long now)
     {
         // Over a quota, pipelined batches would only be rejected and sent again.
@@ -206,7 +209,7 @@ internal sealed partial class PartitionSender
                 (_nextSequence, _isSequenceBroken) = (0, false);
             }
 
-            if (!Accumulator.IsDue(now, isIdle: _inFlight.Count == 0, out var wakeAt))
+            if (!Accumulator.IsDue(now, isIdle: _inFlight.Count == 0, out var wakeAt, IsBrokerBusy(now)))
             {
                 return wakeAt;
             }

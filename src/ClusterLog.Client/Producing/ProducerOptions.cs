@@ -19,7 +19,8 @@ public sealed class ProducerOptions
 
     /// <summary>
     /// How long a batch waits for more records; default 5 ms. With zero, a batch is sent immediately unless its
-    /// partition has a request in flight, and collects records only during that time.
+    /// partition has a request in flight, and collects records only during that time. While 16 or more requests to its
+    /// broker are unanswered, a batch that is not full waits in the same way after any linger.
     /// </summary>
     public TimeSpan Linger { get; set; } = TimeSpan.FromMilliseconds(5);
 

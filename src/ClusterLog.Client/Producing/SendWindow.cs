@@ -8,6 +8,9 @@ namespace ClusterLog.Client.Producing;
 /// </summary>
 internal sealed class SendWindow(ProducerOptions options)
 {
+    /// <summary>With so many requests on a connection, a partial batch waits for its partition's answers.</summary>
+    public const int BusyRequests = 16;
+
     /// <summary>On a slower path, a longer queue would only bring requests closer to their timeout.</summary>
     public static readonly TimeSpan RoundTripMax = TimeSpan.FromMilliseconds(200);
 

@@ -20,6 +20,35 @@ public sealed class BatchingTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
+    public async Task Enqueue_WhileTheBrokerIsBusy_CollectsBeyondTheLinger()
+    {
+        const int Partitions = 2 * SendWindow.BusyRequests;
+        await using var cluster = new FakeCluster();
+        var first = cluster.AddTopic("t", Partitions)[0];
+        await using var client = cluster.CreateClient();
+        await using var producer = client.CreateProducer(new() { Linger = TimeSpan.FromMilliseconds(1) });
+        await producer.ProduceAsync(Text.Record("connects"), Cancel);
+        var gate = new TaskCompletionSource();
+        cluster.ProduceGate = gate.Task;
+        for (var partition = 0; partition < Partitions; partition++)
+        {
+            if (partition >= SendWindow.BusyRequests)
+            {
+                await producer.EnqueueAsync(Text.Record("collected"), null, Cancel);
+            }
+
+            // An idle partition still sends after the linger, which by then has passed for the first too.
+            await producer.EnqueueAsync(Text.Record("alone", partition: partition), null, Cancel);
+            await cluster.WaitUntilAsync(() => cluster.ReceivedProduces >= partition + 2);
+        }
+
+        gate.SetResult();
+
+        await cluster.WaitUntilAsync(() => first.Records.Count() == SendWindow.BusyRequests + 2);
+        Assert.Equal(Partitions + 2, cluster.ReceivedProduces);
+    }
+
+    [Fact]
     public async Task Enqueue_WithinLinger_SendsOneBatchWhenLingerHasPassed()
     {
         var time = new ManualTimeProvider();
