@@ -16,9 +16,13 @@ internal sealed partial class SegmentWriter
     public const int GroupsTogetherMax = OpenFileLimit.SegmentsWrittenMax;
     private const long BytesTogetherMax = 32L << 20;
 
+    // Appends collect in the buffer up to here, and are then written side by side.
+    private const int UnwrittenBytesMax = 2 << 20;
+
     private readonly List<LinkedListNode<SegmentWrite>> _together = [];
     private readonly HashSet<GroupId> _groupsSeen = [];
     private readonly List<SegmentAppend> _unsynced = [];
+    private readonly List<(SegmentAppend Append, Range Bytes)> _unwritten = [];
     private readonly SyncThreads _syncs;
     private long _unsyncedSince;
 
@@ -77,11 +81,23 @@ internal sealed partial class SegmentWriter
     {
         _unsyncedSince = _unsynced.Count == 0 ? Stopwatch.GetTimestamp() : _unsyncedSince;
         _unsynced.Add(append);
-        append.Write(_disk, _buffer.Span[_first.._count]);
+        _unwritten.Add((append, _first.._count));
+        if (_count >= UnwrittenBytesMax)
+        {
+            WriteAppends();
+        }
+    }
+
+    private void WriteAppends()
+    {
+        _syncs.Run(_unwritten, one => one.Append.Write(_disk, _buffer.Span[one.Bytes]));
+        _unwritten.Clear();
+        _count = 0;
     }
 
     private void SyncAppends()
     {
+        WriteAppends();
         _syncs.Run(_unsynced, append => append.Sync(_disk));
         var timeOfEach = Stopwatch.GetElapsedTime(_unsyncedSince) / Math.Max(1, _unsynced.Count);
         foreach (var append in TakeAppends())
@@ -100,6 +116,8 @@ internal sealed partial class SegmentWriter
     {
         List<SegmentAppend> taken = [.. _unsynced];
         _unsynced.Clear();
+        _unwritten.Clear();
+        _count = 0;
         taken.ForEach(static append => append.Dispose());
         return taken;
     }

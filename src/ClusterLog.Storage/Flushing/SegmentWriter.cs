@@ -41,7 +41,7 @@ internal sealed partial class SegmentWriter : IDisposable
     private readonly Dictionary<GroupId, long> _writtenSince = [];
     private readonly AlignedBuffer _buffer = new(64 << 10);
 
-    // What is to be written lies in the buffer from here up to there: as far into a page as in the file, so that whole
+    // The latest append lies in the buffer from here up to there: as far into a page as in the file, so that whole
     // pages of both meet, and a long write can go past the page cache.
     private int _first;
     private int _count;
@@ -220,11 +220,13 @@ internal sealed partial class SegmentWriter : IDisposable
         progress.Runs.ForgetThrough(list.LastIndex);
         var builder = BuilderFor(progress, list, entries[next], out var isNew);
         var position = isNew ? 0 : builder.FileLength;
-        _first = _count = (int)(position % AlignedBuffer.Alignment);
+        _first = _count = (int)(AlignedBuffer.RoundUp(_count) + (position % AlignedBuffer.Alignment));
+        _buffer.Grow(_count + SegmentHeader.SizeBytes, Math.Min(_count, _buffer.Length));
         if (isNew)
         {
-            new SegmentHeader(progress.Group, builder.BaseIndex, builder.NextOffset, builder.MayHoldRuns).Write(_buffer.Span);
-            _count = SegmentHeader.SizeBytes;
+            new SegmentHeader(progress.Group, builder.BaseIndex, builder.NextOffset, builder.MayHoldRuns)
+                .Write(_buffer.Span[_count..]);
+            _count += SegmentHeader.SizeBytes;
         }
 
         var bytesMax = BytesMaxOf(progress);
