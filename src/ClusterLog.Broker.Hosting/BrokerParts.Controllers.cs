@@ -245,6 +245,7 @@ internal sealed partial class BrokerParts
         Leaders = Leaders,
         ColdReads = ColdReads,
         Applied = Keys,
+        Pacing = new ShardPacing().SharedBy(Options.Shards),
         FeatureLevel = () => Metadata.Snapshot.FeatureLevel,
         HasSessionEnded = id => Sessions.HasEnded(id),
         HasExactLimits = queue => Metadata.Snapshot.Catalog.Find(AmqpValues.QueueKeyOf(queue)) is not null,

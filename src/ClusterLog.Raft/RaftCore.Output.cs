@@ -41,11 +41,12 @@ internal sealed partial class RaftCore
     /// What is to be done after the inputs so far. The output is the caller's from then on. Appends to followers are
     /// built here, so that however many proposals came in since the last call share messages.
     /// </summary>
-    public RaftOutput TakeOutput()
+    /// <param name="isBusy">Holds entries back while a small append is unanswered, so that they share the next.</param>
+    public RaftOutput TakeOutput(bool isBusy = false)
     {
         if (_flushDue && Role == RaftRole.Leader)
         {
-            FlushAppends();
+            FlushAppends(isBusy);
         }
 
         if (IsReadRoundDue)
@@ -154,7 +155,7 @@ internal sealed partial class RaftCore
         _ticksWithoutDurable = waits ? _ticksWithoutDurable + (CountsTowardsTimeouts ? 1 : 0) : 0;
     }
 
-    private void FlushAppends()
+    private void FlushAppends(bool isBusy)
     {
         var shared = Output.Read;
         var committed = ConfigurationIndex > Commit ? CommittedConfiguration : null;
@@ -166,14 +167,14 @@ internal sealed partial class RaftCore
             }
             else if (member.Id != _self && member.Loading is null)
             {
-                Flush(member, shared);
+                Flush(member, shared, holds: isBusy && member.Inflights.IsSmall && !member.IsPingDue);
             }
         }
 
         shared.Clear();
     }
 
-    private void Flush(Progress member, List<LogEntry> shared)
+    private void Flush(Progress member, List<LogEntry> shared, bool holds)
     {
         while (!member.IsPaused)
         {
@@ -185,7 +186,7 @@ internal sealed partial class RaftCore
 
             member.NeedsSnapshot = false;
 
-            if (member.Next <= _log.LastIndex && !member.Inflights.IsFull)
+            if (member.Next <= _log.LastIndex && !member.Inflights.IsFull && !holds)
             {
                 if (!TryReadFor(member, shared))
                 {

@@ -5,6 +5,47 @@ namespace ClusterLog.Raft.Tests;
 /// <summary>How a leader feeds its followers: windows, loads from disk, conflicts, limits, commit hints.</summary>
 public sealed class FlowTests
 {
+    [Theory]
+    [InlineData(true, 100, 1)]
+    [InlineData(true, 64 << 10, 5)]
+    [InlineData(false, 100, 5)]
+    public void TakeOutput_WhileBusy_HasOneSmallAppendInFlight(bool isBusy, int bytes, int appends)
+    {
+        var cluster = new SimulatedCluster(2);
+        cluster.Elect(1);
+
+        for (var i = 0; i < 5; i++)
+        {
+            cluster.Propose(1, bytes);
+            cluster.Core(1).TakeOutput(isBusy);
+        }
+
+        Assert.Equal(appends, cluster.Core(1).Progress(new(2)).InflightMessages);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void TakeOutput_WhileBusy_SendsHeldEntriesTogetherAfterAnyAnswer(bool isAppendLost)
+    {
+        var cluster = new SimulatedCluster(2);
+        cluster.Elect(1);
+        var leader = cluster.Core(1);
+        cluster.Propose(1);
+        cluster.Core(2).Step(Assert.Single(leader.TakeOutput(isBusy: true).Messages));
+        var ack = Assert.Single(cluster.Core(2).TakeOutput().MessagesAfterDurable);
+        for (var i = 0; i < 3; i++)
+        {
+            cluster.Propose(1);
+            Assert.Empty(leader.TakeOutput(isBusy: true).Messages);
+        }
+
+        leader.Step(isAppendLost ? new HeartbeatResponse(ack.From, ack.To, ack.Term, 0, false) : ack);
+
+        var sent = Assert.Single(leader.TakeOutput(isBusy: true).Messages);
+        Assert.Equal(3, Assert.IsType<AppendRequest>(sent).Entries.Count);
+    }
+
     [Fact]
     public void Propose_UncommittedBytesFull_IsBusyUntilACommit()
     {

@@ -8,6 +8,7 @@ namespace ClusterLog.Raft.Replication;
 internal sealed class Inflights
 {
     private const int SlotsMin = 4;
+    private const int SmallBytes = 64 << 10;
 
     private readonly int _messagesMax;
     private readonly long _bytesMax;
@@ -31,6 +32,9 @@ internal sealed class Inflights
     public long Bytes { get; private set; }
 
     public bool IsFull => Count == _messagesMax || Bytes >= _bytesMax;
+
+    /// <summary>An answer is expected, for so little that messages cost more than their bytes.</summary>
+    public bool IsSmall => Count > 0 && Bytes < SmallBytes;
 
     /// <summary>Notes an append whose last entry is at <paramref name="last"/>; appends come in log order.</summary>
     public void Add(LogIndex last, long bytes)

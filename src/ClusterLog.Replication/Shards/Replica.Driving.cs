@@ -140,7 +140,7 @@ internal sealed partial class Replica
 
     private void TakeOutput(WalSubmission submission)
     {
-        var output = _core.TakeOutput();
+        var output = _core.TakeOutput(_shard.IsBusy);
         if (output.Snapshot is { } snapshot)
         {
             _applier.Install(snapshot);

@@ -36,6 +36,9 @@ internal sealed partial class Shard
 
     public ShardServices Services { get; }
 
+    /// <summary>Whether work for many replicas has queued up for this turn.</summary>
+    public bool IsBusy => _active.Count >= Services.Pacing.BusyReplicas;
+
     public ShardInbox Inbox { get; }
 
     public IReadOnlyCollection<Replica> Replicas => _replicas.Values;

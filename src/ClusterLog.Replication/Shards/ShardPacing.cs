@@ -2,7 +2,7 @@ namespace ClusterLog.Replication.Shards;
 
 /// <summary>
 /// Bounds the work that a shard starts by itself, so that its queues stay short however many groups it has. Work beyond
-/// a bound waits for a later tick. Only tests and the simulator change these values.
+/// a bound waits for a later tick.
 /// </summary>
 internal sealed record ShardPacing
 {
@@ -20,4 +20,25 @@ internal sealed record ShardPacing
 
     /// <summary>The most segment flushes that begin in a second only because their entries are old.</summary>
     public int AgedFlushesPerSecondMax { get; init; } = 128;
+
+    /// <summary>In a turn of this many replicas, a leader has one small append in flight per follower.</summary>
+    public int BusyReplicas { get; init; } = 4;
+
+    /// <summary>
+    /// More than four shards share the bounds of four. They have the same disks and peer connections, and a container
+    /// without a CPU limit sees more cores than it gets.
+    /// </summary>
+    public ShardPacing SharedBy(int shards)
+    {
+        return this with
+        {
+            ReplicasPerTickMax = Share(ReplicasPerTickMax),
+            ElectionsPerTickMax = Share(ElectionsPerTickMax),
+            ElectionsMax = Share(ElectionsMax),
+            MaintainedPerSecondMax = Share(MaintainedPerSecondMax),
+            AgedFlushesPerSecondMax = Share(AgedFlushesPerSecondMax),
+        };
+
+        int Share(int bound) => Math.Min(bound, bound * 4 / shards);
+    }
 }

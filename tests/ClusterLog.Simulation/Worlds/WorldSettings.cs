@@ -72,6 +72,7 @@ internal sealed class WorldSettings
             ElectionsMax = random.Next(1, 3),
             MaintainedPerSecondMax = 4,
             AgedFlushesPerSecondMax = 1,
+            BusyReplicas = 1,
         };
     }
 

@@ -76,8 +76,8 @@ internal abstract class CoreOptions
         DataDirectory.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     [Setting("Number of single-threaded event loops that run partitions.",
-        Min = "1", Max = "64", DefaultText = "cores, at most 4")]
-    public int Shards { get; set; } = Math.Clamp(Environment.ProcessorCount, 1, 4);
+        Min = "1", Max = "64", DefaultText = "cores, at most 16")]
+    public int Shards { get; set; } = Math.Clamp(Environment.ProcessorCount, 1, 16);
 
     /// <summary>The broker then closes what is left. Nothing acknowledged depends on it.</summary>
     [Setting("Time limit for a graceful shutdown.", Min = "0 s", Max = "10 min", Flag = "--shutdown-timeout")]

@@ -12,6 +12,18 @@ public sealed class PacingTests
     private static readonly ShardPacing Tiny = new() { ReplicasPerTickMax = 4, ElectionsMax = 2 };
     private static readonly int ElectionTicks = new RaftOptions().ElectionTicks;
 
+    [Theory]
+    [InlineData(1, 1024, 128)]
+    [InlineData(4, 1024, 128)]
+    [InlineData(16, 256, 32)]
+    [InlineData(64, 64, 8)]
+    public void Bounds_OfManyShards_AddUpToThoseOfFour(int shards, int ticked, int flushed)
+    {
+        var pacing = new ShardPacing().SharedBy(shards);
+
+        Assert.Equal((ticked, flushed), (pacing.ReplicasPerTickMax, pacing.AgedFlushesPerSecondMax));
+    }
+
     [Fact]
     public async Task Elections_BeyondTheLimit_WaitUntilOneEnds()
     {
