@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 """Kafka clients against the working tree and a baseline, in turns: throughput, broker CPU per GB and peak memory.
 
-1 KiB records, 3 replicas, acks=all. The default baseline is release 0.2.0. Both sides get the same
+1 KiB records, 3 replicas, acks=all. The default baseline is release 0.3.0. Both sides get the same
 warm-up before each load. CPU is the sum of three brokers, per GB before compression. The paced loads send 5,000 keyed
-records/s to 100 partitions, and compare p50 with that at 200 records/s. `paced-native` uses the working tree's client
+records/s to 100 partitions, and compare p50 with that at 200 records/s. Native loads use the working tree's client
 on both sides. librdkafka sends one partition per Produce request, and the Java client many.
 Each keeps its default for idempotence: off in librdkafka, on in Java.
 
-The CPU targets are ratios to 0.2.0. With the default baseline, exit code 1 means that a target was missed.
+The CPU targets are ratios to 0.3.0. With the default baseline, exit code 1 means that a target was missed.
 """
 import argparse
 import contextlib
@@ -29,7 +29,7 @@ from process import cpu_seconds, peak_mib
 from spread import compared, spread
 from topic_loads import KEYED, PACED, PLAIN, ZSTD, Client, Shape
 
-TARGETS_BASELINE = "5895d4c4"
+TARGETS_BASELINE = "4e3c79d1"
 PEAK_MIB_MAX, SLOWDOWN_MAX = 300.0, 4.0
 IDLE_RATE = 200
 WARM_UP_STEP_SECONDS, JIT_SHARE_MAX = 2, 0.15
@@ -47,14 +47,16 @@ class Load:
     native: bool = False
 
 
+NO_WORSE = 1.1  # Allows for noise.
 LOADS = {
-    "produce": Load("produce", PLAIN, 0.7),
-    "produce-zstd": Load("produce", ZSTD, 0.4),
-    "keyed": Load("produce", KEYED, 0.5),
-    "consume": Load("consume", PLAIN, 0.4),
-    "consume-zstd": Load("consume", ZSTD, 0.1),
-    "paced": Load("produce", PACED, 0.5, rate=5000),
-    "paced-native": Load("produce", PACED, 0.5, rate=5000, native=True),
+    "produce": Load("produce", PLAIN, NO_WORSE),
+    "produce-zstd": Load("produce", ZSTD, NO_WORSE),
+    "keyed": Load("produce", KEYED, 0.6),
+    "keyed-native": Load("produce", KEYED, 0.6, native=True),
+    "consume": Load("consume", PLAIN, 0.6),
+    "consume-zstd": Load("consume", ZSTD, NO_WORSE),
+    "paced": Load("produce", PACED, 0.7, rate=5000),
+    "paced-native": Load("produce", PACED, 0.7, rate=5000, native=True),
 }
 
 

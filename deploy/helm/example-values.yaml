@@ -29,6 +29,7 @@ autoscalers:
   mailer: {subscription: emails, recordsPerWorker: 100, maxReplicas: 20}
 
 settings:
+  Kafka.AssumeCodecs: true
   Storage.WalFileBytes: 32 MiB
 apply:
   definition: |

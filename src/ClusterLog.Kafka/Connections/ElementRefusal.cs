@@ -87,7 +87,7 @@ internal sealed class ElementRefusal(KafkaApi api, short version)
             }
             else
             {
-                field.WriteDefault!(writer);
+                field.WriteDefault(writer);
             }
         }
 

@@ -12,26 +12,35 @@ namespace ClusterLog.Kafka.Data;
 /// <param name="allowsZstd">Whether the request's version allows zstd.</param>
 internal readonly struct FetchCodecs(ClientSoftware client, CompressionType? topicCodec, bool allowsZstd)
 {
+    private bool AssumesAll { get; init; }
+
     public static FetchCodecs Of(KafkaRequest request, string topic, bool allowsZstd)
     {
         var services = request.Services;
         var topicCodec = services.Options.Kafka.CompressFetches
             ? CodecOf(services.Metadata.Snapshot.Topics.GetValueOrDefault(topic))
             : CompressionType.None;
-        return new(request.Connection.Software, topicCodec, allowsZstd);
+        return new(request.Connection.Software, topicCodec, allowsZstd)
+        {
+            AssumesAll = services.Options.Kafka.AssumeCodecs,
+        };
     }
 
     /// <summary>Whether a Kafka producer's batch in this codec can be sent as it is stored.</summary>
-    public bool AllowsAsStored(CompressionType stored) =>
-        stored == CompressionType.None || (stored == (topicCodec ?? stored) && Allows(stored, client.ShipsAllCodecs));
+    public bool AllowsAsStored(CompressionType stored)
+    {
+        var isAssumed = AssumesAll && (allowsZstd || stored != CompressionType.Zstd);
+        var canRead = isAssumed || Allows(stored, client.ShipsAllCodecs);
+        return stored == CompressionType.None || (stored == (topicCodec ?? stored) && canRead);
+    }
 
     /// <summary>The codec for a batch that is transcoded. An uncompressed batch stays so.</summary>
     public CompressionType ForTranscoded(CompressionType stored)
     {
         var wanted = stored == CompressionType.None ? stored : topicCodec ?? stored;
-        return Allows(wanted, trustsPackages: false) ? wanted
-            : client.AlwaysHas(CompressionType.Lz4) ? CompressionType.Lz4
-            : CompressionType.None;
+
+        // Another codec would save bytes, but compressing for each fetch costs more than sending them.
+        return Allows(wanted, trustsPackages: false) ? wanted : CompressionType.None;
     }
 
     private static CompressionType? CodecOf(TopicInfo? topic) =>

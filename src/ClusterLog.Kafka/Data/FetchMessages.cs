@@ -10,7 +10,7 @@ internal sealed record FetchRequest(
     int MaxBytes,
     sbyte IsolationLevel,
     [Since(7)] int SessionId,
-    [Since(7)] int SessionEpoch,
+    [Since(7, Default = -1)] int SessionEpoch,
     FetchRequest.Topic[] Topics,
     [Since(7)] FetchRequest.ForgottenTopic[] Forgotten,
     [Since(11)] string? Rack)

@@ -71,7 +71,9 @@ internal static class ConsumerProtocol
         return output.WrittenSpan.ToArray();
     }
 
-    private sealed record SubscriptionPrefix(short Version, string[] Topics);
+    [KafkaMessage]
+    internal sealed record SubscriptionPrefix(short Version, string[] Topics);
 
-    private sealed record AssignmentPrefix(short Version, NamedPartitions[] Topics);
+    [KafkaMessage]
+    internal sealed record AssignmentPrefix(short Version, NamedPartitions[] Topics);
 }

@@ -37,3 +37,11 @@ internal sealed class TagAttribute(int tag) : Attribute
 {
     public int Tag => tag;
 }
+
+/// <summary>Gives a codec to a record that is neither a request nor a response.</summary>
+[AttributeUsage(AttributeTargets.Class)]
+internal sealed class KafkaMessageAttribute : Attribute;
+
+/// <summary>Marks the class that gets the generated codecs.</summary>
+[AttributeUsage(AttributeTargets.Class)]
+internal sealed class GeneratedCodecsAttribute : Attribute;

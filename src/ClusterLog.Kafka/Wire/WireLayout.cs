@@ -1,3 +1,6 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 
 namespace ClusterLog.Kafka.Wire;
@@ -25,7 +28,7 @@ internal sealed class WireLayout
         }
         else if (type != typeof(string))
         {
-            Fields = [.. MessageCodec.Of(type).LayoutOfFields(version)];
+            Fields = [.. FieldsOf(type, version)];
         }
     }
 
@@ -36,8 +39,8 @@ internal sealed class WireLayout
 
     public bool IsNullable { get; init; }
 
-    /// <summary>Null unless it is a field.</summary>
-    public Action<KafkaWriter>? WriteDefault { get; init; }
+    /// <summary>The default of a number or a flag.</summary>
+    private long Default { get; init; }
 
     /// <summary>Null unless it is an array.</summary>
     public WireLayout? Element { get; }
@@ -84,4 +87,40 @@ internal sealed class WireLayout
             reader.SkipTags();
         }
     }
+
+    /// <summary>Writes the value that the field has in a version that lacks it.</summary>
+    public void WriteDefault(KafkaWriter writer)
+    {
+        if (_fixedBytes > 0)
+        {
+            Span<byte> widest = stackalloc byte[16];
+            BinaryPrimitives.WriteInt128BigEndian(widest, Default);
+            writer.WriteRaw(widest[^_fixedBytes..]);
+        }
+        else if (Type == typeof(string))
+        {
+            writer.WriteString(IsNullable ? null : "");
+        }
+        else if (_isBytes || Element is not null)
+        {
+            writer.WriteCount(IsNullable ? -1 : 0);
+        }
+        else
+        {
+            writer.Write(IsNullable ? (sbyte)-1 : throw new InvalidOperationException($"{Name} has no default."));
+        }
+    }
+
+    /// <summary>The untagged fields of a version, in wire order.</summary>
+    private static IEnumerable<WireLayout> FieldsOf(Type record, short version) =>
+        from parameter in record.GetConstructors().Single().GetParameters()
+        let since = parameter.GetCustomAttribute<SinceAttribute>()
+        let until = parameter.GetCustomAttribute<UntilAttribute>()?.Version ?? short.MaxValue
+        where (since?.Version ?? 0) <= version && version <= until && !parameter.IsDefined(typeof(TagAttribute))
+        select new WireLayout(parameter.ParameterType, version)
+        {
+            Name = parameter.Name!,
+            IsNullable = new NullabilityInfoContext().Create(parameter).WriteState == NullabilityState.Nullable,
+            Default = Convert.ToInt64(since?.Default, CultureInfo.InvariantCulture),
+        };
 }

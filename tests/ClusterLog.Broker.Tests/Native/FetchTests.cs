@@ -12,6 +12,32 @@ public sealed class FetchTests(DefaultBroker broker) : IClassFixture<DefaultBrok
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task Fetch_OfManyPartitions_SeesEachAcknowledgedRecordAtOnce()
+    {
+        var offsets = new long[20];
+        await broker.Cluster.CreateTopicAsync("wide", offsets.Length, replicas: 1, Cancelled);
+        await Task.WhenAll(offsets.Select((_, index) => broker.Cluster.LeaderOfAsync("wide", index, Cancelled)));
+        await using var client = await broker.Cluster.OpenRawAsync(1, Cancelled);
+        await using var other = await broker.Cluster.OpenRawAsync(1, Cancelled);
+        var random = new Random(1);
+        for (var i = 0; i < 200; i++)
+        {
+            var partition = random.Next(offsets.Length);
+            var produced = other.ProduceAsync("wide", partition, RawFrames.Batch($"{i}"));
+            await (i % 2 == 0 ? produced : Task.CompletedTask);
+            var wanted = offsets.Select((offset, index) => new FetchPartition("wide", index, offset, 1 << 20));
+
+            var response = await client.AskAsync<FetchRequest, FetchResponse>(new(LongMs, 1, 1 << 20, [.. wanted]))
+                .WaitAsync(TimeSpan.FromMilliseconds(LongMs / 2), TimeProvider.System, Cancelled);
+
+            await produced;
+            var records = response.Partitions.SelectMany(one => RawFrames.Records(one.Batches));
+            Assert.Equal((offsets[partition]++, $"{i}"), Assert.Single(records));
+            Assert.Equal(offsets, response.Partitions.Select(one => one.HighWatermark));
+        }
+    }
+
+    [Fact]
     public async Task Fetch_AtTheEnd_IsAnsweredByTheNextRecord()
     {
         await using var client = await broker.Cluster.OpenRawAsync(1, Cancelled);

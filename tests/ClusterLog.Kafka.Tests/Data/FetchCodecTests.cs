@@ -19,13 +19,29 @@ public sealed class FetchCodecTests(SingleBroker cluster)
     private const string Librdkafka = "librdkafka";
     private const string Python = "kafka-python";
 
+    [Fact]
+    public async Task Fetch_WithAssumeCodecs_SendsKafkaProducersBatchesAsTheyCame()
+    {
+        await using var own = new AssumingBroker();
+        await own.InitializeAsync();
+        await own.Hosts[0].WaitForFeatureLevelAsync(FeatureLevel.Spoken.Highest, Cancelled);
+        var topic = await CreateMixedAsync(own);
+
+        var beforeZstd = await FetchAsync(own, RawClient.Fetch(topic), version: 9);
+
+        Assert.Equal(None, KafkaBatchHeader.Read(beforeZstd[0]).Compression);
+        Assert.Equal([Zstd, Gzip, None, Snappy], await CodecsAsync(own, topic, Librdkafka));
+        Assert.Equal([Zstd, Gzip, None, None], await CodecsAsync(own, topic, Python));
+        AssertMixedRecords(own, topic);
+    }
+
     [Theory]
     [InlineData(None, None, None, None)]
-    [InlineData(Gzip, Gzip, Lz4, Gzip)]
+    [InlineData(Gzip, Gzip, None, Gzip)]
     [InlineData(Snappy, Snappy, Snappy, None)]
     [InlineData(Lz4, Lz4, Lz4, None)]
-    [InlineData(Zstd, Zstd, Lz4, None)]
-    [InlineData(Brotli, Lz4, Lz4, None)]
+    [InlineData(Zstd, Zstd, None, None)]
+    [InlineData(Brotli, None, None, None)]
     public async Task Fetch_OfANativeBatch_UsesACodecThatEveryBuildOfTheClientHas(
         CompressionType produced, CompressionType java, CompressionType librdkafka, CompressionType python)
     {
@@ -62,9 +78,9 @@ public sealed class FetchCodecTests(SingleBroker cluster)
     }
 
     [Theory]
-    [InlineData(Librdkafka, Lz4, Lz4)]
-    [InlineData("rust-rdkafka", Lz4, Lz4)]
-    [InlineData("node-rdkafka", Lz4, Lz4)]
+    [InlineData(Librdkafka, None, None)]
+    [InlineData("rust-rdkafka", None, None)]
+    [InlineData("node-rdkafka", None, None)]
     [InlineData("confluent-kafka-python", Zstd, Gzip)]
     [InlineData("confluent-kafka-dotnet", Zstd, Gzip)]
     public async Task Fetch_ByLibrdkafka_GetsZstdAndGzipOnlyIfItsPackagesIncludeThem(
@@ -109,7 +125,7 @@ public sealed class FetchCodecTests(SingleBroker cluster)
 
     [Theory]
     [InlineData(Java, "producer", Zstd)]
-    [InlineData(Librdkafka, "producer", Lz4)]
+    [InlineData(Librdkafka, "producer", None)]
     [InlineData(Java, "uncompressed", None)]
     public async Task ShareFetch_OfCompressedBatches_FollowsTheSameRules(
         string software, string setting, CompressionType expected)
@@ -189,5 +205,13 @@ public sealed class FetchCodecTests(SingleBroker cluster)
 
         internal override void Configure(BrokerOptions broker, ClusterLogClientOptions client) =>
             broker.Kafka.CompressFetches = false;
+    }
+
+    private sealed class AssumingBroker : KafkaCluster
+    {
+        public AssumingBroker() => Size = 1;
+
+        internal override void Configure(BrokerOptions broker, ClusterLogClientOptions client) =>
+            broker.Kafka.AssumeCodecs = true;
     }
 }

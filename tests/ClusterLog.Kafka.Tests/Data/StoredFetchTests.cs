@@ -28,13 +28,13 @@ public sealed class StoredFetchTests(SingleBroker cluster)
     }
 
     [Fact]
-    public async Task Fetch_OfZstdBeforeVersion10_IsLz4()
+    public async Task Fetch_OfZstdBeforeVersion10_IsUncompressed()
     {
         var topic = await CreateAsync(cluster, "zstd", batches: 1);
 
         var batches = await FetchAsync(cluster, RawClient.Fetch(topic), version: 9);
 
-        Assert.Equal([(0, BatchRecords, CompressionType.Lz4)], Describe(batches));
+        Assert.Equal([(0, BatchRecords, CompressionType.None)], Describe(batches));
     }
 
     [Theory]

@@ -29,7 +29,9 @@ internal sealed class ColdFetches(IShards shards, ReadMemory pool) : IDisposable
     private readonly SemaphoreSlim _places = new(Budget.Bytes / ReadBytes);
 
     /// <summary>Whether answers that are being made or sent hold much of what was read.</summary>
-    public bool IsCrowded => pool.UsedBytes > CrowdedBytes;
+    public bool IsCrowded => BytesUntilCrowded < 0;
+
+    public long BytesUntilCrowded => CrowdedBytes - pool.UsedBytes;
 
     /// <summary>Reads for work queues.</summary>
     public LeaseReader Leases => field ??= new(shards, pool, ReadAsync) { Remote = Remote };

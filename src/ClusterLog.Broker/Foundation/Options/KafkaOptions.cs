@@ -14,4 +14,7 @@ internal sealed class KafkaOptions : ListenerOptions
     /// <summary>False overrides every topic's compression.type.</summary>
     [Setting("Send compressed batches to Kafka consumers. Turn it off if a consumer lacks a codec.")]
     public bool CompressFetches { get; set; } = true;
+
+    [Setting("Send batches in their producers' codecs to every consumer, as Kafka does. Saves CPU time.")]
+    public bool AssumeCodecs { get; set; }
 }

@@ -1,13 +1,6 @@
 using System.Diagnostics;
 using ClusterLog.Broker.State.Partitions;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
-using ClusterLog.Protocol.Security;
-using ClusterLog.Protocol.Text;
-using ClusterLog.Protocol.Tracking;
-using ClusterLog.Replication.Foundation;
-using ClusterLog.Replication.Foundation.Features;
-using ClusterLog.Replication.Foundation.Threads;
 using ClusterLog.Storage.Segments;
 
 namespace ClusterLog.Broker.Services.Fetching;
@@ -26,30 +19,24 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
     /// <summary>About what one without places takes.</summary>
     private const int EmptyBytes = 1 << 10;
 
-    /// <summary>While many read from disk, an answer with so much reads no further partition: each of them costs one read's memory.</summary>
-    private const int CrowdedAnswerBytes = 512 << 10;
-
     private readonly ClientServices _services;
     private readonly SizedSpares<Fetch> _spares;
     private readonly FetchWaiter _waiter;
-    private readonly List<FetchPartition> _wanted = [];
-    private readonly HashSet<(string, int)> _seen = [];
-    private readonly List<FetchPlace> _places = [];
+    private readonly FetchPlaces _places;
     private readonly FetchAnswer _answer = new();
     private readonly ReadBuffers _coldMemory;
     private ServiceRequest? _request;
-    private string? _rack;
+    private FetchSet? _set;
+    private FetchLimits _limits;
     private Step _step;
-    private int _minBytes;
-    private int _bytesMax;
     private TimeSpan _wait;
     private long _restingSince;
-    private int _unanswered;
 
     public Fetch(ClientServices services, SizedSpares<Fetch> spares)
     {
         _services = services;
         _spares = spares;
+        _places = new(services, this);
         _coldMemory = services.ColdFetches.NewBuffers();
         _waiter = new FetchWaiter(services.Time);
     }
@@ -63,14 +50,17 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
     }
 
     /// <summary>Begins to serve a request.</summary>
-    public void Start(ServiceRequest request, ReadOnlySpan<FetchPartition> partitions, int maxWaitMs, int minBytes, int maxBytes, string? rack)
+    /// <param name="set">Takes the place of the partitions. The fetch exits it.</param>
+    public void Start(ServiceRequest request, ReadOnlySpan<FetchPartition> partitions, FetchSet? set, FetchLimits asked)
     {
-        _wanted.AddRange(partitions);
+        _places.Wanted.AddRange(partitions);
         var limits = _services.Options.Limits;
-        var wait = TimeSpan.FromMilliseconds(Math.Max(0, maxWaitMs));
+        var wait = TimeSpan.FromMilliseconds(Math.Max(0, asked.MaxWaitMs));
         _wait = wait < limits.FetchWaitMax ? wait : limits.FetchWaitMax;
-        _bytesMax = Math.Clamp(maxBytes, 1, limits.FetchBytesMax);
-        (_minBytes, _rack, _request, _step) = (minBytes, rack, request, Step.Begin);
+        _limits = asked with { MaxBytes = Math.Clamp(asked.MaxBytes, 1, limits.FetchBytesMax) };
+        _set = set;
+        _request = request;
+        _step = Step.Begin;
         Execute();
     }
 
@@ -90,7 +80,7 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
             // No read is under way, and shards never touch these.
             _coldMemory.Dispose();
             _waiter.End();
-            request.FailWith(exception);
+            Fail(request, exception);
         }
         finally
         {
@@ -107,15 +97,9 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
         }
 
         ClearAnswer();
-        _wanted.Clear();
-        _rack = null;
-        long bytes = EmptyBytes;
-        foreach (var place in _places)
-        {
-            bytes += place.RoomBytes;
-        }
-
-        _spares.GiveBack(this, bytes);
+        _places.Wanted.Clear();
+        _limits = default;
+        _spares.GiveBack(this, EmptyBytes + _places.RoomBytes);
     }
 
     private void Take(Step step, ServiceRequest request)
@@ -123,8 +107,8 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
         switch (step)
         {
             case Step.Begin:
-                RefuseRepeated();
-                request.Weigh(_bytesMax);
+                _places.RefuseRepeated();
+                request.Weigh(_limits.MaxBytes);
                 Ask();
                 break;
             case Step.Gather:
@@ -142,96 +126,30 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
         }
     }
 
-    /// <summary>A partition asked for twice would be read twice: a short request must not make the broker do so without end.</summary>
-    private void RefuseRepeated()
-    {
-        foreach (var wanted in _wanted)
-        {
-            if (!_seen.Add((wanted.Topic, wanted.Partition)))
-            {
-                throw new BrokerException(
-                    ErrorCode.InvalidArgument,
-                    $"A fetch must list each partition once; {PrintableText.Shorten(wanted.Topic)}/{wanted.Partition} "
-                    + "is repeated.");
-            }
-        }
-
-        _seen.Clear();
-    }
-
     private void Ask()
     {
-        while (_places.Count < _wanted.Count)
-        {
-            _places.Add(new FetchPlace(_services, Answered));
-        }
-
-        _answer.Reset(_bytesMax);
-        var snapshot = _services.Metadata.Snapshot;
-        var rack = _rack is { Length: > 0 } && snapshot.FeatureLevel >= FeatureLevel.Distance ? new ConsumerRack(_rack, snapshot, _request!.CanReach) : default;
-        var wait = _waiter.Begin();
-
-        // One more than there are places: the next step must not come while this one still asks, nor once it has thrown.
-        (_step, _unanswered) = (Step.Gather, _wanted.Count + 1);
-        for (var i = 0; i < _wanted.Count; i++)
-        {
-            var wanted = _wanted[i];
-            if (_request!.Access.Refuse(AclResourceType.Topic, wanted.Topic, AclOperation.Read) is { } refusal)
-            {
-                _places[i].Refuse(wanted, refusal);
-                continue;
-            }
-
-            var partition = snapshot.FindPartition(wanted.Topic, wanted.Partition, wanted.TopicId);
-            if (partition is not null)
-            {
-                _request.Caller.Uses?.Record(ResourceUse.Consumer(partition.Topic));
-            }
-
-            _places[i].Ask(wanted, partition, _bytesMax, _minBytes, wait, rack, _request);
-        }
-
-        Answered();
-    }
-
-    private void Answered()
-    {
-        if (Interlocked.Decrement(ref _unanswered) == 0)
-        {
-            FollowUps.Add(this);
-        }
+        _answer.Reset(_limits.MaxBytes);
+        _step = Step.Gather;
+        _places.Ask(_request!, _limits, _waiter.Begin(), _set);
     }
 
     /// <summary>Goes on with the answer where it has got to; is called again after each read from disk.</summary>
     private void Gather(ServiceRequest request)
     {
-        while (_answer.Count < _wanted.Count)
+        if (!_places.TryFill(_answer, _coldMemory))
         {
-            var place = _places[_answer.Count];
-            if (place.IsCold && _answer.Bytes >= CrowdedAnswerBytes && _services.ColdFetches.IsCrowded)
-            {
-                _answer.Close();
-            }
-
-            if (place.IsCold && _answer.BytesLeft > 0)
-            {
-                // The request's place in its connection's window stands for the task.
-                _unanswered = 1;
-                _ = place.ReadColdAsync(_answer.BytesLeft, _coldMemory);
-                return;
-            }
-
-            _answer.Add(place);
-            _minBytes = place.WasRemote ? 0 : _minBytes;
+            return;
         }
 
         var left = _wait - _services.Time.GetElapsedTime(request.StartedAt);
-        if (_answer.BytesLeft <= 0 || _answer.Bytes >= _minBytes || _answer.IsUrgent || left <= TimeSpan.Zero || _services.IsStopping)
+        var hasEnough = _answer.BytesLeft <= 0 || _answer.Bytes >= _limits.MinBytes || _places.WasRemote;
+        if (hasEnough || _answer.IsUrgent || left <= TimeSpan.Zero || _services.IsStopping)
         {
             Answer(request);
             return;
         }
 
+        _set?.EndRound(_answer.Partitions);
         ClearAnswer();
         request.ReleaseLarge();
         (_step, _restingSince) = (Step.AskAgain, _services.Time.GetTimestamp());
@@ -251,7 +169,21 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
         request.Hold(this);
         request.HoldRecords(_answer.Bytes);
         _answer.Report(_services, request.ApiName);
-        request.Complete(_answer.Partitions);
+        var results = _set is null ? _answer.Partitions : _answer.MergeInto(_set);
+        ExitSet();
+        request.Complete(results);
+    }
+
+    private void Fail(ServiceRequest request, Exception exception)
+    {
+        ExitSet();
+        request.FailWith(exception);
+    }
+
+    private void ExitSet()
+    {
+        _set?.Exit();
+        _set = null;
     }
 
     private async Task ConvertAsync(ServiceRequest request)
@@ -259,12 +191,12 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
         try
         {
             _step = Step.Answer;
-            await _answer.ConvertAsync(request.BatchBytesMax(_bytesMax), _coldMemory, request.Caller.Closed);
+            await _answer.ConvertAsync(request.BatchBytesMax(_limits.MaxBytes), _coldMemory, request.Caller.Closed);
         }
         catch (Exception exception)
         {
             ClearAnswer();
-            request.FailWith(exception);
+            Fail(request, exception);
             return;
         }
 
@@ -281,7 +213,7 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
         }
         catch (Exception exception)
         {
-            request.FailWith(exception);
+            Fail(request, exception);
             return;
         }
 
@@ -292,9 +224,6 @@ internal sealed class Fetch : IThreadPoolWorkItem, IDisposable
     {
         _answer.Reset(0);
         _coldMemory.Dispose();
-        for (var i = 0; i < _wanted.Count; i++)
-        {
-            _places[i].Clear();
-        }
+        _places.Clear();
     }
 }

@@ -12,6 +12,7 @@ namespace ClusterLog.Broker.Services.Fetching;
 internal sealed class FetchAnswer
 {
     private readonly List<FetchedPartition> _partitions = [];
+    private ArraySegment<FetchedPartition> _merged;
     private int _bytesMax;
     private int _bytesLeft;
 
@@ -38,6 +39,31 @@ internal sealed class FetchAnswer
         _partitions.Clear();
         (_bytesMax, _bytesLeft, Bytes, IsUrgent) = (bytesMax, bytesMax, 0, false);
         ConvertedBytesMax = 0;
+        if (_merged.Array is { } rented)
+        {
+            _merged.AsSpan().Clear();
+            _merged = default;
+            ArrayPool<FetchedPartition>.Shared.Return(rented);
+        }
+    }
+
+    /// <summary>Ends the set's last round, and returns all that it reports, until <see cref="Reset"/>.</summary>
+    public IReadOnlyList<FetchedPartition> MergeInto(FetchSet set)
+    {
+        set.EndRound(_partitions);
+        var reported = set.Reported;
+        _merged = new(ArrayPool<FetchedPartition>.Shared.Rent(reported.Count), 0, reported.Count);
+        for (var i = 0; i < reported.Count; i++)
+        {
+            _merged[i] = reported[i].Result;
+            if (reported[i].IsActive)
+            {
+                // The set must not keep the batches alive.
+                reported[i].Result = default;
+            }
+        }
+
+        return _merged;
     }
 
     /// <summary>Adds the next partition, with as many of its batches as fit.</summary>

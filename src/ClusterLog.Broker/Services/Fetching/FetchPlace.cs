@@ -48,6 +48,8 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
     /// <summary>Whether its records are only on disk or in the object store, and not read yet.</summary>
     public bool IsCold => _read.Cold is not null || _read.Remote is not null;
 
+    public bool HasEntries => _read.Entries?.Count > 0;
+
     /// <summary>Whether it has read from the object store. Such a read ends with its block, although more records exist.</summary>
     public bool WasRemote { get; private set; }
 
@@ -129,9 +131,9 @@ internal sealed class FetchPlace(ClientServices services, Action answered) : ISh
                 : await services.ColdFetches.ReadAsync(_partition!, () => cold.ReadFromOffset(_wanted.Offset, _read.UpTo, bytes, memory));
             (_read, WasRemote) = (_read with { Entries = entries }, remote is not null && entries.Count > 0);
         }
-        catch (BrokerException error) when (remote is not null)
+        catch (BrokerException error)
         {
-            // An outage of the store does not fail the request's other partitions.
+            // A corrupt segment or an outage of the store does not fail the request's other partitions.
             _read = _read with { Code = error.Code, Message = error.Message };
         }
         catch (Exception exception)

@@ -8,7 +8,7 @@ namespace ClusterLog.Broker.State.Partitions;
 /// waiter (<see cref="FetchWait"/>): what they have of an earlier wait wakes nobody. Its owner calls it one call at a time; any thread
 /// may wake it.
 /// </summary>
-internal sealed class FetchWaiter
+internal sealed class FetchWaiter : IFetchWaiter
 {
     private readonly Lock _lock = new();
     private readonly ITimer _timer;
