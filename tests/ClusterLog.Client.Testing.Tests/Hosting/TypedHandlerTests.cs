@@ -34,7 +34,7 @@ public sealed class TypedHandlerTests : IAsyncLifetime
     public async Task Reject_OnAPatternWithoutDeadLetters_SettlesTheRecord()
     {
         var none = new Dictionary<string, string> { ["failures.max"] = "0", ["dead.letter.topic"] = "none" };
-        await _client.Admin.CreateSubscriptionAsync("all", "job*", new() { Settings = none }, Token);
+        await _client.Admin.CreateSubscriptionAsync("all", "jobs.#", new() { Settings = none }, Token);
         await using var producer = _client.CreateProducer();
         await producer.ProduceAsync(new("jobs", "bad"u8.ToArray()), Token);
         await using var worker = _client.OpenWorker("all");
