@@ -92,6 +92,18 @@ public sealed class ConsumerTests(KafkaCluster cluster)
         using var producer = brokers.Producer();
         await Task.WhenAll(Enumerable.Range(0, 4).Select(i => producer.ProduceAsync(new TopicPartition(topic, i), new() { Value = $"{round}" }, Cancelled)));
         await UntilAsync(async () => (await brokers.Native.Admin.ListGroupsAsync(Cancelled)).Any(one => one.Name == group));
-        await UntilAsync(async () => (await brokers.Native.Admin.DescribeGroupAsync(group, Cancelled)).Partitions.Count(one => one.CommittedOffset?.Value == round) == 4);
+        var shown = "";
+        await UntilAsync(async () =>
+        {
+            var partitions = (await brokers.Native.Admin.DescribeGroupAsync(group, Cancelled)).Partitions;
+            var state = $"Round {round}: {string.Join(", ", partitions)}";
+            if (state != shown)
+            {
+                shown = state;
+                TestContext.Current.TestOutputHelper!.WriteLine(state);
+            }
+
+            return partitions.Count(one => one.CommittedOffset?.Value == round) == 4;
+        });
     }
 }
