@@ -122,6 +122,7 @@ public sealed class RouteTests(SecureCluster secure)
     private string? BodyOf(string operationId) => operationId switch
     {
         "publishToChannel" => "{'channel':'vault','value':'v'}",
+        "publishToExchange" or "publishToSnsTopic" => "{'value':'v'}",
         "createExchange" => "{'name':'x','type':'fanout'}",
         "createBinding" or "deleteBinding" => "{'source':'vault','destination':'vault'}",
         "testExchange" or "testSnsTopic" or "changePush" => "{}",
