@@ -9,6 +9,7 @@ using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Server.Configuration;
 using ClusterLog.Server.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterLog.Gateways.Tests.Web.Clusters;
@@ -60,6 +61,7 @@ internal sealed class WebCluster : IAsyncDisposable
             WebHosting.AddTo(options);
             RedriveHosting.AddTo(options);
             LinkHosting.AddTo(options);
+            options.AddHttpServices += services => services.AddHostedService<RoutePublishing>();
             options.MapHttp += application => cluster.Services = application.Services;
             cluster.Brokers.Add(await BrokerHost.StartAsync(
                 options, BrokerFeatures.All, NullLoggerFactory.Instance, TimeProvider.System, Cancellation));
