@@ -49,6 +49,7 @@ internal sealed class DelayedRun(FilledQueues queues, int records, TimeSpan lead
         }));
         Console.WriteLine(_together);
         Console.WriteLine(_scattered);
+        Samples.Record("lateness", _scattered.LatenessP99.TotalMilliseconds);
         return _together.IsRight && _scattered.IsRight;
     }
 

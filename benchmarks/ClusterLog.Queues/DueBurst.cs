@@ -11,6 +11,8 @@ internal sealed class DueBurst(string name, int records, DateTimeOffset start)
 
     public DateTimeOffset Start => start;
 
+    public TimeSpan LatenessP99 => _lateness.Percentile(0.99);
+
     public bool IsComplete => _lateness.Count + _early >= records;
 
     public bool IsRight => _lateness.Count == records && _early == 0;

@@ -54,6 +54,8 @@ internal sealed class KeyOrderRun(FilledQueues queues, int clients, TimeSpan tas
 
         var (rate, busy) = (others / Measured.TotalSeconds, (double)busyTicks / Measured.Ticks / Workers);
         Console.WriteLine($"{what}: {rate:N0} records/s, workers busy {busy:P1}, {turns.Broken} out of order");
+        Samples.Record($"{what}: rate", rate);
+        Samples.Record($"{what}: busy", 100 * busy);
         _isBroken |= turns.Broken > 0;
         return rate;
     }

@@ -50,6 +50,7 @@ internal sealed class TransactionRun(Producer plain, TransactionalProducer trans
         var (ack, commit, whole) = (Median(acks), Median(commits), Median(wholes));
         Console.WriteLine($"two-partition commit, p50: {commit:F2} ms against a plain ack of {ack:F2} ms, ratio {commit / ack:F2}, target at most 4");
         Console.WriteLine($"the whole transaction, p50: {whole:F2} ms, ratio {whole / ack:F2}");
+        Samples.Record("commit", [.. commits.Chunk(commits.Count / rounds).Take(rounds).Select(Median)]);
         return commit <= 4 * ack;
     }
 
@@ -68,6 +69,7 @@ internal sealed class TransactionRun(Producer plain, TransactionalProducer trans
         Console.WriteLine(
             $"a commit every {Median(results.Select(static one => one.CycleMs)):F0} ms, 1 KiB records/s: {Median(results.Select(static one => one.Transactional)):N0} "
             + $"against {Median(results.Select(static one => one.Plain)):N0}, ratio {Median(ratios):F2} ({ratios.Min():F2} to {ratios.Max():F2}), target at least 0.85");
+        Samples.Record("ratio", [.. ratios]);
         return Median(ratios) >= 0.85;
     }
 

@@ -30,7 +30,9 @@ internal sealed class UrgentRun(FilledQueues queues, int records, TimeProvider t
                 var tasks = await worker.ReceiveAsync(atATime);
                 if (tasks.Any(static task => task.Record.Priority == Priority))
                 {
-                    waits.Add($"{time.GetElapsedTime(sentAt).TotalMilliseconds:0}");
+                    var waitMs = time.GetElapsedTime(sentAt).TotalMilliseconds;
+                    Samples.Record($"{what}: urgent {i}", waitMs);
+                    waits.Add($"{waitMs:0}");
                 }
 
                 await worker.AckAsync(tasks);

@@ -45,6 +45,7 @@ internal static class ValidationRun
         foreach (var mode in Modes)
         {
             var ratios = RatiosOf(mode);
+            Samples.Record(mode, ratios);
             Console.WriteLine(
                 $"{mode,-8}{TransactionRun.Median(rates[mode].Skip(1)),10:N0} records/s, "
                 + $"ratio {TransactionRun.Median(ratios):F2} ({ratios.Min():F2} to {ratios.Max():F2})"

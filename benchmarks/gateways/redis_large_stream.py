@@ -14,6 +14,8 @@ from peers import load_command
 from process import peak_mib, resident_mib
 from redis_xadd import listen, redis_port
 
+import samples
+
 PEAK_MIB_MAX = 256
 STEPS = {"xadd": 1, "xrange": 2, "xrevrange": 3, "xreadgroup": 1}
 
@@ -27,9 +29,13 @@ def main() -> int:
         harness.say(f"idle: {', '.join(f'{resident_mib(one):.0f}' for one in brokers)} MiB")
         for step, broker in STEPS.items():
             result = json.loads(subprocess.check_output(load_command(step, "redis", [redis_port(broker)], **load)))
+            samples.record(step, [result["mbPerSecond"]])
             harness.say(f"{step}: {result['recordsPerSecond']:,.0f} entries/s, {result['mbPerSecond']:.0f} MB/s; "
                         f"peak RSS so far {', '.join(f'{peak_mib(one):.0f}' for one in brokers)} MiB")
-        return int(max(map(peak_mib, brokers)) > PEAK_MIB_MAX)
+        samples.record("peak", [max(map(peak_mib, brokers))])
+        if max(map(peak_mib, brokers)) > PEAK_MIB_MAX:
+            samples.missed()
+        return 0
 
 
 if __name__ == "__main__":

@@ -25,6 +25,8 @@ import registry
 from process import cpu_seconds, resident_mib
 from secure_cluster import settings
 
+import samples
+
 LOOKUPS_TARGET = 20_000
 MEMORY_TARGET_MIB = 64
 WARM_UP_SCHEMAS = 200
@@ -95,13 +97,17 @@ def measure(label: str, extra: list[str], headers: dict[str, str], options: argp
             cpu = cpu_seconds(cluster.processes[1]) - cpu
             rates.append(count / options.seconds)
             harness.say(f"{label}: {rates[-1]:,.0f} lookups/s, {1e6 * cpu / max(count, 1):.0f} µs of broker CPU each")
+    samples.record(f"{label} rate", rates[1:])
+    samples.record(f"{label} memory", [max(added)])
     rate = statistics.median(rates[1:])
     print(f"{label}: median {rate:,.0f} lookups/s, target at least {LOOKUPS_TARGET:,}")
     return bool(rate >= LOOKUPS_TARGET and max(added) <= MEMORY_TARGET_MIB)
 
 
 def main() -> None:
-    options = harness.arguments(__doc__, ("rounds", 3), ("seconds", 10), ("schemas", 10_000), ("connections", 64))
+    parser = harness.parser(__doc__, ("rounds", 3), ("seconds", 10), ("schemas", 10_000), ("connections", 64))
+    parser.add_argument("--open-only", action="store_true", help="skip the cluster with authentication")
+    options = parser.parse_args()
     harness.build()
     with tempfile.TemporaryDirectory(prefix="clusterlog-") as folder:
         password = pathlib.Path(folder, "admin.password")
@@ -109,9 +115,11 @@ def main() -> None:
         secure = settings({"Authentication.Mode": "required", "Authentication.AdminPasswordFile": password,
                            "Authorization.Mode": "enforce"})
         login = {"Authorization": "Basic " + base64.b64encode(f"admin:{PASSWORD}".encode()).decode()}
-        results = [measure("open", [], {}, options), measure("Basic", secure, login, options)]
+        results = [measure("open", [], {}, options)]
+        if not options.open_only:
+            results.append(measure("Basic", secure, login, options))
     if not all(results):
-        sys.exit("FAILED: a target was missed")
+        samples.missed()
 
 
 if __name__ == "__main__":

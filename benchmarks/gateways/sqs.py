@@ -15,6 +15,8 @@ import time
 import cluster as harness
 from process import cpu_seconds
 
+import samples
+
 TARGET = 10_000
 QUEUE = "bench"
 
@@ -79,10 +81,12 @@ def main():
     harness.build()
     with harness.Cluster(arguments_of=lambda broker: ["--aws-listen", f"127.0.0.1:{port(broker)}"]) as cluster:
         harness.wait_for("the creation of the queue", lambda: asyncio.run(create()), 30)
-        rate = statistics.median([asyncio.run(measure(cluster, options)) for _ in range(options.rounds + 1)][1:])
+        rates = [asyncio.run(measure(cluster, options)) for _ in range(options.rounds + 1)][1:]
+    samples.record("rate", rates)
+    rate = statistics.median(rates)
     print(f"median {rate:,.0f} messages/s, target at least {TARGET:,}")
     if rate < TARGET:
-        sys.exit("FAILED: the target was missed")
+        samples.missed()
 
 
 if __name__ == "__main__":

@@ -8,7 +8,9 @@ import time
 
 import cluster as harness
 from against import Version, add_baseline_options, baseline
-from spread import compared
+from spread import compared, spread
+
+import samples
 
 LOAD = "bench produce --topic stream --partitions 12 --config retention.time=1s --duration=5s"
 CALLS = 15
@@ -27,9 +29,10 @@ def call_ms(cli, cluster):
 def main():
     parser = harness.parser(__doc__, ("rounds", 5))
     add_baseline_options(parser)
+    parser.add_argument("--no-baseline", action="store_true", help="measure only this build")
     options = parser.parse_args()
     harness.build()
-    with baseline(options) as (_, released), harness.Cluster() as running:
+    with harness.Cluster() as running:
         produce(running, "--warm-up=30s")
         cold, warm = [], []
         for _ in range(options.rounds):
@@ -37,7 +40,14 @@ def main():
                 cold.append(produce(new))
             warm.append(produce(running, "--warm-up=2s"))
         harness.say(f"first 5 s against warm, MB/s: {compared(cold, warm)}; target at least 0.85")
-        calls = [(call_ms(harness.CLI, running), call_ms(released, running)) for _ in range(CALLS)]
+        samples.record("ratio", [first / later for first, later in zip(cold, warm, strict=True)])
+        if options.no_baseline:
+            times = [call_ms(harness.CLI, running) for _ in range(CALLS)]
+            samples.record("call", times)
+            harness.say(f"`topic list`, ms: {spread(times)}")
+            return
+        with baseline(options) as (_, released):
+            calls = [(call_ms(harness.CLI, running), call_ms(released, running)) for _ in range(CALLS)]
         harness.say(f"`topic list` against the baseline, ms: {compared(*zip(*calls, strict=True))}; target at most 0.5")
 
 

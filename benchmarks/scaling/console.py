@@ -16,6 +16,8 @@ import urllib.request
 import cluster as harness
 from process import resident_mib
 
+import samples
+
 LOAD = "bench produce --topic stream --partitions 12 --config retention.bytes=32MiB --warm-up=1s --duration=5s"
 SETTLE_SECONDS = 3  # Loading a page and drawing its first charts is a one-time cost, which page_times covers.
 PAGES = ["/", "/brokers", "/partitions", "/partitions?page=200", "/topics", "/topics/view?name=topic-0", "/groups", "/queues",
@@ -73,12 +75,31 @@ def page_times(browser):
     return max(medians) < 1000
 
 
+def idle_pages(cluster: harness.Cluster, browser: subprocess.Popen[str], rounds: int, topics: int) -> None:
+    with concurrent.futures.ThreadPoolExecutor(12) as pool:
+        list(pool.map(create_topic, range(topics)))
+    cluster.wait_ready()
+    baseline_mib = extra_mib(cluster)
+    first = visit(browser, "/")
+    slowest = [max(visit(browser, path) for path in PAGES) for _ in range(rounds + 1)][1:]
+    mib = extra_mib(cluster) - baseline_mib
+    samples.record("first page", [first])
+    samples.record("slowest page", slowest)
+    samples.record("memory", [mib])
+    harness.say(f"first page {first:.0f} ms; each warm round's slowest {[*map(round, slowest)]} ms; {mib:+.0f} MiB")
+
+
 def main():
-    options = harness.arguments(__doc__, ("rounds", 3), ("topics", 1000))
+    parser = harness.parser(__doc__, ("rounds", 3), ("topics", 1000))
+    parser.add_argument("--pages-only", action="store_true", help="measure the pages of an idle cluster")
+    options = parser.parse_args()
     harness.build()
     driver = ["node", harness.ROOT / "tests/console/support/browse.js"]
     with (harness.Cluster(extra=["--web", "console"]) as cluster,
           subprocess.Popen(driver, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as browser):
+        if options.pages_only:
+            idle_pages(cluster, browser, options.rounds, options.topics)
+            return
         for _ in range(2):
             cluster.cli(*LOAD.split())
         baseline_mib = extra_mib(cluster)
@@ -93,7 +114,7 @@ def main():
         met += [cost(cluster, browser, options.rounds, baseline_mib), page_times(browser)]
         harness.say(f"memory after visiting every page: {extra_mib(cluster) - baseline_mib:+.0f} MiB")
     if not all(met):
-        sys.exit("FAILED: a target was missed")
+        samples.missed()
 
 
 if __name__ == "__main__":

@@ -7,6 +7,8 @@ import cluster as harness
 from process import peak_mib, resident_mib
 from spread import spread
 
+import samples
+
 LOAD = "bench produce --topic stream --partitions 100 --connections 64 --duration=10s"
 
 
@@ -14,6 +16,7 @@ def measure():
     with harness.Cluster() as cluster:
         rate = cluster.cli(*LOAD.split())["mbPerSecond"]
         largest = max(cluster.processes.values(), key=peak_mib)
+        samples.record("peak", [peak_mib(largest)])
         return rate, peak_mib(largest), resident_mib(largest, "RssFile")
 
 

@@ -18,6 +18,8 @@ import cluster as harness
 from cluster import Cluster, arguments, say, wait_for
 from process import peak_mib
 
+import samples
+
 PROJECT = "benchmarks/ClusterLog.Sweep"
 PROGRAM = harness.ROOT / PROJECT / "bin/Release/net10.0/ClusterLog.Sweep.dll"
 PARTITIONS = 500
@@ -48,6 +50,7 @@ class Run:
         self.sweeps += 1
         seconds = time.monotonic() - started
         say(f"sweep {when}: {seconds:.1f} s")
+        samples.record(when, [seconds])
         return seconds
 
     def note_memory(self) -> None:
@@ -89,7 +92,7 @@ def survive_kill(run: Run) -> None:
     run.stop(2, signal.SIGKILL)
     after = run.sweep("after the kill")
     if after > max(10, 2 * before):
-        sys.exit(f"FAILED: the sweep took {after:.1f} s after the kill, and {before:.1f} s before")
+        samples.missed(f"the sweep took {after:.1f} s after the kill, and {before:.1f} s before")
     run.create("probe", 1)
     run.start(2)
 
@@ -120,8 +123,9 @@ def main() -> None:
         survive_rolling_restart(run)
         run.note_memory()
         say(f"peak memory of a broker: {run.peak_mib:.0f} MiB")
+        samples.record("peak", [run.peak_mib])
         if run.peak_mib > MIB_MAX:
-            sys.exit(f"FAILED: a broker used more than {MIB_MAX} MiB")
+            samples.missed(f"a broker used more than {MIB_MAX} MiB")
 
 
 if __name__ == "__main__":

@@ -15,6 +15,7 @@ import time
 
 import bare
 import cluster as harness
+import samples
 from cluster import Cluster, say
 from process import cpu_seconds, resident_mib
 
@@ -33,20 +34,19 @@ POINTS = {
 }
 
 
-def load(cluster, point, *options):
+def load(cluster, point, duration, *options):
     """Runs one load; returns its result, and the processor time that each broker took a second."""
     def used():
         return [cpu_seconds(process) for process in cluster.processes.values()]
     command = ("bench", "produce", "--topic", "scale", "--record-size", "1024", "--connections", str(point["connections"]))
-    cluster.cli(*command, "--duration", f"{SECONDS}s", *options)
     before, started = used(), time.monotonic()
-    result = cluster.cli(*command, "--duration", f"{SECONDS}s", *options)
+    result = cluster.cli(*command, "--duration", f"{duration}s", *options)
     seconds = time.monotonic() - started
     return result, statistics.mean(after - then for after, then in zip(used(), before)) / seconds
 
 
-def measure(point):
-    """One row: full speed, and a paced load."""
+def measure(point, rounds, seconds):
+    """One row for each round, after a warm-up: full speed, and a paced load."""
     cores = os.sched_getaffinity(0)
     disk = bare.disk()
     os.sched_setaffinity(0, sorted(cores)[:point["cores"]])
@@ -54,9 +54,10 @@ def measure(point):
         with Cluster(size=point["brokers"]) as cluster:
             replicas = min(3, point["brokers"])
             cluster.cli("topic", "create", "scale", "--partitions", str(point["partitions"]), "--replicas", str(replicas))
-            paced, paced_cpu = load(cluster, point, "--rate", "1000", "--linger", "0")
-            full, full_cpu = load(cluster, point)
-            return {
+            durations = [SECONDS] + [seconds] * rounds
+            paced_rounds = [load(cluster, point, one, "--rate", "1000", "--linger", "0") for one in durations][1:]
+            full_rounds = [load(cluster, point, one) for one in durations][1:]
+            return [{
                 "MB/s": full["mbPerSecond"],
                 "% of the disk": 100 * replicas * full["mbPerSecond"] / disk,
                 "CPU s/GB, each broker": 1000 * full_cpu / full["mbPerSecond"],
@@ -64,7 +65,7 @@ def measure(point):
                 "p50 at 1,000/s": paced["latencyMs"]["p50"],
                 "p99 at 1,000/s": paced["latencyMs"]["p99"],
                 "CPU at 1,000/s, each broker": 100 * paced_cpu,
-            }
+            } for (paced, paced_cpu), (full, full_cpu) in zip(paced_rounds, full_rounds)]
     finally:
         os.sched_setaffinity(0, cores)
 
@@ -72,16 +73,18 @@ def measure(point):
 def main():
     reader = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     reader.add_argument("--rounds", type=int, default=1)
+    reader.add_argument("--seconds", type=int, default=SECONDS, help="of each round")
     reader.add_argument("points", nargs="*", metavar="POINT", help=", ".join(POINTS))
     options = reader.parse_args()
     if unknown := set(options.points) - set(POINTS):
         reader.error(f"there are {', '.join(POINTS)}, and not {', '.join(unknown)}")
     harness.build()
     rows = {name: [] for name in options.points or POINTS}
-    for _ in range(options.rounds):
-        for name, found in rows.items():
-            found.append(measure({**USUAL, **POINTS[name]}))
-            say(f"{name}: " + ", ".join(f"{key} {value:.3g}" for key, value in found[-1].items()))
+    for name, found in rows.items():
+        found += measure({**USUAL, **POINTS[name]}, options.rounds, options.seconds)
+        for title in found[0]:
+            samples.record(f"{name}: {title}", [row[title] for row in found])
+        say(f"{name}: " + ", ".join(f"{key} {value:.3g}" for key, value in found[-1].items()))
     titles = next(iter(rows.values()))[0]
     print(f"\n| | {' | '.join(titles)} |\n{'|---' * (len(titles) + 1)}|")
     for name, found in rows.items():

@@ -12,6 +12,8 @@ import against
 import cluster as harness
 from process import peak_mib
 
+import samples
+
 LOAD = "bench produce --topic threads --partitions 96 --connections 16"
 BATCHES = {"small": "--batch-bytes=4KiB", "large": "--batch-bytes=256KiB"}
 COMPILER = ".NET Tiered"
@@ -41,6 +43,7 @@ def main() -> None:
             before = thread_ticks(broker.pid)
             rate = cluster.cli(*load, option)["mbPerSecond"]
             used = thread_ticks(broker.pid) - before
+            samples.record(size, [100 * max(used.values()) / used.total()])
             shares = ", ".join(f"{name} {ticks / used.total():.0%}" for (name, _), ticks in used.most_common(5))
             harness.say(f"{size} batches: {rate:.0f} MB/s, peak RSS {peak_mib(broker):.0f} MiB; {shares}")
 

@@ -15,6 +15,8 @@ from cluster import Cluster, say
 from process import resident_mib
 from seaweed import Seaweed
 
+import samples
+
 EXTRA_MIB_MAX = 64
 
 
@@ -61,7 +63,9 @@ def main():
                 os.environ.update(stack.enter_context(Seaweed(folder, harness.PORT_BASE + 90)).env)
             excess.append(run(gigabytes, arguments.brokers, f"s3://{Seaweed.bucket}" if arguments.s3 else folder))
     say(f"at most {max(excess):.0f} MiB above the usual; the limit is {EXTRA_MIB_MAX}")
-    sys.exit(max(excess) > EXTRA_MIB_MAX)
+    samples.record("memory", excess)
+    if max(excess) > EXTRA_MIB_MAX:
+        samples.missed()
 
 
 if __name__ == "__main__":

@@ -15,6 +15,8 @@ from cluster import Cluster, say, wait_for
 from process import peak_mib
 from seaweed import Seaweed
 
+import samples
+
 EXTRA_MIB_MAX = 64
 RATE_SHARE_MIN = 0.5
 
@@ -56,6 +58,8 @@ def measure(size, partitions, rounds):
         downloaded = cluster.metric(1, "clusterlog_broker_tiered_download_bytes_total") / rounds / size
     say(f"{size / 1e9:g} GB: peak RSS {tiered:.0f} MiB against {usual:.0f} ({tiered - usual:+.0f}); remote reads {remote:.0f} MB/s, "
         f"plain download {plain:.0f} ({remote / plain:.0%}), local reads {local:.0f}; {downloaded:.2f} bytes downloaded per byte read")
+    samples.record("rate", [rate for _, rate in rates[1:]])
+    samples.record("memory", [tiered - usual])
     return tiered - usual <= EXTRA_MIB_MAX and remote >= RATE_SHARE_MIN * plain
 
 
@@ -68,7 +72,8 @@ def main():
     harness.build()
     harness.refuse_used(range(harness.PORT_BASE + 40, harness.PORT_BASE + 48))
     met = [measure(int(gb * 1e9), given.partitions, given.rounds) for gb in given.gb]
-    return 0 if all(met) else "a target was missed"
+    if not all(met):
+        samples.missed()
 
 
 if __name__ == "__main__":

@@ -17,6 +17,8 @@ from delay_line import FAR, NEAR, delay_line
 from process import resident_mib
 from spread import compared
 
+import samples
+
 RECORDS, PARTITIONS = 500_000, 6
 KAFKA, FAR_NATIVE, FAR_KAFKA = 3, 4, 5
 PROTOCOLS = ("clusterlog", "kafka")
@@ -89,11 +91,12 @@ def throughput(source: Source, rounds: int) -> bool:
     # The first turn warms the brokers up.
     direct = rates["direct"][1:]
     for protocol in PROTOCOLS:
+        samples.record(f"{protocol} ratio", [link / own for link, own in zip(rates[protocol][1:], direct, strict=True)])
         say(f"{protocol}: records/s of the link against direct produce: {compared(rates[protocol][1:], direct)}")
     return all(statistics.median(rates[one][1:]) >= 0.6 * statistics.median(direct) for one in PROTOCOLS)
 
 
-def lag(source: Source, protocol: str) -> bool:
+def lag(source: Source, protocol: str, rounds: int) -> bool:
     """The time from a record's timestamp until a consumer of the mirror has it, measured outside the link."""
     topic = f"live-{protocol}"
     source.cli("topic", "create", topic, "--partitions", str(PARTITIONS))
@@ -113,12 +116,14 @@ def lag(source: Source, protocol: str) -> bool:
                     break
             consumer.kill()
     source.cli("topic", "delete", topic, "--yes")
+    size = len(lags) // rounds
+    samples.record(f"{protocol} lag", (1000 * statistics.median(lags[n * size:][:size]) for n in range(rounds)))
     median = statistics.median(lags)
     say(f"{protocol}: lag at 10,000 records/s over 20 ms: median {median:.3f} s, max {max(lags):.3f} s")
     return max(lags) < 1
 
 
-def loaded_memory(source: Source, protocol: str | None) -> float:
+def loaded_memory(source: Source, protocol: str | None, seconds: int) -> float:
     """The largest broker's resident MiB while 1,000 partitions get 2,000 records/s, through a link or directly."""
     with new_target() as target:
         if protocol:
@@ -126,17 +131,18 @@ def loaded_memory(source: Source, protocol: str | None) -> float:
             source.link(target, "wide", protocol, "wide")
         else:
             target.cli("topic", "create", "wide", "--partitions", "1000")
-        produce(source if protocol else target, "wide", 1000, "--rate=2000", "--duration=20s")
+        produce(source if protocol else target, "wide", 1000, "--rate=2000", f"--duration={seconds}s")
         if protocol:
             wait_for("zero lag", lambda: target.cli("link", "describe", "wide")["lagRecords"] == 0, 60)
             source.cli("topic", "delete", "wide", "--yes")
         return float(max(resident_mib(process) for process in target.processes.values()))
 
 
-def memory(source: Source) -> bool:
-    direct = loaded_memory(source, None)
-    added = {protocol: loaded_memory(source, protocol) - direct for protocol in PROTOCOLS}
+def memory(source: Source, seconds: int) -> bool:
+    direct = loaded_memory(source, None, seconds)
+    added = {protocol: loaded_memory(source, protocol, seconds) - direct for protocol in PROTOCOLS}
     for protocol, mib in added.items():
+        samples.record(f"{protocol} memory", [mib])
         say(f"{protocol}: a link with 1,000 partitions adds {mib:.0f} MiB to a broker's {direct:.0f} MiB")
     return max(added.values()) <= 64
 
@@ -144,6 +150,7 @@ def memory(source: Source) -> bool:
 def main() -> None:
     parser = harness.parser(__doc__, ("rounds", 3))
     parser.add_argument("--only", choices=("throughput", "lag", "memory"))
+    parser.add_argument("--memory-seconds", type=int, default=20, help="of load before memory is measured")
     options = parser.parse_args()
     if "IN_SANDBOX" not in os.environ:
         harness.build()
@@ -153,12 +160,12 @@ def main() -> None:
     with delay_line(20), Source() as source:
         checks = {
             "throughput": lambda: throughput(source, options.rounds),
-            "lag": lambda: [lag(source, protocol) for protocol in PROTOCOLS].count(False) == 0,
-            "memory": lambda: memory(source),
+            "lag": lambda: [lag(source, protocol, options.rounds) for protocol in PROTOCOLS].count(False) == 0,
+            "memory": lambda: memory(source, options.memory_seconds),
         }
         missed = [name for name, check in checks.items() if options.only in (None, name) and not check()]
     if missed:
-        sys.exit(f"FAILED: missed the target for {' and '.join(missed)}")
+        samples.missed(f"missed the target for {' and '.join(missed)}")
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@
 Runs in its own network namespace, and needs /dev/net/tun. The delay takes CPU, so compare with the row for 0 ms, not with other benchmarks.
 """
 import collections
+import contextlib
 import os
 import pathlib
 import socket
@@ -16,6 +17,8 @@ import cluster as harness
 from against import Version, add_baseline_options, baseline
 from delay_line import FAR, NEAR, delay_line
 from spread import compared, spread
+
+import samples
 
 LOAD = "bench produce --topic one --partitions 1 --config retention.time=1s --duration=3s"
 
@@ -52,7 +55,7 @@ def measure(versions, rounds):
             paced = version.cli(*LOAD.split(), "--warm-up=500ms", "--rate=1000", "--linger=1")["latencyMs"]
             for name in ("p50", "p99"):
                 found[f"ack {name} at 1,000/s, ms"][index].append(paced[name])
-    return {name: compared(*series) for name, series in found.items()} | {"plain TCP, MB/s": spread(plain_tcp() for _ in range(rounds))}
+    return found | {"plain TCP, MB/s": ([plain_tcp() for _ in range(rounds)], [])}
 
 
 def main():
@@ -60,9 +63,12 @@ def main():
     add_baseline_options(parser)
     parser.add_argument("--round-trips", nargs="+", type=float, default=[0, 2, 20], metavar="MS")
     parser.add_argument("--send-buffer-mib", type=int, help="the maximum of net.ipv4.tcp_wmem in the namespace")
+    parser.add_argument("--no-baseline", action="store_true", help="measure only this build")
     options = parser.parse_args()
     if "IN_SANDBOX" not in os.environ:
         harness.build()
+        if options.no_baseline:
+            options.binaries = [harness.SERVER, harness.CLI]  # So that no release is built.
         with baseline(options) as programs:
             sys.exit(subprocess.call(["unshare", "-rn", sys.executable, *sys.argv, "--binaries", *programs], env=os.environ | {"IN_SANDBOX": "1"}))
 
@@ -71,10 +77,15 @@ def main():
         pathlib.Path("/proc/sys/net/ipv4/tcp_wmem").write_text(f"4096 16384 {options.send_buffer_mib << 20}")
     for milliseconds in options.round_trips:
         # New connections for each, because TCP remembers the shortest round trip.
-        with delay_line(milliseconds), Distant(3, harness.SERVER, harness.CLI, 0) as current, Distant(3, *options.binaries, 100) as released:
-            for version in (current, released):
+        with delay_line(milliseconds), contextlib.ExitStack() as stack:
+            versions = [stack.enter_context(Distant(3, harness.SERVER, harness.CLI, 0))]
+            if not options.no_baseline:
+                versions.append(stack.enter_context(Distant(3, *options.binaries, 100)))
+            for version in versions:
                 version.cli(*LOAD.split(), "--warm-up=5s")
-            for name, text in measure((current, released), options.rounds).items():
+            for name, (values, released) in measure(versions, options.rounds).items():
+                samples.record(f"{milliseconds:g} ms, {name}", values)
+                text = compared(values, released) if released else spread(values)
                 harness.say(f"{milliseconds:g} ms, {name}: {text}")
 
 

@@ -13,6 +13,8 @@ import cluster as harness
 from outbox_shop import PROJECT, TIMEOUT, Shop
 from postgres import Postgres
 
+import samples
+
 TARGET = 5_000
 
 
@@ -30,10 +32,11 @@ def main() -> None:
                 sys.exit("FAILED: the brokers acknowledged too few records")
             rates.append(arguments.records / seconds)
             harness.say(f"{rates[-1]:,.0f} records/s")
+    samples.record("rate", rates[1:])
     median = statistics.median(rates)
     print(f"median {median:,.0f} records/s; the target is {TARGET:,}")
     if median < TARGET:
-        sys.exit("FAILED: the target was missed")
+        samples.missed()
 
 
 if __name__ == "__main__":

@@ -8,14 +8,19 @@ import sys
 
 from queues import PROGRAM, PROJECT, harness
 
+import samples
+
 
 def main() -> None:
     rounds = harness.arguments(__doc__, ("rounds", 5)).rounds
     harness.build(PROJECT)
     with harness.Cluster() as cluster:
         command = ["dotnet", str(PROGRAM), cluster.bootstrap, "schema-validation", str(rounds)]
-        if subprocess.run(command, check=False).returncode:
-            sys.exit("FAILED: the target was missed, or the load failed")
+        done = subprocess.run(command, check=False)
+        if done.returncode == 1:
+            samples.missed()
+        elif done.returncode:
+            sys.exit("FAILED: the load failed")
 
 
 if __name__ == "__main__":

@@ -12,6 +12,8 @@ import time
 
 import cluster as harness
 
+import samples
+
 RECORDS = 1_000_000
 ITEMS = json.dumps([{"sku": f"item-{n}", "quantity": n, "description": "a useful thing " * 7} for n in range(6)])
 
@@ -46,6 +48,8 @@ def main() -> None:
 
         results = [(measure(consume), measure(search)) for _ in range(rounds)]
         for column, name in enumerate(("consume", "search")):
+            samples.record(name, [one[column][0] for one in results])
+            samples.record(f"{name} peak", [one[column][1] for one in results])
             rate = statistics.median(one[column][0] for one in results)
             print(f"{name}: median {rate:.0f} MB/s, peak RSS {max(one[column][1] for one in results):.0f} MiB")
 

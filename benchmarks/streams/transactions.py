@@ -8,13 +8,18 @@ import sys
 
 from queues import PROGRAM, PROJECT, harness
 
+import samples
+
 
 def main():
     rounds = harness.arguments(__doc__, ("rounds", 5)).rounds
     harness.build(PROJECT)
     with harness.Cluster() as cluster:
-        if subprocess.run(["dotnet", str(PROGRAM), cluster.bootstrap, "transactions", str(rounds)], check=False).returncode:
-            sys.exit("FAILED: a target was missed, or the load failed")
+        done = subprocess.run(["dotnet", str(PROGRAM), cluster.bootstrap, "transactions", str(rounds)], check=False)
+        if done.returncode == 1:
+            samples.missed()
+        elif done.returncode:
+            sys.exit("FAILED: the load failed")
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 """Work queues on three broker processes; docs/reference/performance.md says what the figures mean.
 
   work      records of 1,024 B in batches and one by one, and how soon they reach a worker at 1,000 a second
+  single    records that are received and acknowledged by hand, one at a time
   urgent    an urgent record behind a million others
   keys      order by key with 1,000 keys and 100 workers, with equal keys and with a slow one
   delayed   10 million delayed records, of which 100,000 fall due in one second
@@ -14,13 +15,14 @@ import sys
 
 import bare
 import cluster as harness
+import samples
 from cluster import Cluster, parser, say
 from process import resident_mib
 
 PROJECT = "benchmarks/ClusterLog.Queues"
 PROGRAM = harness.ROOT / PROJECT / "bin/Release/net10.0/ClusterLog.Queues.dll"
 ROUNDS = 5
-LOADS = ("work", "urgent", "keys", "delayed")
+LOADS = ("work", "single", "urgent", "keys", "delayed")
 
 
 def main():
@@ -32,6 +34,8 @@ def main():
         with Cluster() as cluster:
             if load == "work":
                 work(cluster)
+            elif load == "single":
+                single(cluster)
             else:
                 run(cluster, load, numbers[load])
 
@@ -49,7 +53,7 @@ def read_arguments():
 def work(cluster):
     cluster.cli("bench", "produce", "--topic", "work", "--partitions", "3", "--count", "600000")
     timed = ("--topic", "work", "--warm-up", "5s", "--duration", "5s")
-    for shape in ("--workers 6 --batch 1000", "--workers 64", "--workers 64 --batch 1 --prefetch 256", "--workers 64 --batch 1"):
+    for shape in ("--workers 6 --batch 1000", "--workers 64"):
         rates = [cluster.cli("bench", "work", *timed, *shape.split())["recordsPerSecond"] for _ in range(ROUNDS)]
         say(f"{shape}: {statistics.median(rates):,.0f} records/s ({min(rates):,.0f} to {max(rates):,.0f})")
     paced = ("--topic", "work", "--warm-up", "10s", "--duration", "7s", "--workers", "64")
@@ -58,6 +62,15 @@ def work(cluster):
         least = bare.latency(count=2000)  # tells a busy host from a slow broker
         say(f"to a worker at 1,000/s, linger {linger} ms: p50 {waits['p50']:.1f} ms, p99 {waits['p99']:.1f} ms; "
             f"a bare commit: p50 {least['p50']:.2f} ms, p99 {least['p99']:.2f} ms")
+
+
+def single(cluster: Cluster) -> None:
+    cluster.cli("bench", "produce", "--topic", "work", "--partitions", "3", "--count", "600000")
+    load = "bench work --topic work --warm-up 1s --duration 2s --workers 64 --batch 1".split()
+    for name, options in (("single", []), ("prefetched", ["--prefetch", "256"])):
+        rates = [cluster.cli(*load, *options)["recordsPerSecond"] for _ in range(ROUNDS + 1)][1:]
+        samples.record(name, rates)
+        say(f"{name}: {statistics.median(rates):,.0f} records/s ({min(rates):,.0f} to {max(rates):,.0f})")
 
 
 def run(cluster, load, numbers):

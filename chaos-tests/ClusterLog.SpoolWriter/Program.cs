@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using ClusterLog.Client;
 using ClusterLog.Client.Spool;
+using ClusterLog.Queues;
 
 if (args is not [("write" or "verify" or "bench") and var mode, var bootstrap, var topic, var directory, var size, var concurrency])
 {
@@ -48,8 +49,12 @@ async Task BenchAsync()
             await spool.AppendAsync(Record(number, value));
         }
     }));
-    Console.Write($"{callers} callers, {records} records: {records / watch.Elapsed.TotalSeconds:N0}/s durable, ");
+    var durableRate = records / watch.Elapsed.TotalSeconds;
+    Console.Write($"{callers} callers, {records} records: {durableRate:N0}/s durable, ");
     await spool.DrainAsync();
+    Samples.Record($"{callers} stored", records / watch.Elapsed.TotalSeconds);
+    Samples.Record($"{callers} durable", durableRate);
+    Samples.Record($"{callers} peak", Process.GetCurrentProcess().PeakWorkingSet64 >> 20);
     Console.WriteLine($"{records / watch.Elapsed.TotalSeconds:N0}/s stored, "
         + $"{Environment.CpuUsage.TotalTime.TotalSeconds:N1} s of CPU, peak RSS {Process.GetCurrentProcess().PeakWorkingSet64 >> 20} MiB");
 }
