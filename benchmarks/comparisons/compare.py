@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """ClusterLog beside NATS JetStream, RabbitMQ, Redis and Kafka: the same loads through each system's official client.
 
-One system runs at a time, as three processes on this machine, and all get the same warm-up. They take turns in each
-round; the table has the medians. The latency of streams is measured again after CPU steal (host.py), but not with
---quick. As root, it installs missing systems from Debian's packages. Ports are taken from PORT_BASE (19400).
+One system runs at a time, as three processes on this machine, and all get the same warm-up. Each starts once, and runs
+its paced rounds before its full loads. The latency of streams is measured again after CPU steal (host.py), but not
+with --quick. As root, it installs missing systems from Debian's packages. Ports are taken from PORT_BASE (19400).
 
 Kafka is measured only with --kafka, on topics named clusterlog-bench-*, which are deleted afterwards. By default Kafka
 does not fsync before it acknowledges; ClusterLog does. `clusterlog-kafka` is ClusterLog with the same Kafka client.
@@ -22,8 +22,17 @@ import cluster as harness
 import host
 from bars import draw, figure
 from cluster import say
-from peers import Nats, Redis, install
-from topic_systems import KafkaListener, KafkaProtocol, Native, RabbitMq, RunningKafka
+from peers import QUEUES, Nats, Redis, install
+from topic_systems import (
+    KafkaListener,
+    KafkaProtocol,
+    Native,
+    RabbitMq,
+    RunningKafka,
+    TopicSystem,
+)
+
+import samples
 
 Figures = dict[str, Any]
 # The rounds of each kind of system.
@@ -32,6 +41,7 @@ Runs = dict[str, list[Figures]]
 SYSTEMS = (Native, Nats, RabbitMq, Redis, KafkaListener, RunningKafka)
 # These are also loaded through a driver of ours, and the higher throughput counts.
 OWN_DRIVERS = ("nats", "rabbitmq-stream")
+QUEUE_CONSUMERS = {"clusterlog": {"workers": 64}, "rabbitmq-quorum": {"ack_every": 1, "prefetch": 300}}
 TOPIC_LOADS = {
     "produce-12-1024": "produce", "produce-zstd": "produce, zstd", "produce-keyed": "produce, keyed",
     "consume-12-1024": "consume", "consume-zstd": "consume, zstd",
@@ -69,17 +79,20 @@ def main() -> None:
     runs: Runs = {kind: [] for kind in durability}
     commits = []
     attempts = 1 if options.quick else host.ATTEMPTS_MAX
-    for turn in range(options.rounds):
+    for system, start in systems.items():
         commits.append(host.attempts(bare.latency_with_consumer, attempts)[0].result)
-        first = turn % len(systems)
-        for system in [*systems][first:] + [*systems][:first]:
-            with systems[system]() as peer:
-                for kind in system.kinds:
-                    runs[kind].append(measure(peer, kind, options, attempts))
-                    found = summaries({kind: runs[kind][-1:]})
-                    say(f"round {turn + 1}, {kind}: " + ", ".join(
-                        f"{figure(row['medians'][kind])} {row['unit']}" for row in found))
+        with start() as peer:
+            # Paced loads come first: after a full load, the disk is busy with writes and deletions for a while.
+            for kind in system.kinds:
+                say(f"{kind}: paced loads")
+                runs[kind] = measure_paced(peer, kind, options, attempts)
+            for kind in system.kinds:
+                say(f"{kind}: full loads")
+                measure_full(peer, kind, options, runs[kind])
     results = summaries(runs)
+    for row in results:
+        for kind, values in row["values"].items():
+            samples.record(f"{kind}: {row['name']}", values)
     print(table(results, durability, options.rounds))
     print("\nThe system calls of a synced commit alone (bare.py), 1,000/s:")
     for what in commits[0]:
@@ -138,20 +151,37 @@ def counterpart(kind: str) -> str:
     return "clusterlog-kafka" if kind in ("kafka", "clusterlog-kafka") else "clusterlog"
 
 
-def measure(peer: Any, kind: str, options: argparse.Namespace, attempts: int) -> Figures:
-    """All loads on one system, one after the other; what is consumed is what was produced just before."""
-    load = {"duration": options.seconds, "warm_up": options.load_warm_up}
+def measure_paced(peer: Any, kind: str, options: argparse.Namespace, attempts: int) -> list[Figures]:
+    """Warms the system up, and returns the rounds of its latency loads."""
+    paced = functools.partial(peer.measure, kind, "latency", rate=1000, duration=options.seconds,
+                              warm_up=options.load_warm_up)
     peer.warm_up(kind, options.warm_up)
-    # Before full loads, of which a disk may still be writing some for a while.
-    paced = host.attempts(
-        lambda: peer.measure(kind, "latency", partitions=12, record_size=1024, rate=1000, **load), attempts)
-    run = {"latency-12-1024": paced[0].result, "latency-attempts": [attempt._asdict() for attempt in paced]}
-    if isinstance(peer, KafkaProtocol):
-        return run | peer.measure_topics(kind, **load)
+    rounds = []
+    for _ in range(options.rounds):
+        tried = host.attempts(lambda: paced(partitions=12, record_size=1024), attempts)
+        rounds.append({"latency-12-1024": tried[0].result, "latency-attempts": [one._asdict() for one in tried]})
+    if kind in QUEUE_CONSUMERS:
+        paced(**QUEUES, **QUEUE_CONSUMERS[kind], duration=options.warm_up)
+        for run in rounds:
+            run["work-latency"] = paced(**QUEUES, **QUEUE_CONSUMERS[kind])
+    return rounds
+
+
+def measure_full(peer: Any, kind: str, options: argparse.Namespace, rounds: list[Figures]) -> None:
+    """Adds the loads at full speed to each round."""
+    if not isinstance(peer, KafkaProtocol):
+        for run in rounds:
+            run.update(measure_round(peer, kind, {"duration": options.seconds, "warm_up": options.load_warm_up}))
+    if isinstance(peer, TopicSystem):
+        peer.measure_shapes(rounds, options.seconds, options.warm_up)
+
+
+def measure_round(peer: Any, kind: str, load: dict[str, int]) -> Figures:
+    """The loads that start a new client each time; what is consumed is what was produced just before."""
     official = measure_throughput(peer, kind, load)
     own = measure_throughput(peer, f"{kind}-driver", load) if kind in OWN_DRIVERS else {}
-    run |= {name: max(result, own.get(name, result), key=lambda got: got["mbPerSecond"])
-            for name, result in official.items()}
+    run = {name: max(result, own.get(name, result), key=lambda got: got["mbPerSecond"])
+           for name, result in official.items()}
     run |= {"official-client": official, "own-driver": own}
     return run | peer.measure_queues(kind, **load) | peer.measure_topics(kind, **load)
 
@@ -175,7 +205,11 @@ def summary(runs: Runs, name: str, load: str, read: Callable[[Any], Any], unit: 
     """One row over all rounds, of the systems that have its figure."""
     values = {kind: [read(run[load]) for run in rounds] for kind, rounds in runs.items()
               if load in rounds[0] and read(rounds[0][load]) is not None}
-    return {"name": name, "unit": unit, "more": more,
+    return summarize(name, unit, more, values)
+
+
+def summarize(name: str, unit: str, more: bool, values: dict[str, list[float]]) -> Figures:
+    return {"name": name, "unit": unit, "more": more, "values": values,
             "medians": {kind: statistics.median(found) for kind, found in values.items()},
             "spread": {kind: (min(found), max(found)) for kind, found in values.items()}}
 

@@ -248,7 +248,6 @@ cluster_formation.peer_discovery_backend = classic_config
         for name, shape in (("work-batches", batches), ("work-single", single)):
             filled = self.measure(kind, "produce", **QUEUES, duration=load["duration"], warm_up=0)
             run[name] = self.measure(kind, "consume", **QUEUES, **shape, count=filled["records"], warm_up=0)
-        run["work-latency"] = self.measure(kind, "latency", **QUEUES, **single, rate=1000, **load)
         return run
 
     def clean_up(self):
@@ -267,6 +266,7 @@ class ClusterLog(Cluster):
     kinds = {"clusterlog": "majority, synced"}
     last_topic = None
     warm_up = Peer.warm_up
+    measure_topics = Peer.measure_topics
 
     def measure(self, kind, workload, partitions, record_size=1024, **options):
         topic = f"{workload if workload == 'latency' else 'produce'}-{partitions}-{record_size}"
@@ -285,5 +285,4 @@ class ClusterLog(Cluster):
         return {
             "work-batches": self.measure(kind, "work", **QUEUES, workers=6, batch=1000, **load),
             "work-single": self.measure(kind, "work", **QUEUES, workers=64, **load),
-            "work-latency": self.measure(kind, "latency", **QUEUES, workers=64, rate=1000, **load),
         }

@@ -39,21 +39,21 @@ class TopicSystem:
     def topic(self, partitions: int) -> contextlib.AbstractContextManager[str]:
         raise NotImplementedError
 
-    def measure_topics(self, _kind: str, duration: float, warm_up: float) -> dict[str, Result]:
-        run = {}
+    def measure_shapes(self, rounds: list[Result], duration: float, warm_up: float) -> None:
+        """Adds the loads to each round. A load's client warms up once and stays connected."""
         for shape in self.shapes:
-            produce, consume = LOADS[shape]
-            with self.topic(shape.partitions) as topic, tempfile.TemporaryDirectory() as folder:
-                target = (self.servers(), topic, shape, pathlib.Path(folder))
-                with topic_loads.connect(self.client, "produce", *target) as producer:
-                    records = producer.run(warm_up)["records"]
-                    run[produce] = self.run_round(producer, duration)
-                if consume:
-                    records += run[produce]["records"]
-                    with topic_loads.connect(self.client, "consume", *target, records) as reader:
-                        reader.run(warm_up)
-                        run[consume] = self.run_round(reader, duration)
-        return run
+            for action, name in zip(("produce", "consume"), LOADS[shape], strict=True):
+                if not name:
+                    continue
+                with self.topic(shape.partitions) as topic, tempfile.TemporaryDirectory() as folder:
+                    target = (self.servers(), topic, shape, pathlib.Path(folder))
+                    if action == "consume":
+                        with topic_loads.connect(self.client, "produce", *target) as producer:
+                            producer.run(topic_loads.FILL_SECONDS, topic_loads.FILL_RATE)
+                    with topic_loads.connect(self.client, action, *target) as client:
+                        client.run(warm_up)
+                        for run in rounds:
+                            run[name] = self.run_round(client, duration)
 
     def run_round(self, client: Client, seconds: float) -> Result:
         brokers = [types.SimpleNamespace(pid=pid) for pid in self.pids()]
@@ -86,7 +86,6 @@ class KafkaProtocol(TopicSystem):
     """A cluster that Kafka's clients drive. Only topics with new, random names are created and deleted."""
 
     warm_up = peers.Peer.warm_up
-    measure_queues = peers.Peer.measure_queues
 
     @contextlib.contextmanager
     def topic(self, partitions: int) -> Iterator[str]:
