@@ -1,0 +1,119 @@
+"""Turns saved results into the tables of the documents and the chart."""
+import math
+import re
+import statistics
+import textwrap
+from typing import Any
+
+import compare
+from bars import draw, figure
+from published import BENCHMARKS, KAFKA, PEERS, README_ROWS, ROUNDS_MIN
+
+Result = dict[str, Any]
+Results = dict[str, Result]
+
+
+def problem(name: str, result: Result | None) -> str | None:
+    """Why a benchmark's result cannot be published, if so."""
+    if not result:
+        return "it has failed or has not run"
+    if result["command"] != BENCHMARKS[name].command:
+        return "it was measured with another command"
+    for row in BENCHMARKS[name].rows:
+        values = result["samples"].get(row, [])
+        if len(values) < ROUNDS_MIN:
+            return f"{row!r} has {len(values)} of {ROUNDS_MIN} rounds"
+        if not all(map(math.isfinite, values)):
+            return f"{row!r} has a value that is not finite"
+    return None
+
+
+def require_setup(results: Results, setup: dict[str, Any]) -> None:
+    for name, result in results.items():
+        if result["setup"] != setup:
+            raise SystemExit(f"error: {name} is from another host or build: {result['setup']}, not {setup}")
+
+
+def render(results: Results, page: str, readme: str) -> tuple[str, str, str]:
+    """Returns performance.md, the README and the chart. They share one setup line, so every result is required."""
+    problems = [f"{name}: {text}" for name in BENCHMARKS if (text := problem(name, results.get(name)))]
+    if problems:
+        raise SystemExit("\n  ".join(["error: no document was written, because figures are missing:", *problems]))
+    require_setup(results, results["compare"]["setup"])
+    rows = comparison_rows(results)
+    blocks = {benchmark.table: load_table(results, benchmark.table) for benchmark in BENCHMARKS.values()}
+    blocks["setup"] = setup_line(results)
+    for name, systems in (("compare", PEERS), ("compare-kafka", KAFKA)):
+        command = f"benchmarks/run {results[name]['command']}{results[name]['options']}"
+        blocks[BENCHMARKS[name].table] = f"```sh\n{command}\n```\n\n{comparison_table(rows, systems, ranges=True)}"
+    for name, block in blocks.items():
+        page = replace(page, name, block)
+    short = comparison_table([row for row in rows if row["name"] in README_ROWS], PEERS | KAFKA, ranges=False)
+    legend = "These are medians. The best in each row is bold, and a dash means not measured."
+    readme = replace(readme, "summary", f"{blocks['setup']}\n{legend}\n\n{short}")
+    return page, readme, draw(rows, {kind: text for system in compare.SYSTEMS for kind, text in system.kinds.items()})
+
+
+def comparison_rows(results: Results) -> list[dict[str, Any]]:
+    samples = {row: results[name]["samples"][row] for name in ("compare", "compare-kafka")
+               for row in BENCHMARKS[name].rows}
+    rows = []
+    for name, _, _, unit, more in compare.ROWS:
+        values = {kind: samples[f"{kind}: {name}"] for kind in PEERS | KAFKA if f"{kind}: {name}" in samples}
+        rows.append(compare.summarize(name, unit, more, values))
+    return rows
+
+
+def load_table(results: Results, table: str) -> str:
+    lines = []
+    for name, benchmark in BENCHMARKS.items():
+        if benchmark.table != table:
+            continue
+        command = f"`{benchmark.launcher} {benchmark.command}`".replace("benchmarks/run ", "")
+        if benchmark.runs > 1:
+            command += f", {benchmark.runs} runs"
+        for row, label in benchmark.rows.items():
+            lines.append([label, with_range(results[name]["samples"][row]), command])
+            command = "The same"
+    return markdown(["Load", "Result", "Command"], lines)
+
+
+def setup_line(results: Results) -> str:
+    setup = results["compare"]["setup"]
+    dates = " and ".join(sorted({result["date"] for result in results.values()}))
+    versions = ", ".join(version for result in results.values() for version in result["versions"])
+    return textwrap.fill(f"Measured on {dates} at commit {setup['commit']}, on {setup['cores']} cores of "
+                         f"{setup['cpu']}. The peers are {versions}.", 120, break_on_hyphens=False)
+
+
+def comparison_table(rows: list[dict[str, Any]], systems: dict[str, str], ranges: bool) -> str:
+    lines = []
+    for row in rows:
+        medians = {kind: median for kind, median in row["medians"].items() if kind in systems}
+        if not medians:
+            continue
+        best = max(medians.values()) if row["more"] else min(medians.values())
+        cells = dict.fromkeys(systems, "–")
+        for kind, median in medians.items():
+            cells[kind] = with_range(row["values"][kind]) if ranges else figure(median)
+            if median == best and not ranges:
+                cells[kind] = f"**{cells[kind]}**"
+        lines.append([f"{row['name'][0].upper()}{row['name'][1:]}, {row['unit']}", *cells.values()])
+    return markdown(["Load", *systems.values()], lines)
+
+
+def with_range(values: list[float]) -> str:
+    return f"{figure(statistics.median(values))} ({figure(min(values))} to {figure(max(values))})"
+
+
+def markdown(titles: list[str], rows: list[list[str]]) -> str:
+    head, *body = (f"| {' | '.join(cells)} |" for cells in (titles, *rows))
+    return "\n".join([head, "|---" * len(titles) + "|", *body])
+
+
+def replace(document: str, name: str, block: str) -> str:
+    start, end = f"<!-- publish: {name} -->", f"<!-- end: {name} -->"
+    document, count = re.subn(f"(?s){start}.*?{end}", lambda _: f"{start}\n\n{block}\n\n{end}", document)
+    if count != 1:
+        raise SystemExit(f"error: expected one pair of {start} and {end}, found {count}")
+    return document
