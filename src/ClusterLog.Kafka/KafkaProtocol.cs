@@ -56,7 +56,7 @@ internal sealed class KafkaProtocol : IClientProtocol
 
     private static KafkaApi[] Data(ProduceHandler produce, FetchHandler fetch, OffsetHandler offsets) =>
     [
-        KafkaApi.Of<ProduceRequest, ProduceResponse?>(produce.ProduceAsync, QuotaClass.Produce),
+        new(typeof(ProduceRequest), typeof(ProduceResponse), QuotaClass.Produce, produce.ProduceAsync),
         KafkaApi.Of<FetchRequest, FetchResponse>(fetch.FetchAsync, QuotaClass.Fetch),
         KafkaApi.Of<ListOffsetsRequest, ListOffsetsResponse>(offsets.ListAsync),
         KafkaApi.Of<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>(offsets.FindEpochEndAsync),

@@ -36,7 +36,7 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     public abstract string ApiName { get; }
 
     /// <summary>Whether the protocol sends no reply, so that the caller cannot resend what is refused.</summary>
-    public bool IsUnacknowledged { get; init; }
+    public bool IsUnacknowledged { get; set; }
 
     private bool IsDisconnected => caller.Closed.IsCancellationRequested && !services.IsStopping;
 

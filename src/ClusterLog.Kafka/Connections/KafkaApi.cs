@@ -6,8 +6,11 @@ namespace ClusterLog.Kafka.Connections;
 
 /// <summary>One row of the API table.</summary>
 /// <param name="Quota">Null for the APIs that come before a login.</param>
-/// <param name="Handle">Returns the response, or null for none. An exception closes the connection.</param>
-internal sealed record KafkaApi(Type Request, Type Response, QuotaClass? Quota, Func<KafkaRequest, object, Task<object?>> Handle)
+/// <param name="Handle">
+/// Returns the response, an <see cref="IPendingResponse"/>, or null for none. An exception closes the connection.
+/// </param>
+internal sealed record KafkaApi(
+    Type Request, Type Response, QuotaClass? Quota, Func<KafkaRequest, object, ValueTask<object?>> Handle)
 {
     public ApiAttribute Versions { get; } = Request.GetCustomAttribute<ApiAttribute>()!;
 

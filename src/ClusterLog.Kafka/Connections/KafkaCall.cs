@@ -11,9 +11,9 @@ namespace ClusterLog.Kafka.Connections;
 /// <summary>One service call. A Kafka request makes one for each of its items, because each has its own outcome and audit event.</summary>
 internal sealed class KafkaCall : ServiceRequest
 {
-    private readonly KafkaRequest _request;
-    private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private LoopSignal? _waiter;
+    private KafkaRequest _request;
+    private LazySignal _done;
+    private Action? _onDone;
 
     public KafkaCall(KafkaRequest request)
         : base(request.Connection.Caller, request.Connection.Services)
@@ -26,7 +26,9 @@ internal sealed class KafkaCall : ServiceRequest
     public override bool ReadsMarkers => true;
 
     /// <summary>Completes when the call has succeeded or failed. It never throws.</summary>
-    public Task Done => _done.Task;
+    public Task Done => _done.WaitAsync(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public bool IsDone => _done.IsSet;
 
     public ErrorCode Code { get; private set; }
 
@@ -42,21 +44,32 @@ internal sealed class KafkaCall : ServiceRequest
     /// <summary>Valid until the call is released.</summary>
     public IReadOnlyList<FetchedPartition> Fetched { get; private set; } = [];
 
-    /// <summary>
-    /// Like <see cref="Done"/>, but continues on the completing thread once its turn has ended, which saves waking a
-    /// pool thread. For one caller, which must not block.
-    /// </summary>
-    public ValueTask WaitInlineAsync()
+    /// <summary>A call from the connection's pool, for a quota check or a batch.</summary>
+    /// <param name="onDone">Runs on the thread that ends the call.</param>
+    public static KafkaCall Rent(KafkaRequest request, Action? onDone = null)
     {
-        if (Done.IsCompleted)
+        var call = request.Connection.SpareCalls.Take() ?? new(request);
+        call._request = request;
+        call._onDone = onDone;
+        call.StartedAt = request.Services.Time.GetTimestamp();
+        return call;
+    }
+
+    /// <summary>Pools a rented call, unless it has failed. Nobody may use it afterwards.</summary>
+    public void Return()
+    {
+        if (Code != ErrorCode.None)
         {
-            return ValueTask.CompletedTask;
+            return;
         }
 
-        // Both sides write and then read, behind full fences, so at least one of them sees the other.
-        var waiter = new LoopSignal();
-        Interlocked.Exchange(ref _waiter, waiter);
-        return Done.IsCompleted ? ValueTask.CompletedTask : waiter.WaitAsync();
+        var pool = _request.Connection.SpareCalls;
+        _request = null!;
+        _onDone = null;
+        _done = default;
+        Produced = default;
+        IsUnacknowledged = false;
+        pool.Add(this);
     }
 
     public override void Weigh(long bytes) => _request.Weigh(bytes);
@@ -82,11 +95,8 @@ internal sealed class KafkaCall : ServiceRequest
     {
         Ended(Code);
         _request.Waited += Waited;
-        _done.SetResult();
-        if (Interlocked.Exchange(ref _waiter, null) is { } waiter && waiter.TryWake())
-        {
-            FollowUps.Add(waiter);
-        }
+        _done.Set();
+        _onDone?.Invoke();
     }
 
     public override void Fail(ErrorCode code, string message, int retryAfterMs = 0, (ReplicaId Replica, Term Term) leader = default)

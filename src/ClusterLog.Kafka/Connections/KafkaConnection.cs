@@ -6,6 +6,7 @@ using ClusterLog.Broker.Services;
 using ClusterLog.Kafka.Transactions;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Protocol;
+using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation;
 using Microsoft.AspNetCore.Connections;
 
@@ -33,6 +34,11 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
     public SaslExchange Sasl { get; } = new();
 
     public SequenceGaps Gaps { get; } = new();
+
+    public Spares<KafkaCall> SpareCalls { get; } = new(services.Options.Limits.RequestsInFlightPerConnectionMax);
+
+    public Spares<IPendingResponse> SpareProduces { get; } =
+        new(services.Options.Limits.RequestsInFlightPerConnectionMax);
 
     public Enlistments Enlistments => field ??= new(Services);
 
@@ -140,6 +146,15 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
             await turn;
             _closing.Token.ThrowIfCancellationRequested();
             request.Response = Sasl.IsUnframed ? await Sasl.StepUnframedAsync(request) : await ExecuteAsync(request);
+            if (request.Response is IPendingResponse pending)
+            {
+                request.Response = null;
+                request.AllowNext();
+                await pending.WaitAsync();
+                await request.Predecessor;
+                request.Response = pending.Finish();
+                RecordLatency(request);
+            }
         }
         catch (Exception error)
         {
@@ -161,7 +176,7 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
         request.AllowNext();
     }
 
-    private async Task<object?> ExecuteAsync(KafkaRequest request)
+    private async ValueTask<object?> ExecuteAsync(KafkaRequest request)
     {
         var body = ReadHeader(request);
         var api = request.Api;
@@ -184,12 +199,19 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
             await Task.Yield();
         }
 
-        var startedAt = Services.Time.GetTimestamp();
+        request.StartedAt = Services.Time.GetTimestamp();
         var message = Decode(request, body);
         var response = await (message is null ? RefuseElementsAsync(request, body) : api.Handle(request, message));
-        Services.Metrics.RequestEnded(api.Name, Services.Time.GetElapsedTime(startedAt) - request.Waited);
+        if (response is not IPendingResponse)
+        {
+            RecordLatency(request);
+        }
+
         return response;
     }
+
+    private void RecordLatency(KafkaRequest request) => Services.Metrics.RequestEnded(
+        request.Api.Name, Services.Time.GetElapsedTime(request.StartedAt) - request.Waited);
 
     /// <summary>Null if the request has too many elements.</summary>
     private static object? Decode(KafkaRequest request, ReadOnlyMemory<byte> body)
@@ -206,7 +228,7 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
         }
     }
 
-    private static async Task<object?> RefuseElementsAsync(KafkaRequest request, ReadOnlyMemory<byte> body)
+    private static async ValueTask<object?> RefuseElementsAsync(KafkaRequest request, ReadOnlyMemory<byte> body)
     {
         // Walking millions of elements would hold up the other connections of a socket thread.
         await Task.Yield();
@@ -243,7 +265,7 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
 
         while (true)
         {
-            var call = new KafkaCall(request);
+            var call = KafkaCall.Rent(request);
             if (!Caller.Quota.TryConnect(call))
             {
                 throw new BrokerException(call.Code, call.Message!);
@@ -251,6 +273,7 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
 
             if (Caller.Quota.TryAdmit(call, quota, Math.Max(request.Frame.Length, request.OversizedBytes)))
             {
+                call.Return();
                 return;
             }
 

@@ -15,8 +15,8 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
     /// <summary>Each of 100,000 items could otherwise repeat one long name in its error message.</summary>
     private const int ErrorCharactersMax = 2 << 20;
 
-    private readonly TaskCompletionSource _started = new();
-    private readonly List<IDisposable> _buffers = [];
+    private LazySignal _started;
+    private List<IDisposable>? _buffers;
     private KafkaCall? _borrowed;
     private byte[]? _frame;
     private RequestBytes _frameBytes;
@@ -31,7 +31,10 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
     public Task Predecessor => predecessor;
 
     /// <summary>Completes when the next produce request may start.</summary>
-    public Task Started => _started.Task;
+    public Task Started => _started.WaitAsync(TaskCreationOptions.None);
+
+    /// <summary>The timestamp at which it was admitted.</summary>
+    public long StartedAt { get; set; }
 
     public ReadOnlyMemory<byte> Frame { get; private set; }
 
@@ -115,7 +118,7 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
         // The read that these bytes come from has passed the caller's limit already.
         Services.BufferShares.Add(connection.Caller.BudgetOwner, bytes);
         _heldBytes += bytes;
-        _buffers.Add(buffer);
+        (_buffers ??= []).Add(buffer);
         return true;
     }
 
@@ -133,7 +136,7 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
     public void AllowNext()
     {
         ReleaseFrame();
-        _started.TrySetResult();
+        _started.Set();
     }
 
     public void ReleaseFrame()
@@ -181,7 +184,7 @@ internal sealed class KafkaRequest(KafkaConnection connection, Task predecessor)
 
     void IReply.Leave(RequestWindow window)
     {
-        _buffers.ForEach(static buffer => buffer.Dispose());
+        _buffers?.ForEach(static buffer => buffer.Dispose());
         _borrowed?.Release();
         if (_heldBytes > 0)
         {

@@ -13,6 +13,43 @@ public sealed class WireBehaviourTests(SingleBroker cluster) : IDisposable
     public void Dispose() => _client.Dispose();
 
     [Fact]
+    public async Task Produce_PipelinedRequestsOfManyShapes_AnswersEachBatchWithItsOwnResult()
+    {
+        var topic = await cluster.CreateTopicAsync();
+        var good = RawClient.Batch();
+        ProduceRequest.Partition[] kinds = [new(0, good), new(0, good), new(7, good), new(0, good.AsMemory(..9))];
+        var random = new Random(1);
+        long offset = 0;
+        for (var round = 0; round < 20; round++)
+        {
+            var requests = Enumerable.Range(0, 30).Select(_ => NewRequest()).ToList();
+            foreach (var request in requests)
+            {
+                await _client.SendAsync(request);
+            }
+
+            foreach (var request in requests)
+            {
+                var response = await _client.ReceiveAsync<ProduceResponse>();
+                var expected = Array.ConvertAll(request.Topics, one => Array.ConvertAll(one.Partitions, Expect));
+                var found = response.Topics.Select(one => Array.ConvertAll(
+                    one.Partitions, result => (result.Index, result.BaseOffset, result.Error == KafkaError.None)));
+                Assert.Equal(expected, found);
+            }
+        }
+
+        (int, long, bool) Expect(ProduceRequest.Partition batch) =>
+            batch == kinds[0] ? (0, offset++, true) : (batch.Index, -1, false);
+
+        ProduceRequest NewRequest()
+        {
+            var topics = Enumerable.Range(0, random.Next(4))
+                .Select(_ => new ProduceRequest.Topic(topic, random.GetItems(kinds, random.Next(6))));
+            return new(null, -1, 60_000, [.. topics]);
+        }
+    }
+
+    [Fact]
     public async Task ApiVersions_OfAnUnknownVersion_AnswersInVersion0()
     {
         await _client.WriteFrameAsync(RawClient.Encode(new ApiVersionsRequest("a", "1"), version: 99, id: 7));
