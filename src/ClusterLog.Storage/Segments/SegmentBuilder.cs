@@ -18,7 +18,7 @@ internal sealed class SegmentBuilder
     private readonly GroupId _group;
     private readonly LogIndex _baseIndex;
     private readonly long _baseOffset;
-    private IndexPoint[] _points = new IndexPoint[4];
+    private IndexPoint[] _points = new IndexPoint[1];
     private int _pointCount;
     private TermStart[] _terms = [];
     private StoredConfiguration[] _configurations = [];

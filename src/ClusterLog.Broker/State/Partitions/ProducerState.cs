@@ -14,8 +14,8 @@ internal sealed class ProducerState
     /// </summary>
     public const int BatchesRemembered = 5;
 
-    private readonly AppendedBatch[] _latest = new AppendedBatch[BatchesRemembered];
-    private int _count;
+    // Oldest first. It starts small, because short-lived producers leave one batch in each of many partitions.
+    private AppendedBatch[] _latest = new AppendedBatch[1];
 
     public ProducerState(long producerId, int epoch)
     {
@@ -37,32 +37,40 @@ internal sealed class ProducerState
     public int ResumedAt { get; set; }
 
     /// <summary>How many batches are remembered; at most <see cref="BatchesRemembered"/>.</summary>
-    public int BatchCount => Math.Min(_count, BatchesRemembered);
+    public int BatchCount { get; private set; }
 
     /// <summary>The latest <see cref="LargeBatches"/> of this epoch, oldest first; null if none are remembered. Kept by the table.</summary>
     public Queue<AppendedBatch>? Large { get; set; }
 
     /// <summary>A remembered batch; the oldest has position 0.</summary>
-    public AppendedBatch Batch(int position) => _latest[(_count - BatchCount + position) % BatchesRemembered];
+    public AppendedBatch Batch(int position) => _latest[position];
 
     public void Append(int epoch, AppendedBatch batch)
     {
         if (epoch != Epoch)
         {
             Epoch = epoch;
-            _count = 0;
+            BatchCount = 0;
         }
 
-        _latest[_count++ % BatchesRemembered] = batch;
+        if (BatchCount == BatchesRemembered)
+        {
+            _latest.AsSpan(1).CopyTo(_latest);
+            BatchCount--;
+        }
+        else if (BatchCount == _latest.Length)
+        {
+            Array.Resize(ref _latest, BatchesRemembered);
+        }
+
+        _latest[BatchCount++] = batch;
         NextSequence = batch.NextSequence;
     }
 
     public AppendedBatch? Find(int baseSequence, int recordCount)
     {
-        var first = Math.Max(0, _count - BatchesRemembered);
-        for (var i = first; i < _count; i++)
+        foreach (var batch in _latest.AsSpan(0, BatchCount))
         {
-            var batch = _latest[i % BatchesRemembered];
             if (batch.BaseSequence == baseSequence && batch.RecordCount == recordCount)
             {
                 return batch;
