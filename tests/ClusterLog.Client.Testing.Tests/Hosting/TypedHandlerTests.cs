@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using ClusterLog.Client.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Client.Testing.Tests.Hosting;
 
@@ -28,6 +29,37 @@ public sealed class TypedHandlerTests : IAsyncLifetime
     {
         await _client.DisposeAsync();
         await _cluster.DisposeAsync();
+    }
+
+    [Fact(Timeout = TimeoutMs)]
+    public async Task Handlers_WhileTheirBrokerIsDown_RetryQuietly()
+    {
+        using var log = new RecordingLoggers();
+        using var host = await StartAsync(builder =>
+        {
+            builder.Services.AddSingleton<ILoggerFactory>(log);
+            return builder.AddQueueHandler<Order, Shipping>("jobs").AddGroupHandler<Order, Shipping>("all", "jobs");
+        });
+        await HandleAsync(new(1));
+        log.Levels.Clear();
+
+        await _cluster.KillBrokerAsync();
+        while (log.Levels.Count < 20)
+        {
+            await Task.Delay(10, Token);
+        }
+
+        await _cluster.StartBrokerAsync(cancellationToken: Token);
+        await HandleAsync(new(2));
+
+        // A long outage may end the group's session, which is reported once.
+        Assert.True(log.Levels.Count(level => level > LogLevel.Debug) <= 6, string.Join('\n', log.Warnings));
+
+        async Task HandleAsync(Order order)
+        {
+            await host.Services.GetRequiredService<IMessageSender>().SendAsync("jobs", order, cancellationToken: Token);
+            await _handled.Reader.ReadAllAsync(Token).Where(one => one == order).Skip(1).FirstAsync(Token);
+        }
     }
 
     [Fact(Timeout = TimeoutMs)]
