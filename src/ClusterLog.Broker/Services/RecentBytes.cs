@@ -3,37 +3,49 @@ namespace ClusterLog.Broker.Services;
 /// <summary>A sum of bytes that count in the period in which they were added and in the next one, unless they are removed before. Thread safe.</summary>
 internal sealed class RecentBytes
 {
-    private readonly Lock _lock = new();
-    private long _period;
-    private long _ofPeriod;
-    private long _ofPrevious;
+    // The latest even and the latest odd period.
+    private readonly Bucket[] _buckets = [new(0), new(1)];
 
     /// <summary>What counts in a period, which is the present one.</summary>
     public long In(long period)
     {
-        lock (_lock)
+        long bytes = 0;
+        foreach (var bucket in _buckets)
         {
-            MoveTo(period);
-            return _ofPeriod + _ofPrevious;
+            if (bucket.Period >= period - 1)
+            {
+                bytes += bucket.Bytes;
+            }
         }
+
+        return bytes;
     }
 
     /// <summary>Adds bytes to a period; negative ones remove what was added to it.</summary>
     public void Add(long period, long bytes)
     {
-        lock (_lock)
+        ref var slot = ref _buckets[period & 1];
+        var bucket = Volatile.Read(ref slot);
+        while (bucket.Period < period)
         {
-            MoveTo(period);
-            _ofPeriod += period == _period ? bytes : 0;
-            _ofPrevious += period == _period - 1 ? bytes : 0;
+            Interlocked.CompareExchange(ref slot, new(period), bucket);
+            bucket = Volatile.Read(ref slot);
+        }
+
+        if (bucket.Period == period)
+        {
+            bucket.Add(bytes);
         }
     }
 
-    private void MoveTo(long period)
+    private sealed class Bucket(long period)
     {
-        if (period > _period)
-        {
-            (_ofPrevious, _ofPeriod, _period) = (period == _period + 1 ? _ofPeriod : 0, 0, period);
-        }
+        private long _bytes;
+
+        public long Period => period;
+
+        public long Bytes => Volatile.Read(ref _bytes);
+
+        public void Add(long bytes) => Interlocked.Add(ref _bytes, bytes);
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using ClusterLog.Protocol.Security;
 
@@ -6,31 +7,34 @@ namespace ClusterLog.Protocol.Tracking;
 /// <summary>Counts how many bytes of a budget each caller holds. Thread safe.</summary>
 internal sealed class CallerShares
 {
-    private readonly Lock _gate = new();
-    private readonly Dictionary<string, long> _held = [];
+    /// <summary>Callers that hold nothing are removed whenever this many new ones have come.</summary>
+    private const int CallersPerSweep = 64;
+
+    // A caller's counter outlives its requests, so that they take no lock.
+    private readonly ConcurrentDictionary<string, Counter> _held = [];
+    private int _added;
+
+    /// <summary>The callers that have a counter.</summary>
+    public int Count => _held.Count;
 
     /// <summary>A caller is a user, or without a login, an address.</summary>
     public static string OwnerOf(string? user, IPAddress? address) =>
         user is null or SecurityNames.Anonymous ? $"{CallerNetwork.Of(address)}" : $"User:{user}";
 
-    public long HeldBy(string owner)
-    {
-        lock (_gate)
-        {
-            return _held.GetValueOrDefault(owner);
-        }
-    }
+    public long HeldBy(string owner) => _held.TryGetValue(owner, out var counter) ? counter.Bytes : 0;
 
     /// <summary>A negative number gives bytes back.</summary>
     public void Add(string owner, long bytes)
     {
-        lock (_gate)
+        while (true)
         {
-            _held.Remove(owner, out var held);
-            if (held + bytes != 0)
+            var counter = _held.GetValueOrDefault(owner) ?? AddCounter(owner);
+            if (counter.TryAdd(bytes))
             {
-                _held.Add(owner, held + bytes);
+                return;
             }
+
+            _held.TryRemove(new(owner, counter));
         }
     }
 
@@ -40,18 +44,54 @@ internal sealed class CallerShares
     /// </summary>
     public string? FindDominant(long bytesMax)
     {
-        lock (_gate)
+        string? dominant = null;
+        long largest = 0;
+        long total = 0;
+        foreach (var (owner, counter) in _held)
         {
-            if (_held.Count == 0)
+            var bytes = counter.Bytes;
+            total += bytes;
+            if (bytes > largest)
             {
-                return null;
+                dominant = owner;
+                largest = bytes;
             }
-
-            var largest = _held.MaxBy(static one => one.Value);
-            return _held.Values.Sum() - largest.Value < bytesMax / 4 ? largest.Key : null;
         }
+
+        return total - largest < bytesMax / 4 ? dominant : null;
     }
 
     /// <summary>Whether a caller is admitted although the budget is full. See <see cref="FindDominant"/>.</summary>
     public bool HasReserveFor(string owner, long bytesMax) => FindDominant(bytesMax) is { } other && other != owner;
+
+    private Counter AddCounter(string owner)
+    {
+        if (Interlocked.Increment(ref _added) % CallersPerSweep == 0)
+        {
+            foreach (var entry in _held)
+            {
+                if (entry.Value.TryRetire())
+                {
+                    _held.TryRemove(entry);
+                }
+            }
+        }
+
+        return _held.GetOrAdd(owner, new Counter());
+    }
+
+    private sealed class Counter
+    {
+        // So far below zero that late additions cannot make it look like a count.
+        private const long Retired = long.MinValue / 2;
+
+        private long _bytes;
+
+        public long Bytes => Math.Max(0, Volatile.Read(ref _bytes));
+
+        /// <summary>False if it is retired, so that the bytes belong in a new counter.</summary>
+        public bool TryAdd(long bytes) => Interlocked.Add(ref _bytes, bytes) > Retired / 2;
+
+        public bool TryRetire() => Interlocked.CompareExchange(ref _bytes, Retired, 0) == 0;
+    }
 }

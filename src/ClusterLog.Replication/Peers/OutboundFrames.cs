@@ -15,13 +15,8 @@ internal sealed class OutboundFrames
 
     public OutboundFrame this[int position] => _frames[position];
 
-    /// <summary>Adds a frame; one with entries in the turn of the shard that sends it, while their log has them.</summary>
-    /// <exception cref="InvalidOperationException">A payload is gone.</exception>
-    public void Add(in OutboundFrame frame)
-    {
-        frame.Retain();
-        _frames.Add(frame);
-    }
+    /// <summary>Takes over a frame whose payloads are retained.</summary>
+    public void Add(in OutboundFrame frame) => _frames.Add(frame);
 
     /// <summary>Nobody needs the frames before a position any more. To repeat it does nothing.</summary>
     public void LetGoBefore(int position)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ClusterLog.Protocol.Threads;
 using ClusterLog.Replication.Foundation.Threads;
 
@@ -6,18 +7,19 @@ namespace ClusterLog.Replication.Peers;
 /// <summary>
 /// What waits to be sent to one peer: many threads add, one loop takes all at once. Adding never waits; it is refused
 /// when the bytes that wait or are being written meet the bound. Messages are kept by reference and encoded by the
-/// loop, so a shard's turn pays for an addition to a list and the payloads are copied once.
+/// loop, so a shard's turn pays for an addition to a queue and the payloads are copied once.
 /// </summary>
 internal sealed class PeerOutbound
 {
     /// <summary>Up to so much is encoded and sent by the thread that has let it go.</summary>
     private const long FollowUpBytesMax = 64 << 10;
 
+    // Keeps Close from dropping frames between those that the loop takes. Adding takes no lock.
     private readonly Lock _lock = new();
     private readonly long _bytesMax;
     private readonly long _controlBytesMax;
     private readonly LoopSignal _news = new();
-    private OutboundFrames _waiting = new();
+    private readonly ConcurrentQueue<OutboundFrame> _waiting = new();
     private long _bytes;
     private bool _hasUnflushed;
     private bool _isClosed;
@@ -37,19 +39,22 @@ internal sealed class PeerOutbound
     /// <summary>Adds a frame; false when it is closed or there is no room, which is larger for control frames.</summary>
     public bool TryAdd(in OutboundFrame frame, bool isControl)
     {
-        lock (_lock)
+        if (IsClosed || !TryReserve(frame.SizeBytes, isControl ? _bytesMax + _controlBytesMax : _bytesMax))
         {
-            var max = isControl ? _bytesMax + _controlBytesMax : _bytesMax;
-            if (_isClosed || _bytes + frame.SizeBytes > max)
-            {
-                return false;
-            }
-
-            _waiting.Add(frame);
-            _bytes += frame.SizeBytes;
-            Volatile.Write(ref _hasUnflushed, true);
-            return true;
+            return false;
         }
+
+        frame.Retain();
+        _waiting.Enqueue(frame);
+
+        // A full fence: either Close finds the frame, or this finds the queue closed.
+        Interlocked.Exchange(ref _hasUnflushed, true);
+        if (IsClosed)
+        {
+            Close();
+        }
+
+        return true;
     }
 
     /// <summary>Lets the loop take what was added so far. Costs one read when there is nothing.</summary>
@@ -71,36 +76,49 @@ internal sealed class PeerOutbound
     /// <summary>Completes when there may be something to take, or it is closed. For one loop.</summary>
     public ValueTask WaitAsync() => _news.WaitAsync();
 
-    /// <summary>Takes all frames that wait, and leaves the list given in their place.</summary>
-    public OutboundFrames Take(OutboundFrames empty)
+    /// <summary>Moves all waiting frames to the list, and returns it.</summary>
+    public OutboundFrames Take(OutboundFrames frames)
     {
         lock (_lock)
         {
-            var taken = _waiting;
-            _waiting = empty;
-            _hasUnflushed = false;
-            return taken;
+            Interlocked.Exchange(ref _hasUnflushed, false);
+            while (!_isClosed && _waiting.TryDequeue(out var frame))
+            {
+                frames.Add(frame);
+            }
         }
+
+        return frames;
     }
 
     /// <summary>Gives back the room of frames that were written.</summary>
-    public void Release(long bytes)
-    {
-        lock (_lock)
-        {
-            _bytes -= bytes;
-        }
-    }
+    public void Release(long bytes) => Interlocked.Add(ref _bytes, -bytes);
 
     /// <summary>Refuses what comes from now on, and ends the loop.</summary>
     public void Close()
     {
         lock (_lock)
         {
-            _isClosed = true;
-            _waiting.Clear();
+            Interlocked.Exchange(ref _isClosed, true);
+            while (_waiting.TryDequeue(out var frame))
+            {
+                frame.Release();
+            }
         }
 
         _news.Give();
+    }
+
+    private bool TryReserve(long bytes, long bytesMax)
+    {
+        for (var used = Bytes; used + bytes <= bytesMax; used = Bytes)
+        {
+            if (Interlocked.CompareExchange(ref _bytes, used + bytes, used) == used)
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 }

@@ -10,8 +10,17 @@ namespace ClusterLog.Storage.Payloads;
 /// </summary>
 internal sealed class PayloadBlock
 {
-    // Slices that have not ended, and one more while slices are still cut from it.
+    // Slices begin at multiples of it.
+    public const int Alignment = 16;
+
+    private const long Closed = -1;
+    private const long OneCut = 1L << 32;
+
+    // The slices that have not ended. An open block counts down from int.MaxValue, and Close corrects that.
     private int _uses;
+
+    // The number of slices in the upper half and their bytes in the lower, so that a cut is one atomic step.
+    private long _cuts = Closed;
 
     public unsafe PayloadBlock(PayloadMemory memory)
     {
@@ -47,16 +56,43 @@ internal sealed class PayloadBlock
     }
 
     /// <summary>Slices are cut from it from now on. Nobody else has the block.</summary>
-    public void Open() => Volatile.Write(ref _uses, 1);
-
-    /// <summary>Under the lock of the memory, while the block is open.</summary>
-    public PayloadSlice Cut(int start, int length)
+    public void Open()
     {
-        Interlocked.Increment(ref _uses);
-        return new PayloadSlice(this, start, length);
+        Volatile.Write(ref _uses, int.MaxValue);
+        Volatile.Write(ref _cuts, 0);
     }
 
-    /// <summary>A slice has ended, once for each; or no more slices are cut from it, once after each <see cref="Open"/>.</summary>
+    /// <summary>Null if the block is closed or has no room. Thread safe.</summary>
+    public PayloadSlice? TryCut(int length)
+    {
+        var aligned = (length + Alignment - 1) & -Alignment;
+        while (true)
+        {
+            var cuts = Volatile.Read(ref _cuts);
+            var start = (int)(cuts % OneCut);
+            if (cuts == Closed || start + length > Bytes.Length)
+            {
+                return null;
+            }
+
+            if (Interlocked.CompareExchange(ref _cuts, cuts + OneCut + aligned, cuts) == cuts)
+            {
+                return new PayloadSlice(this, start, length);
+            }
+        }
+    }
+
+    /// <summary>No more slices are cut from it. Called once after each <see cref="Open"/>.</summary>
+    public void Close()
+    {
+        var slices = (int)(Interlocked.Exchange(ref _cuts, Closed) / OneCut);
+        if (Interlocked.Add(ref _uses, slices - int.MaxValue) == 0)
+        {
+            Memory.Return(this);
+        }
+    }
+
+    /// <summary>A slice has ended, once for each.</summary>
     public void Leave()
     {
         if (Interlocked.Decrement(ref _uses) == 0)

@@ -20,9 +20,6 @@ internal sealed class PayloadMemory
     private const int LargeStepBytes = DefaultBlockBytes / 2;
     private const int LargeSizes = 9;
 
-    // Slices begin at multiples of it.
-    private const int Alignment = 16;
-
     // Huge pages are for blocks that fill sooner. Whoever first touches one waits until all of it is there, for some milliseconds in
     // a virtual machine: among single records those were the slowest.
     private static readonly TimeSpan QuickFill = TimeSpan.FromMilliseconds(100);
@@ -57,7 +54,7 @@ internal sealed class PayloadMemory
     /// </param>
     public PayloadMemory(long bytesMax, long freeBytesMax, int blockBytes = DefaultBlockBytes, bool poisons = false)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(blockBytes, 2 * Alignment);
+        ArgumentOutOfRangeException.ThrowIfLessThan(blockBytes, 2 * PayloadBlock.Alignment);
         (_bytesMax, BlockBytes, _poisons) = (bytesMax, blockBytes, poisons);
         _freeBlocksMax = (int)Math.Min(freeBytesMax / blockBytes, int.MaxValue);
     }
@@ -105,15 +102,10 @@ internal sealed class PayloadMemory
 
         if (bytes > 0 && bytes <= BlockBytes / 2)
         {
-            lock (_gate)
+            ref var open = ref isForFollower ? ref _forFollowers : ref _forLeaders;
+            if ((open.Block?.TryCut(bytes) ?? CutFromNextBlock(ref open, bytes)) is { } slice)
             {
-                ref var open = ref isForFollower ? ref _forFollowers : ref _forLeaders;
-                if ((open.Block is not null && open.Filled + bytes <= BlockBytes) || TryOpen(ref open))
-                {
-                    var slice = open.Block!.Cut(open.Filled, bytes);
-                    open.Filled += (bytes + Alignment - 1) & -Alignment;
-                    return slice.Memory;
-                }
+                return slice.Memory;
             }
         }
 
@@ -153,6 +145,21 @@ internal sealed class PayloadMemory
         Interlocked.Increment(ref _blocksLost);
     }
 
+    private PayloadSlice? CutFromNextBlock(ref OpenBlock open, int bytes)
+    {
+        lock (_gate)
+        {
+            // Other threads may have opened a block already, and may fill the one that this opens.
+            var slice = open.Block?.TryCut(bytes);
+            while (slice is null && TryOpen(ref open))
+            {
+                slice = open.Block!.TryCut(bytes);
+            }
+
+            return slice;
+        }
+    }
+
     private Memory<byte> RentLarge(int bytes)
     {
         var size = (bytes - 1) / LargeStepBytes;
@@ -166,8 +173,8 @@ internal sealed class PayloadMemory
         {
             OpenBlock open = default;
             pool.TryOpen(ref open);
-            var slice = open.Block!.Cut(0, bytes);
-            open.Block.Leave();
+            var slice = open.Block!.TryCut(bytes)!;
+            open.Block.Close();
             return slice.Memory;
         }
     }
@@ -175,8 +182,8 @@ internal sealed class PayloadMemory
     private bool TryOpen(ref OpenBlock open)
     {
         var full = open.Block;
-        (open.Block, open.Filled) = (null, 0);
-        full?.Leave();
+        open.Block = null;
+        full?.Close();
         if (TakeFree() is not { } block)
         {
             if (SharedBytes + BlockBytes > _bytesMax)
@@ -205,5 +212,5 @@ internal sealed class PayloadMemory
 
     private PayloadBlock? TakeFree() => _free.TryDequeue(out var block) ? block : _surplus.TakeResident();
 
-    private record struct OpenBlock(PayloadBlock? Block, long OpenedAt, int Filled);
+    private record struct OpenBlock(PayloadBlock? Block, long OpenedAt);
 }

@@ -15,6 +15,28 @@ public sealed class PayloadMemoryTests
     private readonly PayloadMemory _memory = NewMemory();
 
     [Fact]
+    public void Rent_ManyThreads_NeverShareBytesAndAllFullBlocksComeBack()
+    {
+        var memory = new PayloadMemory(64 * BlockBytes, 64 * BlockBytes, BlockBytes, poisons: true);
+        Parallel.For(1, 5, thread =>
+        {
+            var held = Memory<byte>.Empty;
+            for (var i = 0; i < 100_000; i++)
+            {
+                var next = memory.Rent(1 + (i % 200), isForFollower: i % 3 == 0);
+                next.Span.Fill((byte)thread);
+                Assert.False(held.Span.ContainsAnyExcept((byte)thread));
+                PayloadSlice.Discard(held);
+                held = next;
+            }
+
+            PayloadSlice.Discard(held);
+        });
+
+        Assert.Equal(2 * BlockBytes, memory.UsedBytes);
+    }
+
+    [Fact]
     public void Rent_TwoSlices_LieInOneBlockAndDoNotOverlap()
     {
         var (first, second) = (_memory.Rent(SliceBytes), _memory.Rent(SliceBytes));

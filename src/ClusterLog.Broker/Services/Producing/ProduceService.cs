@@ -24,11 +24,6 @@ internal sealed class ProduceService(ClientServices services)
     /// <summary>What a client is told to wait when the broker holds as many bytes as it may.</summary>
     private const int BusyRetryMs = 50;
 
-    /// <summary>So many batches may be under way at once, of all connections, before one costs a new work: about 1 MiB.</summary>
-    private const int SpareWorksMax = 4096;
-
-    private readonly Spares<ProduceWork> _works = new(SpareWorksMax);
-
     /// <summary>Gives a producer an id that no other ever gets.</summary>
     public ProducerId InitProducer(ServiceRequest request, string name)
     {
@@ -88,7 +83,8 @@ internal sealed class ProduceService(ClientServices services)
 
         ProducerOwnership.Bind(request.Caller.Principal.Name, batch.Span, ref header);
         reply.RecordCount = header.RecordCount;
-        var work = ProduceWork.Of(_works, partition, batch, header, isTransactional ? Acks.All : acks, reply);
+        var work = ProduceWork.Of(
+            request.Caller.SpareWorks, partition, batch, header, isTransactional ? Acks.All : acks, reply);
         work.IsTransactional = isTransactional;
         work.DeadlineMilliseconds = Deadline(timeoutMs);
         work.Refusal = CheckTopicLimits(partition, batch, mayExpand, summary, reply);

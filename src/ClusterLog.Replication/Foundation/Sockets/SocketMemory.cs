@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Connections;
 
 namespace ClusterLog.Replication.Foundation.Sockets;
@@ -11,9 +12,10 @@ namespace ClusterLog.Replication.Foundation.Sockets;
 /// </summary>
 internal sealed class SocketMemory : MemoryPool<byte>, IMemoryPoolFactory<byte>
 {
-    private readonly Lock _gate = new();
-    private readonly Stack<Block> _free = new();
+    // A thread first gets the block that it returned last, which is the likeliest to be in its processor's cache.
+    private readonly ConcurrentBag<Block> _free = [];
     private readonly int _freeBlocksMax;
+    private int _freeBlocks;
 
     /// <param name="blockBytes">Bytes of one block.</param>
     /// <param name="freeBytesMax">What is kept for reuse; blocks that come back beyond it are left to the collector.</param>
@@ -30,16 +32,7 @@ internal sealed class SocketMemory : MemoryPool<byte>, IMemoryPoolFactory<byte>
     public override int MaxBufferSize => BlockBytes;
 
     /// <summary>Blocks that wait to be used again.</summary>
-    public int FreeBlocks
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _free.Count;
-            }
-        }
-    }
+    public int FreeBlocks => Volatile.Read(ref _freeBlocks);
 
     /// <summary>This pool: the transport asks for several, and they may as well be one.</summary>
     public MemoryPool<byte> Create(MemoryPoolOptions? options = null) => this;
@@ -48,14 +41,11 @@ internal sealed class SocketMemory : MemoryPool<byte>, IMemoryPoolFactory<byte>
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, BlockBytes);
-        lock (_gate)
+        if (_free.TryTake(out var block))
         {
-            // The one that came back last is the likeliest to be in a processor's cache.
-            if (_free.TryPop(out var block))
-            {
-                block.IsRented = true;
-                return block;
-            }
+            Interlocked.Decrement(ref _freeBlocks);
+            block.MarkRented();
+            return block;
         }
 
         return new Block(this);
@@ -69,29 +59,33 @@ internal sealed class SocketMemory : MemoryPool<byte>, IMemoryPoolFactory<byte>
 
     private void Return(Block block)
     {
-        lock (_gate)
+        if (Interlocked.Increment(ref _freeBlocks) <= _freeBlocksMax)
         {
-            // Given back twice it would be rented twice.
-            if (!block.IsRented)
-            {
-                throw new InvalidOperationException("A socket memory block was released twice.");
-            }
-
-            block.IsRented = false;
-            if (_free.Count < _freeBlocksMax)
-            {
-                _free.Push(block);
-            }
+            _free.Add(block);
+        }
+        else
+        {
+            Interlocked.Decrement(ref _freeBlocks);
         }
     }
 
     private sealed class Block(SocketMemory pool) : IMemoryOwner<byte>
     {
+        private bool _isRented = true;
+
         public Memory<byte> Memory { get; } = GC.AllocateUninitializedArray<byte>(pool.BlockBytes, pinned: true);
 
-        /// <summary>Under the pool's lock.</summary>
-        public bool IsRented { get; set; } = true;
+        public void MarkRented() => _isRented = true;
 
-        public void Dispose() => pool.Return(this);
+        public void Dispose()
+        {
+            // Given back twice it would be rented twice.
+            if (!Interlocked.Exchange(ref _isRented, false))
+            {
+                throw new InvalidOperationException("A socket memory block was released twice.");
+            }
+
+            pool.Return(this);
+        }
     }
 }

@@ -59,7 +59,9 @@ public sealed class OutboundFramesTests
         var entry = new LogEntry(new LogIndex(1), new Term(1), EntryKind.Data, 0, 1, 0, _memory.Rent(100));
         var share = PayloadSlice.Share(entry)!;
         var append = new AppendRequest(new(1), new(2), entry.Term, LogIndex.Zero, Term.Zero, LogIndex.Zero, [entry]);
-        _frames.Add(OutboundFrame.Of(new GroupId(1), append, PeerFrameWriter.SizeBound(append)));
+        var outbound = new PeerOutbound(1 << 20, 0);
+        Assert.True(outbound.TryAdd(OutboundFrame.Of(new(1), append, PeerFrameWriter.SizeBound(append)), false));
+        outbound.Take(_frames);
         return share;
     }
 }
