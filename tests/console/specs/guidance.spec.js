@@ -28,6 +28,9 @@ test('forms describe settings and offer names, and pages and the CLI publish', a
   await cluster.cli('exchange publish gd-events --routing-key k', '\uFEFFc\r\nd\r\n\r\n');
   await cluster.cli('sns publish gd-news e --attribute n:=7');
   await expect(cluster.cli('sns publish gd-news lost --attribute n=8')).rejects.toMatchObject({ code: 1 });
+  await submit(page, {}, 'Delete SNS topic');
+  await confirmByName(page, 'Delete SNS topic', 'gd-news');
+  await expect(page.getByText('No SNS topics yet')).toBeVisible();
 
   await page.goto('/queues/view?name=gd-jobs&tab=ready');
   await submit(page, {}, 'Produce record');
