@@ -47,11 +47,12 @@ internal static class PeerOptions
     private static readonly Option<int> WaitFor = Define("--wait-for", "Redis: replicas to wait for", 0);
     private static readonly Option<int> AckEvery = Define("--ack-every", "Quorum queues: deliveries per ack", 0);
     private static readonly Option<int> Prefetch = Define("--prefetch", "Quorum queues: the prefetch count", 0);
+    private static readonly Option<string> Exchange = Define("--exchange", "Quorum queues: the exchange", "");
 
     public static RootCommand CreateCommand() => new("Puts a benchmark's load on ClusterLog or another system.")
     {
         Workload, Peer, Servers, Count, Partitions, RecordSize, Duration, WarmUp, Rate, Window, Values, BatchBytes,
-        Topic, Producers, Keyed, Zstd, Linger, WaitFor, AckEvery, Prefetch,
+        Topic, Producers, Keyed, Zstd, Linger, WaitFor, AckEvery, Prefetch, Exchange,
     };
 
     public static IPeer ReadPeer(ParseResult parse) => parse.GetRequiredValue(Peer) switch
@@ -60,7 +61,8 @@ internal static class PeerOptions
         "clusterlog" => new ClusterLogPeer(ReadTopicClient(parse), "disk"),
         "clusterlog-memory" => new ClusterLogPeer(ReadTopicClient(parse) with { Topic = "memory" }, "memory"),
         "nats" => new NatsPeer(ReadPorts(parse)),
-        "rabbitmq-quorum" => new QuorumQueuePeer(ReadPorts(parse), parse.GetValue(AckEvery), parse.GetValue(Prefetch)),
+        "rabbitmq-quorum" => new QuorumQueuePeer(
+            ReadPorts(parse), parse.GetValue(AckEvery), parse.GetValue(Prefetch), parse.GetRequiredValue(Exchange)),
         "rabbitmq-stream" => new StreamPeer(ReadPorts(parse), parse.GetValue(BatchBytes), parse.GetValue(Zstd)),
 
         // Minimal clients of our own. They are faster than the official ones when client and servers share few cores.

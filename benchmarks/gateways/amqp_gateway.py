@@ -7,17 +7,21 @@ RABBITMQ_BIN names the folder with rabbitmq-server, for example that of conda-fo
 import importlib
 import statistics
 import subprocess
-import sys
 import time
 import types
 
 import cluster as harness
 import peers
 from process import cpu_seconds, resident_mib
+from spread import compared
+
+import samples
 
 KIND = "rabbitmq-quorum"
 CONSUMERS = {"consume, ack each": {"ack_every": 1, "prefetch": 300}, "consume, ack 1,000": {"ack_every": 1000, "prefetch": 2000}}
 IDLE_QUEUES, IDLE_SECONDS, IDLE_MIB_MAX = 1000, 10, 256
+WARM_UP_SECONDS = 15
+EXCHANGE_RATIO_MIN = 0.9
 
 
 class Gateway(harness.Cluster):
@@ -67,6 +71,25 @@ def compare(rounds, seconds):
     return all(rate >= theirs[name] * (1 if name in CONSUMERS else 2) for name, rate in ours.items())
 
 
+def exchange(rounds: int, seconds: int) -> bool:
+    """Confirmed publishing through a direct exchange against the default exchange, in turns."""
+    def rate(duration: int, **options: str) -> float:
+        run = cluster.measure(KIND, "produce", **peers.QUEUES, **options, duration=duration, warm_up=1)
+        return float(run["recordsPerSecond"])
+
+    routed, named = [], []
+    with Gateway() as cluster:
+        rate(WARM_UP_SECONDS, exchange="amq.direct")
+        for _ in range(rounds):
+            named.append(rate(seconds))
+            routed.append(rate(seconds, exchange="amq.direct"))
+    ratios = [new / old for new, old in zip(routed, named, strict=True)]
+    samples.record("publish per second", named)
+    samples.record("exchange ratio", ratios)
+    harness.say(f"messages/s through an exchange: {compared(routed, named)}; target at least {EXCHANGE_RATIO_MIN}")
+    return statistics.median(ratios) >= EXCHANGE_RATIO_MIN
+
+
 def idle():
     """Each queue gets one message."""
     with Gateway() as cluster:
@@ -77,6 +100,7 @@ def idle():
         time.sleep(IDLE_SECONDS)
         share = (sum(map(cpu_seconds, brokers)) - before) / IDLE_SECONDS / len(brokers)
         largest = max(map(resident_mib, brokers))
+        samples.record("idle MiB", [largest])
         harness.say(f"{IDLE_QUEUES:,} idle queues: {largest:.0f} MiB on the largest broker, {share:.1%} of a core each")
         return largest <= IDLE_MIB_MAX
 
@@ -88,13 +112,15 @@ def failover() -> bool:
 
 def main():
     parser = harness.parser(__doc__, ("rounds", 2), ("seconds", 3))
-    parser.add_argument("--only", choices=("throughput", "idle", "failover"))
+    parser.add_argument("--only", choices=("throughput", "exchange", "idle", "failover"))
     options = parser.parse_args()
     harness.build("benchmarks/ClusterLog.Peers")
     parts = {"throughput": lambda: compare(options.rounds, options.seconds), "idle": idle, "failover": failover}
+    parts["exchange"] = lambda: exchange(options.rounds, options.seconds)
     met = [part() for name, part in parts.items() if options.only in (None, name)]
-    return 0 if all(met) else 1
+    if not all(met):
+        samples.missed()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using ClusterLog.Broker.Hosting.Sockets;
 using ClusterLog.Broker.Services.Registry;
 using ClusterLog.Protocol;
@@ -16,6 +17,8 @@ internal static class ConnectionTracking
         listen.Use(next => async connection =>
         {
             var tracked = connection.Features.Get<TrackedConnection>()!;
+            var socket = connection.Features.Get<IConnectionSocketFeature>()?.Socket;
+            tracked.SocketHasInput = () => HasInput(socket);
             var transport = connection.Transport;
             var isEncrypted = connection.Features.Get<ITlsHandshakeFeature>() is not null;
             connection.Transport = new DuplexPipe(
@@ -31,4 +34,17 @@ internal static class ConnectionTracking
                 connection.Transport = transport;
             }
         });
+
+    private static bool HasInput(Socket? socket)
+    {
+        try
+        {
+            return socket?.Available > 0;
+        }
+        catch (Exception error) when (error is SocketException or ObjectDisposedException)
+        {
+            // The reader learns from the transport that the connection has ended.
+            return false;
+        }
+    }
 }

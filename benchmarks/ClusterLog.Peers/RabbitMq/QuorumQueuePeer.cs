@@ -11,7 +11,8 @@ namespace ClusterLog.Peers.RabbitMq;
 /// <param name="ports">The nodes' ports.</param>
 /// <param name="ackEvery">How many deliveries a consumer acknowledges at a time; 0 for no acknowledgements.</param>
 /// <param name="prefetch">The maximum of unacknowledged deliveries per queue; 0 for no limit.</param>
-internal sealed class QuorumQueuePeer(int[] ports, int ackEvery, int prefetch) : IPeer
+/// <param name="exchange">An existing exchange to publish through; empty for the default one.</param>
+internal sealed class QuorumQueuePeer(int[] ports, int ackEvery, int prefetch, string exchange) : IPeer
 {
     /// <inheritdoc/>
     public async Task CreateAsync(int partitions)
@@ -25,13 +26,17 @@ internal sealed class QuorumQueuePeer(int[] ports, int ackEvery, int prefetch) :
             {
                 await channel.QueueDeleteAsync(Name(i));
                 await channel.QueueDeclareAsync(Name(i), durable: true, exclusive: false, autoDelete: false, quorum);
+                if (exchange.Length > 0)
+                {
+                    await channel.QueueBindAsync(Name(i), exchange, Name(i));
+                }
             }
         }));
     }
 
     /// <inheritdoc/>
     public IPublisher OpenPublisher(int partitions, Flight flight) =>
-        new Publisher(OpenChannelsAsync(partitions, confirms: true).Result, flight);
+        new Publisher(OpenChannelsAsync(partitions, confirms: true).Result, flight, new(exchange));
 
     /// <inheritdoc/>
     public async Task ConsumeAsync(int partitions, RecordHandler onRecord, CancellationToken cancellationToken)
@@ -69,7 +74,7 @@ internal sealed class QuorumQueuePeer(int[] ports, int ackEvery, int prefetch) :
             Enumerable.Range(0, partitions).Select(i => connections[i % ports.Length].CreateChannelAsync(options)));
     }
 
-    private sealed class Publisher(IChannel[] channels, Flight flight) : IPublisher
+    private sealed class Publisher(IChannel[] channels, Flight flight, CachedString exchange) : IPublisher
     {
         private readonly BasicProperties _persistent = new() { Persistent = true };
         private readonly CachedString[] _names = [.. channels.Select((_, i) => new CachedString(Name(i)))];
@@ -79,7 +84,7 @@ internal sealed class QuorumQueuePeer(int[] ports, int ackEvery, int prefetch) :
         {
             _tags[partition].Add(number);
             channels[partition]
-                .BasicPublishAsync(CachedString.Empty, _names[partition], mandatory: false, _persistent, value)
+                .BasicPublishAsync(exchange, _names[partition], mandatory: false, _persistent, value)
                 .Wait();
         }
 

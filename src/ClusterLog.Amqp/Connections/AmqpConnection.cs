@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
+using System.Runtime.CompilerServices;
 using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Client;
@@ -14,6 +15,7 @@ internal sealed class AmqpConnection(
     Handshake handshake,
     AmqpGateway gateway,
     IPAddress address,
+    Func<bool> socketHasInput,
     CancellationToken disconnected)
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(500);
@@ -97,29 +99,31 @@ internal sealed class AmqpConnection(
         for (var isEnd = false; !isEnd;)
         {
             _readingSince = state.Time.GetTimestamp();
-            var read = await transport.Input.ReadAsync(cancellationToken);
-            (var buffer, isEnd, _readingSince) = (read.Buffer, read.IsCompleted, 0);
-            var examined = buffer.End;
-            state.MetadataSync = null;
+            var reading = transport.Input.ReadAsync(cancellationToken);
+            var isBehindRouting = reading.IsCompleted && state.MetadataSync is not null;
+            var read = await reading;
+            var readsAhead = isBehindRouting && gateway.ReadAhead.TryEnter();
             try
             {
-                // Socket threads also carry Raft's traffic, so routing and encoding move to the pool.
-                await Task.Yield();
-                while (Frame.TryRead(ref buffer, state.FrameBytesMax, out var frame))
+                if (readsAhead)
                 {
-                    examined = buffer.Start;
-                    if (await handle(frame))
-                    {
-                        return true;
-                    }
+                    read = await gateway.ReadAhead.ExtendAsync(
+                        transport.Input, read, socketHasInput, cancellationToken);
                 }
 
-                (examined, _method) = (buffer.End, Method.None);
+                isEnd = read.IsCompleted;
+                _readingSince = 0;
+                if (await HandleFramesAsync(read.Buffer, handle))
+                {
+                    return true;
+                }
             }
             finally
             {
-                transport.Input.AdvanceTo(buffer.Start, examined);
-                _channels?.Flush();
+                if (readsAhead)
+                {
+                    gateway.ReadAhead.Leave();
+                }
             }
 
             if (state.TakeChannelCloseRequest() && _channels is { } channels)
@@ -129,6 +133,34 @@ internal sealed class AmqpConnection(
         }
 
         return false;
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<bool> HandleFramesAsync(ReadOnlySequence<byte> buffer, Func<Frame, ValueTask<bool>> handle)
+    {
+        var examined = buffer.End;
+        state.MetadataSync = null;
+        try
+        {
+            // Socket threads also carry Raft's traffic, so routing and encoding move to the pool.
+            await Task.Yield();
+            while (Frame.TryRead(ref buffer, state.FrameBytesMax, out var frame))
+            {
+                examined = buffer.Start;
+                if (await handle(frame))
+                {
+                    return true;
+                }
+            }
+
+            (examined, _method) = (buffer.End, Method.None);
+            return false;
+        }
+        finally
+        {
+            transport.Input.AdvanceTo(buffer.Start, examined);
+            _channels?.Flush();
+        }
     }
 
     /// <summary>True if the client closes the connection.</summary>

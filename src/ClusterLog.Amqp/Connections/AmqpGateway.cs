@@ -16,6 +16,8 @@ internal sealed record AmqpGateway(
     /// <summary>A set of this broker's connections.</summary>
     public ConcurrentDictionary<OpenConnection, bool> Connections { get; } = new();
 
+    public ReadAhead ReadAhead { get; } = new(Time);
+
     /// <param name="transport">The client's connection.</param>
     /// <param name="address">The client's address.</param>
     /// <param name="certificate">The login of the client's certificate, if it presented one.</param>
@@ -41,7 +43,9 @@ internal sealed record AmqpGateway(
         try
         {
             _ = listed is not null && Connections.TryAdd(listed, true);
-            await new AmqpConnection(transport, state, handshake, this, address, disconnected).RunAsync(stopping);
+            var hasInput = tracked?.SocketHasInput ?? (static () => false);
+            var connection = new AmqpConnection(transport, state, handshake, this, address, hasInput, disconnected);
+            await connection.RunAsync(stopping);
             await state.Cancelled;
         }
         finally

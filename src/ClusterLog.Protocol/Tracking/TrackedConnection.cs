@@ -17,6 +17,9 @@ internal sealed class TrackedConnection
 
     public RecentUses Uses { get; } = new();
 
+    /// <summary>Tells whether the kernel holds bytes that the transport has not read yet.</summary>
+    public Func<bool>? SocketHasInput { get; set; }
+
     /// <summary>The bytes received and sent, without the overhead of TLS.</summary>
     public (long In, long Out) Bytes => (Volatile.Read(ref _bytesIn), Volatile.Read(ref _bytesOut));
 

@@ -1,0 +1,53 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using ClusterLog.Amqp.Connections;
+
+namespace ClusterLog.Gateways.Tests.Amqp;
+
+public sealed class ReadAheadTests
+{
+    private readonly ReadAhead _readAhead = new(TimeProvider.System);
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    // TLS puts a stream between the socket's pipe and the reader.
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task ExtendAsync_NoMoreArrives_ReturnsWhatIsThereAndLosesNothingLater(bool isStream, bool claimsInput)
+    {
+        var pipe = new Pipe(new(pauseWriterThreshold: 0));
+        var input = isStream ? PipeReader.Create(pipe.Reader.AsStream()) : pipe.Reader;
+        var sent = new byte[100_000];
+        new Random(1).NextBytes(sent);
+        await pipe.Writer.WriteAsync(sent.AsMemory(..10), Token);
+        var read = await input.ReadAsync(Token);
+        await pipe.Writer.WriteAsync(sent.AsMemory(10..), Token);
+
+        read = await _readAhead.ExtendAsync(input, read, () => claimsInput, Token);
+
+        Assert.Equal(sent, read.Buffer.ToArray());
+        input.AdvanceTo(read.Buffer.End);
+        await pipe.Writer.WriteAsync(sent.AsMemory(..10), Token);
+        Assert.Equal(sent[..10], (await input.ReadAsync(Token)).Buffer.ToArray());
+    }
+
+    [Fact]
+    public async Task ExtendAsync_LongInput_StopsAtTheLimit()
+    {
+        var input = PipeReader.Create(new MemoryStream(new byte[4 * ReadAhead.BytesMax]));
+        var read = await _readAhead.ExtendAsync(input, await input.ReadAsync(Token), static () => true, Token);
+
+        Assert.Equal(ReadAhead.BytesMax, read.Buffer.Length);
+    }
+
+    [Fact]
+    public void TryEnter_AtTheLimit_FailsUntilOneLeaves()
+    {
+        Assert.Equal(ReadAhead.ConnectionsMax, Enumerable.Range(0, 100).Count(_ => _readAhead.TryEnter()));
+        _readAhead.Leave();
+        Assert.True(_readAhead.TryEnter());
+    }
+}
