@@ -116,11 +116,10 @@ BENCHMARKS = {
         "scaling", "scale --rounds 5 --seconds 2 'as usual' '1,000 partitions' '1 broker' '5 brokers' '1 core'", {
             f"{point}: {unit}": f"Produce, {point}, {unit}" for unit in ("MB/s", "CPU s/GB, each broker")
             for point in ("as usual", "1,000 partitions", "1 broker", "5 brokers", "1 core")}),
-    "overload": Benchmark("scaling", "overload 20", {
-        "before the kill": "A new client writes one record to each of 10,000 partitions, s",
+    "overload": Benchmark("scaling", "overload 100 5", {
+        "before the kill": "A new client writes one record to each of 50,000 partitions, s",
         "after the kill": "The same after a broker is killed",
-        "while broker 1 restarts": "The same while a broker restarts",
-        "peak": "Peak broker memory with 10,000 partitions, after a rolling restart, MiB"}, runs=5),
+        "peak": "Peak broker memory with 50,000 partitions, through a kill and a restart, MiB"}),
     "scrape": Benchmark("scaling", "footprint 5 --scrape 5", {
         "scrape KB": "A scrape of `/metrics` with 5,000 partitions, KB", "scrape ms": "That scrape's duration, ms"}),
     "threads": Benchmark("scaling", "threads 3", {

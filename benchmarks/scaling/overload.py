@@ -5,9 +5,11 @@ Each sweep writes one record to every partition and checks its offset. The run f
 twice, a topic cannot be created, a step times out, the sweep after the kill takes more than twice as long as the one
 before (and over 10 s), or a broker exceeds 1 GiB. At the default size it also fills the brokers to the replica limit.
 
-Usage: benchmarks/run overload [TOPICS]
+Usage: benchmarks/run overload [TOPICS] [ROUNDS]
   TOPICS   of 500 partitions with three replicas each (default 100)
+  ROUNDS   if given, it measures that many kills and restarts, and leaves out the rolling restart
 """
+import pathlib
 import signal
 import subprocess
 import sys
@@ -108,8 +110,26 @@ def survive_rolling_restart(run: Run) -> None:
     run.sweep("after the rolling restart")
 
 
+def measure_kills(run: Run, rounds: int) -> None:
+    run.sweep("of new partitions")
+    for turn in range(rounds):
+        broker = turn % 3 + 1
+        run.peak_mib = 0
+        for process in run.cluster.processes.values():
+            pathlib.Path(f"/proc/{process.pid}/clear_refs").write_text("5")  # Resets VmHWM.
+        run.sweep("before the kill")
+        run.stop(broker, signal.SIGKILL)
+        run.sweep("after the kill")
+        run.start(broker)
+        run.wait_until_balanced()
+        run.note_memory()
+        say(f"peak memory of a broker: {run.peak_mib:.0f} MiB")
+        samples.record("peak", [run.peak_mib])
+
+
 def main() -> None:
-    topics = arguments(__doc__, ("topics", 100)).topics
+    options = arguments(__doc__, ("topics", 100), ("rounds", 0))
+    topics = options.topics
     harness.build(PROJECT)
     with Cluster() as cluster:
         run = Run(cluster, topics)
@@ -117,13 +137,15 @@ def main() -> None:
         for topic in range(topics):
             run.create(f"t{topic}", PARTITIONS)
         say(f"{run.partitions} partitions created in {time.monotonic() - started:.1f} s")
+        if options.rounds:
+            measure_kills(run, options.rounds)
+            return
         if 1 < REPLICAS_PER_BROKER_MAX - run.partitions <= 2 * PARTITIONS:
             run.fill_to_the_limit()
         survive_kill(run)
         survive_rolling_restart(run)
         run.note_memory()
         say(f"peak memory of a broker: {run.peak_mib:.0f} MiB")
-        samples.record("peak", [run.peak_mib])
         if run.peak_mib > MIB_MAX:
             samples.missed(f"a broker used more than {MIB_MAX} MiB")
 
