@@ -2,9 +2,7 @@ using ClusterLog.Broker.Services;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Text;
-using ClusterLog.Protocol.Threads;
 using ClusterLog.Raft;
-using ClusterLog.Replication.Foundation.Threads;
 
 namespace ClusterLog.Kafka.Connections;
 

@@ -48,7 +48,7 @@ internal sealed class RunCommand
 
     private async Task<int> ExecuteAsync(ParseResult parsed)
     {
-        var configuration = MemoryDefaults.Apply(Load(parsed), MemoryLimit.Process);
+        var configuration = MemoryDefaults.Apply(Load(parsed), MemoryLimit.Process, Environment.ProcessorCount);
         ConfigurationText.WriteWarnings(_console.Error, configuration.Warnings);
         if (configuration.Errors.Count > 0)
         {

@@ -14,12 +14,20 @@ internal static class MemoryDefaults
     private const long HeapBytesMin = 360 * MiB;
 
     /// <summary>Changes the options. Adds the origins of the changes, or an error if the limit is too small.</summary>
-    public static LoadedConfiguration Apply(LoadedConfiguration configuration, MemoryLimit limit)
+    public static LoadedConfiguration Apply(LoadedConfiguration configuration, MemoryLimit limit, int cores)
     {
         var origins = new Dictionary<string, string>(configuration.Origins, StringComparer.Ordinal);
         foreach (var path in Apply(configuration.Options.Broker, limit, origins.Keys))
         {
             origins[path] = $"default for a heap of {limit.HeapBytes / MiB} MiB";
+        }
+
+        // Small entries reach segments in pieces of about half the cache divided by the busy partitions.
+        var factor = Math.Min(cores / 4, 4);
+        if (factor > 1 && limit.HeapBytes >= AmpleBytes
+            && origins.TryAdd("Storage.TailBytesMax", $"default for {cores} cores"))
+        {
+            configuration.Options.Broker.Storage.TailBytesMax *= factor;
         }
 
         return configuration with { Origins = origins, Errors = [.. configuration.Errors, .. Validate(limit)] };

@@ -44,7 +44,7 @@ internal sealed class WalWriter(
     private long _largeEntryAt = long.MaxValue;
 
     /// <summary>The block being built.</summary>
-    public WalBlock Block { get; } = new(256 << 10, disk.Cipher);
+    public WalBlock Block { get; } = new(256 << 10, disk.Cipher, NewCopiers(disk, options));
 
     /// <summary>The file being written; null before the first <see cref="BeginHead"/>.</summary>
     public WalFile? Current { get; private set; }
@@ -226,4 +226,11 @@ internal sealed class WalWriter(
 
     // Kept back at the end of a file, so that the marks that free an older file can be written even on a full disk.
     private static long ReserveBytes(WalFile file) => Math.Min(1 << 20, file.FileBytes / 16);
+
+    // Copies and checksums take four fifths of this thread's time with large batches. A simulated disk has one thread.
+    private static SyncThreads? NewCopiers(IStorageDisk disk, StorageOptions options)
+    {
+        var threads = Math.Min(Math.Min(Environment.ProcessorCount / 4, 4), disk.SyncsAtOnceMax);
+        return threads > 1 ? new(threads, options.IsPortable) : null;
+    }
 }

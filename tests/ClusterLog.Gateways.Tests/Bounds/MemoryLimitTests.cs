@@ -17,6 +17,19 @@ public sealed class MemoryLimitTests
         ["run", "--broker-id", "1", "--cluster", "1=127.0.0.1:9401", "--data-dir", "unused", "--print-config"];
 
     [Theory]
+    [InlineData(4, 6144, false, 48)]
+    [InlineData(8, 6144, false, 96)]
+    [InlineData(64, 6144, false, 192)]
+    [InlineData(64, 3072, false, 48)]
+    [InlineData(64, 6144, true, 48)]
+    public void Apply_WithCoresAndMemory_RaisesAnUnsetCache(int cores, long heapMiB, bool isSet, long tailMiB)
+    {
+        Dictionary<string, string> origins = isSet ? new() { ["Storage.TailBytesMax"] = "--set" } : [];
+        var applied = MemoryDefaults.Apply(new LoadedConfiguration(new(), origins, []), new(heapMiB * MiB), cores);
+        Assert.Equal(tailMiB * MiB, applied.Options.Broker.Storage.TailBytesMax);
+    }
+
+    [Theory]
     [InlineData(384, 1, 96, 12)]
     [InlineData(1536, 1, 256, 48)]
     [InlineData(3072, 3, 170, 32)]
@@ -36,7 +49,7 @@ public sealed class MemoryLimitTests
     {
         var limit = new MemoryLimit(heapMiB * MiB);
         var options = new BrokerOptions();
-        MemoryDefaults.Apply(options, limit, configured: []);
+        MemoryDefaults.Apply(new(new() { Broker = options }, new Dictionary<string, string>(), []), limit, cores: 64);
         var withoutSetting =
             from name in typeof(MemoryDefaults).Assembly.GetReferencedAssemblies()
             where name.Name!.StartsWith("ClusterLog.", StringComparison.Ordinal)

@@ -8,7 +8,6 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
-using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Storage.Payloads;
