@@ -69,14 +69,7 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     public bool CanReach(int brokerId) => Services.CanReach(brokerId);
 
-    public async Task<bool> TrySyncAsync()
-    {
-        var isCurrent = await Services.MetadataBarrier.TryPassAsync();
-
-        // All connections that share the read would otherwise route their messages on one thread, one after another.
-        await Task.Yield();
-        return isCurrent;
-    }
+    public Task<bool> TrySyncAsync() => Services.MetadataBarrier.TryPassAndYieldAsync();
 
     public Task<bool> TrySyncAsync(TimeSpan timeout) => Services.MetadataBarrier.TryPassAsync(timeout);
 
