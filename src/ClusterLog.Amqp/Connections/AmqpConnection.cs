@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Client;
@@ -105,18 +106,21 @@ internal sealed class AmqpConnection(
             var readsAhead = isBehindRouting && gateway.ReadAhead.TryEnter();
             try
             {
+                ExceptionDispatchInfo? failure = null;
                 if (readsAhead)
                 {
-                    read = await gateway.ReadAhead.ExtendAsync(
+                    (read, failure) = await gateway.ReadAhead.ExtendAsync(
                         transport.Input, read, socketHasInput, cancellationToken);
                 }
 
                 isEnd = read.IsCompleted;
                 _readingSince = 0;
-                if (await HandleFramesAsync(read.Buffer, handle))
+                if (await HandleFramesAsync(read.Buffer, handle, canAdvance: failure is null))
                 {
                     return true;
                 }
+
+                failure?.Throw();
             }
             finally
             {
@@ -136,7 +140,8 @@ internal sealed class AmqpConnection(
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<bool> HandleFramesAsync(ReadOnlySequence<byte> buffer, Func<Frame, ValueTask<bool>> handle)
+    private async ValueTask<bool> HandleFramesAsync(
+        ReadOnlySequence<byte> buffer, Func<Frame, ValueTask<bool>> handle, bool canAdvance)
     {
         var examined = buffer.End;
         state.MetadataSync = null;
@@ -158,7 +163,11 @@ internal sealed class AmqpConnection(
         }
         finally
         {
-            transport.Input.AdvanceTo(buffer.Start, examined);
+            if (canAdvance)
+            {
+                transport.Input.AdvanceTo(buffer.Start, examined);
+            }
+
             _channels?.Flush();
         }
     }

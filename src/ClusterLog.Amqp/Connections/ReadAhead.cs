@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Runtime.ExceptionServices;
 
 namespace ClusterLog.Amqp.Connections;
 
@@ -32,32 +33,50 @@ internal sealed class ReadAhead(TimeProvider time)
 
     public void Leave() => Interlocked.Decrement(ref _connections);
 
-    /// <summary>The result replaces <paramref name="read"/>. The next read may return as cancelled.</summary>
-    public async ValueTask<ReadResult> ExtendAsync(
+    /// <summary>
+    /// The result replaces <paramref name="read"/>. The next read may return as cancelled. After a failure, such as a
+    /// reset, the result has what was read before it. The caller handles that, and must not advance the reader.
+    /// </summary>
+    public async ValueTask<(ReadResult Read, ExceptionDispatchInfo? Failure)> ExtendAsync(
         PipeReader input, ReadResult read, Func<bool> socketHasInput, CancellationToken cancellationToken)
     {
         while (read.Buffer.Length < BytesMax && !read.IsCompleted && !read.IsCanceled)
         {
+            // Asked first, because advancing lets the transport empty the socket.
             var hasInput = socketHasInput();
+
+            // Nothing is consumed, so the buffer stays valid even if the next read fails.
             input.AdvanceTo(read.Buffer.Start, read.Buffer.End);
-            var next = input.ReadAsync(cancellationToken);
-            if (next.IsCompleted)
+            try
             {
-                read = await next;
+                read = await ReadArrivedAsync(input, hasInput, cancellationToken);
             }
-            else if (hasInput)
+            catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {
-                await using var timeout =
-                    time.CreateTimer(_ => input.CancelPendingRead(), null, WaitMax, Timeout.InfiniteTimeSpan);
-                read = await next;
-            }
-            else
-            {
-                input.CancelPendingRead();
-                read = await next;
+                return (read, ExceptionDispatchInfo.Capture(error));
             }
         }
 
-        return read;
+        return (read, null);
+    }
+
+    private async ValueTask<ReadResult> ReadArrivedAsync(
+        PipeReader input, bool socketHasInput, CancellationToken cancellationToken)
+    {
+        var next = input.ReadAsync(cancellationToken);
+        if (next.IsCompleted)
+        {
+            return await next;
+        }
+
+        if (!socketHasInput)
+        {
+            input.CancelPendingRead();
+            return await next;
+        }
+
+        await using var timeout =
+            time.CreateTimer(_ => input.CancelPendingRead(), null, WaitMax, Timeout.InfiniteTimeSpan);
+        return await next;
     }
 }

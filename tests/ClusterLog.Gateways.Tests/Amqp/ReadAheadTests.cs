@@ -26,7 +26,7 @@ public sealed class ReadAheadTests
         var read = await input.ReadAsync(Token);
         await pipe.Writer.WriteAsync(sent.AsMemory(10..), Token);
 
-        read = await _readAhead.ExtendAsync(input, read, () => claimsInput, Token);
+        (read, _) = await _readAhead.ExtendAsync(input, read, () => claimsInput, Token);
 
         Assert.Equal(sent, read.Buffer.ToArray());
         input.AdvanceTo(read.Buffer.End);
@@ -34,11 +34,30 @@ public sealed class ReadAheadTests
         Assert.Equal(sent[..10], (await input.ReadAsync(Token)).Buffer.ToArray());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task ExtendAsync_ConnectionIsReset_ReturnsWhatWasReadAndTheFailure(bool isStream)
+    {
+        var pipe = new Pipe();
+        var input = isStream ? PipeReader.Create(pipe.Reader.AsStream()) : pipe.Reader;
+        byte[] sent = [1, 2, 3];
+        await pipe.Writer.WriteAsync(sent, Token);
+        var first = await input.ReadAsync(Token);
+        var reset = new IOException("reset");
+        await pipe.Writer.CompleteAsync(reset);
+
+        var (read, failure) = await _readAhead.ExtendAsync(input, first, static () => false, Token);
+
+        Assert.Equal(sent, read.Buffer.ToArray());
+        Assert.Same(reset, failure?.SourceException);
+    }
+
     [Fact]
     public async Task ExtendAsync_LongInput_StopsAtTheLimit()
     {
         var input = PipeReader.Create(new MemoryStream(new byte[4 * ReadAhead.BytesMax]));
-        var read = await _readAhead.ExtendAsync(input, await input.ReadAsync(Token), static () => true, Token);
+        var (read, _) = await _readAhead.ExtendAsync(input, await input.ReadAsync(Token), static () => true, Token);
 
         Assert.Equal(ReadAhead.BytesMax, read.Buffer.Length);
     }
