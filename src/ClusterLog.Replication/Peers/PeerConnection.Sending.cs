@@ -50,7 +50,7 @@ internal sealed partial class PeerConnection
             while (!_outbound.IsClosed)
             {
                 await _outbound.WaitAsync();
-                frames = _outbound.Take(frames);
+                _outbound.Take(frames);
                 for (var next = 0; next < frames.Count;)
                 {
                     var room = 0L;

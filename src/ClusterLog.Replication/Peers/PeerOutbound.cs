@@ -44,7 +44,17 @@ internal sealed class PeerOutbound
             return false;
         }
 
-        frame.Retain();
+        try
+        {
+            frame.Retain();
+        }
+        catch (Exception)
+        {
+            // A broken invariant stops one replica. The others keep the connection's whole capacity.
+            Release(frame.SizeBytes);
+            throw;
+        }
+
         _waiting.Enqueue(frame);
 
         // A full fence: either Close finds the frame, or this finds the queue closed.
@@ -76,8 +86,8 @@ internal sealed class PeerOutbound
     /// <summary>Completes when there may be something to take, or it is closed. For one loop.</summary>
     public ValueTask WaitAsync() => _news.WaitAsync();
 
-    /// <summary>Moves all waiting frames to the list, and returns it.</summary>
-    public OutboundFrames Take(OutboundFrames frames)
+    /// <summary>Moves all waiting frames to the list.</summary>
+    public void Take(OutboundFrames frames)
     {
         lock (_lock)
         {
@@ -87,8 +97,6 @@ internal sealed class PeerOutbound
                 frames.Add(frame);
             }
         }
-
-        return frames;
     }
 
     /// <summary>Gives back the room of frames that were written.</summary>

@@ -95,7 +95,8 @@ public sealed class LargeFrameTests
         {
             splitter.QueueNext();
             Assert.InRange(_outbound.Bytes, 0, 2 * FrameSplitter.PartBytes);
-            var frames = _outbound.Take(new());
+            var frames = new OutboundFrames();
+            _outbound.Take(frames);
             for (var i = 0; i < frames.Count; i++)
             {
                 _outbound.Release(frames[i].SizeBytes);

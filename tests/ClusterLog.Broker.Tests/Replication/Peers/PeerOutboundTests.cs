@@ -19,7 +19,8 @@ public sealed class PeerOutboundTests
             }
         });
 
-        var frames = outbound.Take(new());
+        var frames = new OutboundFrames();
+        outbound.Take(frames);
         var next = new int[4];
         Assert.Equal(200_000, frames.Count);
         for (var i = 0; i < frames.Count; i++)
