@@ -69,7 +69,7 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     public bool CanReach(int brokerId) => Services.CanReach(brokerId);
 
-    public Task<bool> TrySyncAsync() => Services.MetadataBarrier.TryPassAndYieldAsync();
+    public Task<bool> TrySyncAsync() => Services.MetadataBarrier.TryPassAsync();
 
     public Task<bool> TrySyncAsync(TimeSpan timeout) => Services.MetadataBarrier.TryPassAsync(timeout);
 

@@ -22,14 +22,6 @@ internal sealed class MetadataBarrier(IShards shards, TimeProvider time)
     /// <summary>True once this broker has applied all that was committed before the call; false if no majority confirms that in time.</summary>
     public Task<bool> TryPassAsync() => TryPassAsync(Timeout);
 
-    /// <summary>For callers with much to do next. All who share a read would otherwise run on one thread.</summary>
-    public async Task<bool> TryPassAndYieldAsync()
-    {
-        var isCurrent = await TryPassAsync();
-        await Task.Yield();
-        return isCurrent;
-    }
-
     /// <inheritdoc cref="TryPassAsync()"/>
     /// <param name="timeout">It counts from the start of the oldest read that is not confirmed.</param>
     public async Task<bool> TryPassAsync(TimeSpan timeout)
@@ -46,7 +38,16 @@ internal sealed class MetadataBarrier(IShards shards, TimeProvider time)
 
         try
         {
-            return left > TimeSpan.Zero && await read.WaitAsync(left, time);
+            if (left <= TimeSpan.Zero)
+            {
+                return false;
+            }
+
+            var isCurrent = await read.WaitAsync(left, time);
+
+            // All who share a read would otherwise continue one after the other, on one thread.
+            await Task.Yield();
+            return isCurrent;
         }
         catch (TimeoutException)
         {
