@@ -5,7 +5,6 @@ using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
-using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation.Clocks;
 using ClusterLog.Replication.Peers;
 
@@ -70,9 +69,6 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
 
     /// <summary>Whose share of the memory budgets it uses. Cached, so read it only after the login.</summary>
     public string BudgetOwner => field ??= CallerShares.OwnerOf(Principal.Name, _address);
-
-    /// <summary>Pooled per connection, so that producers share no lock.</summary>
-    public Spares<ProduceWork> SpareWorks => field ??= new(countMax: 256);
 
     public CallerQuota Quota { get; } = new();
 

@@ -23,6 +23,8 @@ internal sealed class ProduceService(ClientServices services)
     /// <summary>What a client is told to wait when the broker holds as many bytes as it may.</summary>
     private const int BusyRetryMs = 50;
 
+    private readonly ProduceWorkPools _works = new();
+
     /// <summary>Gives a producer an id that no other ever gets.</summary>
     public ProducerId InitProducer(ServiceRequest request, string name)
     {
@@ -83,7 +85,7 @@ internal sealed class ProduceService(ClientServices services)
         ProducerOwnership.Bind(request.Caller.Principal.Name, batch.Span, ref header);
         reply.RecordCount = header.RecordCount;
         var work = ProduceWork.Of(
-            request.Caller.SpareWorks, partition, batch, header, isTransactional ? Acks.All : acks, reply);
+            _works.Of(request.Caller), partition, batch, header, isTransactional ? Acks.All : acks, reply);
         work.IsTransactional = isTransactional;
         work.DeadlineMilliseconds = Deadline(timeoutMs);
         work.Refusal = CheckTopicLimits(partition, batch, mayExpand, summary, reply);
