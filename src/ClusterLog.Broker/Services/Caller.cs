@@ -1,6 +1,5 @@
 using System.Net;
 using ClusterLog.Broker.Foundation;
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Protocol.Security;
