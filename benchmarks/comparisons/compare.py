@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
 """ClusterLog beside NATS JetStream, RabbitMQ, Redis and Kafka: the same loads through each system's official client.
 
-One system runs at a time, as three processes on this machine, and all get the same warm-up. Each starts once, and runs
-its paced rounds before its full loads. The latency of streams is measured again after CPU steal (host.py), but not
-with --quick. As root, it installs missing systems from Debian's packages. Ports are taken from PORT_BASE (19400).
+One system runs at a time, as three processes on this machine. Each starts once, warms up, and runs its paced rounds
+before its full loads. The latency of streams is measured again after CPU steal (host.py), but not with --quick.
+As root, it installs missing systems from Debian's packages. Ports are taken from PORT_BASE (19400).
 
 Kafka is measured only with --kafka, on topics named clusterlog-bench-*, which are deleted afterwards. By default Kafka
 does not fsync before it acknowledges; ClusterLog does. `clusterlog-kafka` is ClusterLog with the same Kafka client.
+Both keep warming up beyond --warm-up while their JIT compilers are busy.
 """
 import argparse
 import functools
@@ -153,17 +154,25 @@ def counterpart(kind: str) -> str:
 
 def measure_paced(peer: Any, kind: str, options: argparse.Namespace, attempts: int) -> list[Figures]:
     """Warms the system up, and returns the rounds of its latency loads."""
+    if isinstance(peer, KafkaProtocol) and peer.client == "java":
+        with peer.java_latency(1000, options.seconds, options.warm_up) as run_round:
+            return latency_rounds(run_round, options.rounds, attempts)
     paced = functools.partial(peer.measure, kind, "latency", rate=1000, duration=options.seconds,
                               warm_up=options.load_warm_up)
     peer.warm_up(kind, options.warm_up)
-    rounds = []
-    for _ in range(options.rounds):
-        tried = host.attempts(lambda: paced(partitions=12, record_size=1024), attempts)
-        rounds.append({"latency-12-1024": tried[0].result, "latency-attempts": [one._asdict() for one in tried]})
+    rounds = latency_rounds(lambda: paced(partitions=12, record_size=1024), options.rounds, attempts)
     if kind in QUEUE_CONSUMERS:
         paced(**QUEUES, **QUEUE_CONSUMERS[kind], duration=options.warm_up)
         for run in rounds:
             run["work-latency"] = paced(**QUEUES, **QUEUE_CONSUMERS[kind])
+    return rounds
+
+
+def latency_rounds(run_round: Callable[[], Figures], count: int, attempts: int) -> list[Figures]:
+    rounds = []
+    for _ in range(count):
+        tried = host.attempts(run_round, attempts)
+        rounds.append({"latency-12-1024": tried[0].result, "latency-attempts": [one._asdict() for one in tried]})
     return rounds
 
 

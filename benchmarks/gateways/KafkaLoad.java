@@ -10,8 +10,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -22,7 +25,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.ByteBufferDeserializer;
 
 /**
- * The workloads produce-rounds and consume-rounds of ClusterLog.Peers, with Kafka's Java client.
+ * The workloads produce-rounds and consume-rounds of ClusterLog.Peers, and latency-rounds, with Kafka's Java client.
  * Usage: KafkaLoad WORKLOAD BOOTSTRAP --NAME=VALUE... Each input line, "SECONDS RATE", runs one round.
  */
 public class KafkaLoad {
@@ -38,7 +41,12 @@ public class KafkaLoad {
             var parts = option.substring(2).split("=", 2);
             options.put(parts[0], parts[1]);
         }
-        Round round = arguments[0].equals("produce-rounds") ? new Producing(arguments[1]) : new Consuming(arguments[1]);
+        Round round = switch (arguments[0]) {
+            case "produce-rounds" -> new Producing(arguments[1]);
+            case "consume-rounds" -> new Consuming(arguments[1]);
+            case "latency-rounds" -> new Latency(arguments[1]);
+            default -> throw new IllegalArgumentException("no workload is named " + arguments[0]);
+        };
         var input = new BufferedReader(new InputStreamReader(System.in));
         for (String line; (line = input.readLine()) != null;) {
             var words = line.split(" ");
@@ -55,6 +63,15 @@ public class KafkaLoad {
         double seconds = (System.nanoTime() - started) / 1e9;
         System.out.printf(Locale.ROOT, "{\"records\": %d, \"mbPerSecond\": %f, \"latencyMs\": {\"p50\": %f}}%n",
             records, records * RECORD_BYTES / seconds / 1e6, p50);
+    }
+
+    static KafkaConsumer<ByteBuffer, ByteBuffer> newConsumer(String bootstrap, int waitMs) {
+        Map<String, Object> config = Map.of(
+            "bootstrap.servers", bootstrap, "fetch.max.wait.ms", waitMs, "auto.offset.reset", "earliest");
+        var consumer = new KafkaConsumer<>(config, new ByteBufferDeserializer(), new ByteBufferDeserializer());
+        var partitions = IntStream.range(0, number("partitions"));
+        consumer.assign(partitions.mapToObj(p -> new TopicPartition(options.get("topic"), p)).toList());
+        return consumer;
     }
 
     static class Producing implements Round {
@@ -92,14 +109,22 @@ public class KafkaLoad {
             }
             window.acquire(number("window"));
             window.release(number("window"));
+            finish(sent, started, latencies);
+        }
+
+        void finish(int sent, long started, long[] latencies) throws InterruptedException {
             Arrays.sort(latencies);
-            report(sent, started, rate > 0 ? latencies[latencies.length / 2] / 1e6 : 0);
+            report(sent, started, latencies.length > 0 ? latencies[latencies.length / 2] / 1e6 : 0);
+        }
+
+        byte[] value(int index, long due) {
+            return values[index % values.length];
         }
 
         void send(int index, long due, long[] latencies) throws InterruptedException {
             window.acquire();
             var key = keyed ? ByteBuffer.allocate(8).putLong(ThreadLocalRandom.current().nextLong()).array() : null;
-            var record = new ProducerRecord<>(options.get("topic"), key, values[index % values.length]);
+            var record = new ProducerRecord<>(options.get("topic"), key, value(index, due));
             producers.get(index % producers.size()).send(record, (metadata, error) -> {
                 if (error != null) {
                     error.printStackTrace();
@@ -113,15 +138,56 @@ public class KafkaLoad {
         }
     }
 
+    /** A paced producer and a consumer. Each value starts with the time at which it was due. */
+    static class Latency extends Producing {
+        final BlockingQueue<Long> consumed = new LinkedBlockingQueue<>();
+
+        Latency(String bootstrap) throws Exception {
+            super(bootstrap);
+            var thread = new Thread(() -> consume(newConsumer(bootstrap, 500)));
+            thread.setDaemon(true);
+            thread.start();
+        }
+
+        void consume(KafkaConsumer<ByteBuffer, ByteBuffer> consumer) {
+            while (true) {
+                for (var record : consumer.poll(Duration.ofSeconds(1))) {
+                    consumed.add(System.nanoTime() - record.value().getLong());
+                }
+            }
+        }
+
+        @Override
+        byte[] value(int index, long due) {
+            return ByteBuffer.wrap(super.value(index, due).clone()).putLong(due).array();
+        }
+
+        @Override
+        void finish(int sent, long started, long[] latencies) throws InterruptedException {
+            var endToEnd = new long[sent];
+            for (int i = 0; i < sent; i++) {
+                Long latency = consumed.poll(60, TimeUnit.SECONDS);
+                if (latency == null) {
+                    throw new IllegalStateException("consumed only " + i + " of " + sent + " records");
+                }
+                endToEnd[i] = latency;
+            }
+            System.out.printf("{\"latencyMs\": %s, \"endToEndMs\": %s}%n", summary(latencies), summary(endToEnd));
+        }
+
+        static String summary(long[] nanoseconds) {
+            Arrays.sort(nanoseconds);
+            return String.format(Locale.ROOT, "{\"p50\": %f, \"p99\": %f}",
+                nanoseconds[nanoseconds.length / 2] / 1e6, nanoseconds[(int) (nanoseconds.length * 0.99)] / 1e6);
+        }
+    }
+
     static class Consuming implements Round {
         final KafkaConsumer<ByteBuffer, ByteBuffer> consumer;
 
         Consuming(String bootstrap) {
             // A seek has to wait for the fetch that is parked at the end of the topic, so that wait is short.
-            Map<String, Object> config = Map.of("bootstrap.servers", bootstrap, "fetch.max.wait.ms", 10);
-            consumer = new KafkaConsumer<>(config, new ByteBufferDeserializer(), new ByteBufferDeserializer());
-            var partitions = IntStream.range(0, number("partitions"));
-            consumer.assign(partitions.mapToObj(p -> new TopicPartition(options.get("topic"), p)).toList());
+            consumer = newConsumer(bootstrap, 10);
         }
 
         public void run(double seconds, double rate) {

@@ -5,9 +5,10 @@ import subprocess
 import tempfile
 import types
 import uuid
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any, ClassVar, Self
 
+import compilers
 import peers
 import topic_loads
 from cluster import Cluster
@@ -51,9 +52,12 @@ class TopicSystem:
                         with topic_loads.connect(self.client, "produce", *target) as producer:
                             producer.run(topic_loads.FILL_SECONDS, topic_loads.FILL_RATE)
                     with topic_loads.connect(self.client, action, *target) as client:
-                        client.run(warm_up)
+                        self.warm_client(client, warm_up)
                         for run in rounds:
                             run[name] = self.run_round(client, duration)
+
+    def warm_client(self, client: Client, seconds: float, rate: float = 0) -> None:
+        client.run(seconds, rate)
 
     def run_round(self, client: Client, seconds: float) -> Result:
         brokers = [types.SimpleNamespace(pid=pid) for pid in self.pids()]
@@ -87,6 +91,25 @@ class KafkaProtocol(TopicSystem):
 
     warm_up = peers.Peer.warm_up
 
+    # Small batches compile the most code per byte written, so the later warm-ups do not fill the disk.
+    shapes = (KEYED, ZSTD, PLAIN)
+
+    def warm_client(self, client: Client, seconds: float, rate: float = 0) -> None:
+        compilers.warm_up(lambda step: client.run(step, rate), [*self.pids(), client.process.pid], seconds)
+
+    @contextlib.contextmanager
+    def java_latency(self, rate: float, seconds: float, warm_up: float) -> Iterator[Callable[[], Result]]:
+        """Yields a function that runs one round.
+
+        Without a linger, librdkafka sends a request per record. Kafka serves a connection's requests one at a time,
+        and on a slow machine falls behind by seconds. The Java client batches what waits.
+        """
+        shape = Shape(batch_bytes=16 * 1024, linger=0)
+        with (self.topic(shape.partitions) as topic, tempfile.TemporaryDirectory() as folder,
+              topic_loads.connect("java", "latency", self.servers(), topic, shape, pathlib.Path(folder)) as client):
+            self.warm_client(client, warm_up, rate)
+            yield lambda: client.run(seconds, rate)
+
     @contextlib.contextmanager
     def topic(self, partitions: int) -> Iterator[str]:
         with self.topic_name() as name:
@@ -102,7 +125,7 @@ class KafkaProtocol(TopicSystem):
             subprocess.run(peers.load_command("delete", "kafka", [self.servers()], topic=name), check=False)
 
     def measure(self, _kind: str, workload: str, **options: float) -> Result:
-        """The warm-up and the latency always use librdkafka."""
+        """The warm-up and the latency with librdkafka."""
         linger = 0 if workload == "latency" else PLAIN.linger
         with self.topic_name() as name:
             return dict(peers.run_load(workload, "kafka", [self.servers()], topic=name, linger=linger, **options))

@@ -19,6 +19,7 @@ PEERS = {"clusterlog": "ClusterLog", "nats": "NATS", "rabbitmq-quorum": "RabbitM
          "rabbitmq-stream": "RabbitMQ stream", "redis": "Redis"}
 KAFKA = {"clusterlog-kafka": "ClusterLog, Kafka client", "kafka": "Kafka"}
 COMPARE = "compare --rounds 5 --seconds 2 --warm-up 15 --load-warm-up 2 --only"
+COMPARE_KAFKA = "compare --rounds 5 --seconds 2 --warm-up 6 --only kafka"
 README_ROWS = ("produce 1,024 B, 12 partitions", "16 producers, random keys, 100 partitions",
                "consume 1,024 B, 12 partitions", "acknowledged, 1,000/s, p50", "acknowledged, 1,000/s, p99",
                "queue: receive and ack one by one", "queue: delivered, 1,000/s, p99")
@@ -45,7 +46,7 @@ def compared(systems: dict[str, str]) -> dict[str, str]:
 
 
 BENCHMARKS = {
-    "compare-kafka": Benchmark("kafka", f"{COMPARE} kafka", compared(KAFKA)),
+    "compare-kafka": Benchmark("kafka", COMPARE_KAFKA, compared(KAFKA)),
     "compare": Benchmark("peers", f"{COMPARE} nats rabbitmq-quorum rabbitmq-stream redis", compared(PEERS)),
     "footprint": Benchmark("memory", "footprint 5", {"produce": "Produce, MiB", "consume": "Consume, MiB"}),
     "many-producers": Benchmark("memory", "many-producers 1", {
