@@ -4,30 +4,17 @@
 16 producers send 1 KiB records to 96 partitions, in small and in large batches. A thread with a tenth of the CPU time
 would limit a broker to ten cores. Time spent waiting for locks is not measured.
 """
-import collections
-import contextlib
 import pathlib
 
 import against
 import cluster as harness
 from process import peak_mib
+from thread_times import thread_ticks
 
 import samples
 
 LOAD = "bench produce --topic threads --partitions 96 --connections 16"
 BATCHES = {"small": "--batch-bytes=4KiB", "large": "--batch-bytes=256KiB"}
-COMPILER = ".NET Tiered"
-
-
-def thread_ticks(pid: int) -> collections.Counter[tuple[str, str]]:
-    """CPU time by thread name and id, without the JIT compiler's."""
-    ticks: collections.Counter[tuple[str, str]] = collections.Counter()
-    for task in pathlib.Path(f"/proc/{pid}/task").iterdir():
-        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-            name, _, fields = (task / "stat").read_text().partition("(")[2].rpartition(")")
-            if not name.startswith(COMPILER):
-                ticks[name, task.name] = sum(map(int, fields.split()[11:13]))
-    return ticks
 
 
 def main() -> None:
