@@ -26,8 +26,9 @@ public sealed class ReadAheadTests
         var read = await input.ReadAsync(Token);
         await pipe.Writer.WriteAsync(sent.AsMemory(10..), Token);
 
-        (read, _) = await _readAhead.ExtendAsync(input, read, () => claimsInput, Token);
+        (read, var failure) = await _readAhead.ExtendAsync(input, read, () => claimsInput, Token);
 
+        Assert.Null(failure);
         Assert.Equal(sent, read.Buffer.ToArray());
         input.AdvanceTo(read.Buffer.End);
         await pipe.Writer.WriteAsync(sent.AsMemory(..10), Token);
@@ -57,8 +58,10 @@ public sealed class ReadAheadTests
     public async Task ExtendAsync_LongInput_StopsAtTheLimit()
     {
         var input = PipeReader.Create(new MemoryStream(new byte[4 * ReadAhead.BytesMax]));
-        var (read, _) = await _readAhead.ExtendAsync(input, await input.ReadAsync(Token), static () => true, Token);
+        var first = await input.ReadAsync(Token);
+        var (read, failure) = await _readAhead.ExtendAsync(input, first, static () => true, Token);
 
+        Assert.Null(failure);
         Assert.Equal(ReadAhead.BytesMax, read.Buffer.Length);
     }
 
