@@ -17,7 +17,7 @@ internal static class PeerOptions
         .AcceptOnlyFromAmong(
         [
             "produce", "latency", "turns", "consume", "create", "delete", "produce-rounds", "consume-rounds",
-            .. LargeStream.Steps, "pipeline",
+            "latency-rounds", .. LargeStream.Steps, "pipeline",
         ]);
 
     public static readonly Option<long> Count = Define("--count", "Records to consume", 0L);

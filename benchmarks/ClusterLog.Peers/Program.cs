@@ -24,6 +24,7 @@ command.SetAction(async (parse, _) =>
         "delete" => (peer as KafkaPeer)?.DeleteAsync() ?? throw new NotSupportedException("Only kafka has `delete`."),
         "produce-rounds" => Rounds.ProduceAsync(peer, load, time),
         "consume-rounds" => Rounds.ConsumeAsync(peer, load, count, time),
+        "latency-rounds" => Rounds.LatencyAsync(peer, load, time),
         var step when LargeStream.Steps.Contains(step) && peer is RedisPeer redis =>
             PrintAsync(new LargeStream(redis.Connect().GetDatabase(), count, load.RecordBytes).RunAsync(step, time)),
         _ => Workloads.TurnsAsync(peer, load, time),

@@ -25,7 +25,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.ByteBufferDeserializer;
 
 /**
- * The workloads produce-rounds and consume-rounds of ClusterLog.Peers, and latency-rounds, with Kafka's Java client.
+ * The workloads produce-rounds, consume-rounds and latency-rounds of ClusterLog.Peers, with Kafka's Java client.
  * Usage: KafkaLoad WORKLOAD BOOTSTRAP --NAME=VALUE... Each input line, "SECONDS RATE", runs one round.
  */
 public class KafkaLoad {
@@ -172,7 +172,8 @@ public class KafkaLoad {
                 }
                 endToEnd[i] = latency;
             }
-            System.out.printf("{\"latencyMs\": %s, \"endToEndMs\": %s}%n", summary(latencies), summary(endToEnd));
+            System.out.printf(Locale.ROOT, "{\"records\": %d, \"latencyMs\": %s, \"endToEndMs\": %s}%n",
+                sent, summary(latencies), summary(endToEnd));
         }
 
         static String summary(long[] nanoseconds) {

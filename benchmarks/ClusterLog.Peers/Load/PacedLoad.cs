@@ -2,7 +2,7 @@ using ClusterLog.Cli.Measurement;
 
 namespace ClusterLog.Peers.Load;
 
-/// <summary>Records at an even rate into new partitions that are read meanwhile, and how long each takes.</summary>
+/// <summary>Records at an even rate into partitions that are read meanwhile, and how long each takes.</summary>
 internal sealed class PacedLoad
 {
     private static readonly TimeSpan ArrivalMax = TimeSpan.FromSeconds(30);
@@ -15,14 +15,15 @@ internal sealed class PacedLoad
     private readonly long _run;
     private LatencyHistogram _consumed = new();
 
-    private PacedLoad(IPeer peer, PeerLoad load, TimeProvider time)
+    /// <summary>Connects to partitions that exist.</summary>
+    public PacedLoad(IPeer peer, PeerLoad load, TimeProvider time)
     {
         (_load, _time, _run, _flight) = (load, time, time.GetTimestamp(), new Flight(load.Window, time));
         _consuming = peer.ConsumeAsync(load.Partitions, OnRecord, CancellationToken.None);
         _producing = new Producing(load, peer.OpenPublisher(load.Partitions, _flight), _flight, time);
     }
 
-    /// <summary>Connects, and sends what does not count.</summary>
+    /// <summary>Creates the partitions, connects, and sends what does not count.</summary>
     public static async Task<PacedLoad> WarmUpAsync(IPeer peer, PeerLoad load, TimeProvider time)
     {
         await peer.CreateAsync(load.Partitions);
@@ -32,7 +33,10 @@ internal sealed class PacedLoad
     }
 
     /// <summary>Sends for the load's duration, and waits for the acknowledgements.</summary>
-    public Task SendAsync() => _producing.RunAsync(_run, _load.Duration, _load.Rate);
+    public Task SendAsync() => SendAsync(_load.Duration, _load.Rate);
+
+    /// <summary>Sends for so long at that rate, and waits for the acknowledgements.</summary>
+    public Task SendAsync(TimeSpan duration, double? rate) => _producing.RunAsync(_run, duration, rate);
 
     /// <summary>The figures of what the work sends, once all of that has been read.</summary>
     public async Task<PeerJson> MeasureAsync(Func<Task> work)

@@ -31,6 +31,17 @@ internal static class Rounds
         }
     }
 
+    /// <summary>Each round sends at its rate while the topic is read.</summary>
+    public static async Task LatencyAsync(IPeer peer, PeerLoad load, TimeProvider time)
+    {
+        // Only generated values carry the time at which they were due.
+        var paced = new PacedLoad(peer, load with { Values = null }, time);
+        foreach (var (duration, rate) in ReadRounds())
+        {
+            Console.WriteLine(await paced.MeasureAsync(() => paced.SendAsync(duration, rate)));
+        }
+    }
+
     private static IEnumerable<(TimeSpan Duration, double? Rate)> ReadRounds()
     {
         while (Console.ReadLine() is { } line)
