@@ -7,7 +7,9 @@ As root, it installs missing systems from Debian's packages. Ports are taken fro
 
 Kafka is measured only with --kafka, on topics named clusterlog-bench-*, which are deleted afterwards. By default Kafka
 does not fsync before it acknowledges; ClusterLog does. `clusterlog-kafka` is ClusterLog with the same Kafka client.
-Both keep warming up beyond --warm-up while their JIT compilers are busy.
+Both keep warming up beyond --warm-up while their JIT compilers are busy. The run fails if they still are after ten
+minutes or 15 GB of uncompressed writes, or if the disk is nearly full. Their latency with librdkafka includes its
+default linger of 5 ms.
 """
 import argparse
 import functools
@@ -154,8 +156,8 @@ def counterpart(kind: str) -> str:
 
 def measure_paced(peer: Any, kind: str, options: argparse.Namespace, attempts: int) -> list[Figures]:
     """Warms the system up, and returns the rounds of its latency loads."""
-    if isinstance(peer, KafkaProtocol) and peer.client == "java":
-        with peer.java_latency(1000, options.seconds, options.warm_up) as run_round:
+    if isinstance(peer, KafkaProtocol):
+        with peer.latency(1000, options.seconds, options.warm_up) as run_round:
             return latency_rounds(run_round, options.rounds, attempts)
     paced = functools.partial(peer.measure, kind, "latency", rate=1000, duration=options.seconds,
                               warm_up=options.load_warm_up)

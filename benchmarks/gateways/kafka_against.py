@@ -12,7 +12,7 @@ The CPU targets are ratios to 0.3.0. With the default baseline, exit code 1 mean
 import argparse
 import contextlib
 import dataclasses
-import math
+import functools
 import os
 import pathlib
 import statistics
@@ -24,6 +24,7 @@ from collections.abc import Iterator
 
 import against
 import cluster as harness
+import compilers
 import topic_loads
 from process import cpu_seconds, peak_mib
 from spread import compared, spread
@@ -32,7 +33,6 @@ from topic_loads import KEYED, PACED, PLAIN, ZSTD, Client, Shape
 TARGETS_BASELINE = "4e3c79d1"
 PEAK_MIB_MAX, SLOWDOWN_MAX = 300.0, 4.0
 IDLE_RATE = 200
-WARM_UP_STEP_SECONDS, JIT_SHARE_MAX = 2, 0.15
 JIT = "JIT s per s"
 RATE, CPU, PEAK, SLOWDOWN = "MB/s", "broker CPU s/GB", "peak RSS, MiB", "p50 / idle p50"
 Sample = dict[str, float]
@@ -103,6 +103,10 @@ class Version(against.Version):
             sample[SLOWDOWN] = p50 / idle_p50
         return sample
 
+    def to_warm_up(self, client: Client, load: Load) -> compilers.Side:
+        pids = [process.pid for process in (*self.processes.values(), client.process)]
+        return compilers.Side(functools.partial(self.run_round, client, load), pids)
+
     def jit_seconds(self) -> float:
         return float(sum(self.metric(broker, "dotnet_jit_compilation_time_seconds_total") for broker in self.ids()))
 
@@ -116,20 +120,12 @@ class Version(against.Version):
                 perf.terminate()
 
 
-def warm_up(clients: dict[Version, Client], load: Load, seconds_max: float) -> None:
-    """Loads both sides in turns, for the same time, until the JIT compiler is nearly idle on both."""
-    for _ in range(math.ceil(seconds_max / WARM_UP_STEP_SECONDS)):
-        samples = [version.run_round(client, load, WARM_UP_STEP_SECONDS) for version, client in clients.items()]
-        if all(sample[JIT] < JIT_SHARE_MAX for sample in samples):
-            return
-
-
 def measure(name: str, sides: dict[str, Version], options: argparse.Namespace,
             folder: pathlib.Path) -> dict[str, list[Sample]]:
     samples: dict[str, list[Sample]] = {side: [] for side in sides}
     with contextlib.ExitStack() as stack:
         clients = {side: stack.enter_context(sides[side].prepare(name, options.client, folder)) for side in sides}
-        warm_up({sides[side]: clients[side] for side in sides}, LOADS[name], options.warm_up)
+        compilers.warm_up([sides[side].to_warm_up(clients[side], LOADS[name]) for side in sides], options.warm_up)
         for side in sides if options.perf else ():
             stack.enter_context(sides[side].profile(options.perf / f"{name}-{side}.data"))
         for turn in range(options.rounds):
@@ -165,8 +161,8 @@ def read_arguments() -> argparse.Namespace:
     parser.add_argument("--side", choices=("current", "baseline"), help="run only this side")
     parser.add_argument("--client", choices=("librdkafka", "java"), default="librdkafka",
                         help="java needs a JDK, and Kafka's jars in KAFKA_CLASSPATH")
-    parser.add_argument("--warm-up", type=float, default=10, metavar="SECONDS",
-                        help="the longest warm-up of a load, which ends once the JIT is idle (default: 10)")
+    parser.add_argument("--warm-up", type=float, default=3, metavar="SECONDS",
+                        help="the shortest warm-up of a load, which goes on until the JIT is idle (default: 3)")
     parser.add_argument("--env", nargs="+", default=[], metavar="NAME=VALUE", help="for the current side's brokers")
     parser.add_argument("--perf", type=pathlib.Path, metavar="FOLDER", help="write LOAD-SIDE.data with `perf record`")
     options: argparse.Namespace = parser.parse_args()

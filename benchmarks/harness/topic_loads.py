@@ -5,8 +5,11 @@ import json
 import os
 import pathlib
 import random
+import select
+import shutil
 import subprocess
 import sys
+import tempfile
 from collections.abc import Iterator
 from typing import Any
 
@@ -15,6 +18,7 @@ from cluster import ROOT
 
 RECORD_BYTES = 1024
 VALUE_COUNT = 8192
+FREE_GB_MIN = 5
 JAVA_SOURCE = ROOT / "benchmarks/gateways/KafkaLoad.java"
 
 # A topic to consume is filled with exactly FILL_SECONDS * FILL_RATE records.
@@ -38,6 +42,10 @@ PLAIN = Shape()
 ZSTD = Shape(zstd=True)
 KEYED = Shape(partitions=100, producers=16, keyed=True, batch_bytes=16 * 1024, linger=1)
 PACED = Shape(partitions=100, keyed=True, batch_bytes=16 * 1024, linger=0)
+
+# Without a linger, librdkafka sends a request per record. Kafka serves a connection's requests one at a time, and on a
+# slow machine falls behind by seconds. So librdkafka keeps its default linger. The Java client batches what waits.
+LATENCY = {"librdkafka": Shape(batch_bytes=16 * 1024, linger=5), "java": Shape(batch_bytes=16 * 1024, linger=0)}
 
 
 def json_value(source: random.Random) -> bytes:
@@ -68,17 +76,30 @@ def java_command(folder: pathlib.Path) -> list[str]:
     return ["java", "-XX:+UseParallelGC", "-Xmx1g", quiet, "-cp", classpath, "KafkaLoad"]
 
 
+def require_free_disk() -> None:
+    """Checks the file system of the temporary folder, where local brokers keep their data."""
+    folder = tempfile.gettempdir()
+    if shutil.disk_usage(folder).free < FREE_GB_MIN * 1e9:
+        sys.exit(f"FAILED: less than {FREE_GB_MIN} GB is free in {folder}; free some space, or shorten the run")
+
+
 class Client:
     """A load generator that stays connected and warm between rounds."""
 
     def __init__(self, process: subprocess.Popen[str]) -> None:
         self.process = process
+        self.records = 0  # Of all rounds.
 
     def run(self, seconds: float, rate: float = 0) -> dict[str, Any]:
-        """Runs one round. A rate of 0 means no limit."""
+        """Runs one round. A rate of 0 means no limit. Fails the run before the disk is full."""
         assert self.process.stdin and self.process.stdout
         print(seconds, rate, file=self.process.stdin, flush=True)
-        return dict(json.loads(self.process.stdout.readline() or sys.exit("FAILED: the load generator ended")))
+        require_free_disk()
+        while not select.select([self.process.stdout], [], [], 1)[0]:
+            require_free_disk()
+        result = dict(json.loads(self.process.stdout.readline() or sys.exit("FAILED: the load generator ended")))
+        self.records += result["records"]
+        return result
 
 
 @contextlib.contextmanager

@@ -1,5 +1,6 @@
 """The systems of `compare` that have partitioned topics: ClusterLog, its Kafka listener, and a running Kafka."""
 import contextlib
+import math
 import pathlib
 import subprocess
 import tempfile
@@ -13,7 +14,7 @@ import peers
 import topic_loads
 from cluster import Cluster
 from process import cpu_seconds
-from topic_loads import KEYED, PLAIN, ZSTD, Client, Shape
+from topic_loads import KEYED, LATENCY, PLAIN, ZSTD, Client, Shape
 
 Result = dict[str, Any]
 
@@ -23,6 +24,10 @@ LOADS = {
     ZSTD: ("produce-zstd", "consume-zstd"),
     KEYED: ("produce-keyed", None),
 }
+
+# The most that a warm-up sends uncompressed; three replicas store it. Retention is no bound: Kafka checks it only
+# every five minutes. A lower rate is none either, because it would hide what the full load still compiles.
+WARM_UP_RECORDS_MAX = 15e9 / topic_loads.RECORD_BYTES
 
 
 class TopicSystem:
@@ -52,11 +57,12 @@ class TopicSystem:
                         with topic_loads.connect(self.client, "produce", *target) as producer:
                             producer.run(topic_loads.FILL_SECONDS, topic_loads.FILL_RATE)
                     with topic_loads.connect(self.client, action, *target) as client:
-                        self.warm_client(client, warm_up)
+                        fills_disk = action == "produce" and not shape.zstd
+                        self.warm_client(client, warm_up, records_max=WARM_UP_RECORDS_MAX if fills_disk else math.inf)
                         for run in rounds:
                             run[name] = self.run_round(client, duration)
 
-    def warm_client(self, client: Client, seconds: float, rate: float = 0) -> None:
+    def warm_client(self, client: Client, seconds: float, rate: float = 0, records_max: float = math.inf) -> None:
         client.run(seconds, rate)
 
     def run_round(self, client: Client, seconds: float) -> Result:
@@ -89,46 +95,31 @@ class Native(TopicSystem, peers.ClusterLog):
 class KafkaProtocol(TopicSystem):
     """A cluster that Kafka's clients drive. Only topics with new, random names are created and deleted."""
 
-    warm_up = peers.Peer.warm_up
-
     # Small batches compile the most code per byte written, so the later warm-ups do not fill the disk.
     shapes = (KEYED, ZSTD, PLAIN)
 
-    def warm_client(self, client: Client, seconds: float, rate: float = 0) -> None:
-        compilers.warm_up(lambda step: client.run(step, rate), [*self.pids(), client.process.pid], seconds)
+    def warm_client(self, client: Client, seconds: float, rate: float = 0, records_max: float = math.inf) -> None:
+        side = compilers.Side(lambda step: client.run(step, rate), [*self.pids(), client.process.pid])
+        compilers.warm_up([side], seconds, lambda: client.records >= records_max)
 
     @contextlib.contextmanager
-    def java_latency(self, rate: float, seconds: float, warm_up: float) -> Iterator[Callable[[], Result]]:
-        """Yields a function that runs one round.
-
-        Without a linger, librdkafka sends a request per record. Kafka serves a connection's requests one at a time,
-        and on a slow machine falls behind by seconds. The Java client batches what waits.
-        """
-        shape = Shape(batch_bytes=16 * 1024, linger=0)
+    def latency(self, rate: float, seconds: float, warm_up: float) -> Iterator[Callable[[], Result]]:
+        """Warms up, and yields a function that runs one round."""
+        shape = LATENCY[self.client]
         with (self.topic(shape.partitions) as topic, tempfile.TemporaryDirectory() as folder,
-              topic_loads.connect("java", "latency", self.servers(), topic, shape, pathlib.Path(folder)) as client):
+              topic_loads.connect(self.client, "latency", self.servers(), topic, shape,
+                                  pathlib.Path(folder)) as client):
             self.warm_client(client, warm_up, rate)
             yield lambda: client.run(seconds, rate)
 
     @contextlib.contextmanager
     def topic(self, partitions: int) -> Iterator[str]:
-        with self.topic_name() as name:
-            peers.run_load("create", "kafka", [self.servers()], topic=name, partitions=partitions)
-            yield name
-
-    @contextlib.contextmanager
-    def topic_name(self) -> Iterator[str]:
         name = f"clusterlog-bench-{uuid.uuid4().hex}"
         try:
+            peers.run_load("create", "kafka", [self.servers()], topic=name, partitions=partitions)
             yield name
         finally:
             subprocess.run(peers.load_command("delete", "kafka", [self.servers()], topic=name), check=False)
-
-    def measure(self, _kind: str, workload: str, **options: float) -> Result:
-        """The warm-up and the latency with librdkafka."""
-        linger = 0 if workload == "latency" else PLAIN.linger
-        with self.topic_name() as name:
-            return dict(peers.run_load(workload, "kafka", [self.servers()], topic=name, linger=linger, **options))
 
 
 class KafkaListener(KafkaProtocol, Cluster):
