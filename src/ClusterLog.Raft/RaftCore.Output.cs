@@ -108,7 +108,12 @@ internal sealed partial class RaftCore
     public void ExcuseStorageDelay() => _ticksWithoutDurable = 0;
 
     /// <summary>Lets go of the room that busier turns have left.</summary>
-    public void TrimExcess() => _output = _output is { HasAny: true } ? _output : null;
+    public void TrimExcess()
+    {
+        _output = _output is { HasAny: true } ? _output : null;
+        _down.TrimExcess();
+        _forwarded?.TrimExcess();
+    }
 
     /// <summary>
     /// The hint that may stand beside entries or a snapshot: a write torn between the two must not leave a commit index

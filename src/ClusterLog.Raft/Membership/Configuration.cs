@@ -38,7 +38,7 @@ internal sealed class Configuration : IEquatable<Configuration>
         _learners = new MajorityQuorum(learners).Voters.ToArray();
         _learnersNext = new MajorityQuorum(learnersNext).Voters.ToArray();
         _voters = Union(Quorum.Incoming.Voters, Quorum.Outgoing.Voters);
-        _members = Union(_voters, _learners);
+        _members = _learners.Length == 0 ? _voters : Union(_voters, _learners);
         AutoLeave = autoLeave;
         if (FindFault() is { } fault)
         {

@@ -41,6 +41,8 @@ internal sealed class ForwardedReads
         return context;
     }
 
+    public void TrimExcess() => _reads.TrimExcess();
+
     /// <summary>Takes the oldest read off the list, if it expires at <paramref name="now"/> or before.</summary>
     public bool TryTakeExpired(long now, out ulong context)
     {

@@ -135,7 +135,7 @@ internal sealed partial class Replica
     {
         _core.TrimExcess();
         _outbox.TrimExcess();
-        _requests.Proposals.TrimExcess();
+        _requests.TrimExcess();
     }
 
     private void TakeOutput(WalSubmission submission)

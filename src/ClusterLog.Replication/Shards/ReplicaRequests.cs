@@ -125,6 +125,17 @@ internal sealed class ReplicaRequests(Replica replica, RaftCore core, ulong read
         }
     }
 
+    public void TrimExcess()
+    {
+        Proposals.TrimExcess();
+
+        // Every replica reads once when its broker starts, and most never do again.
+        if (_reads is { IsEmpty: true })
+        {
+            _reads = null;
+        }
+    }
+
     /// <summary>Completes the reads that waited for entries to be applied.</summary>
     public void CompleteReads(LogIndex applied) => _reads?.OnApplied(applied);
 

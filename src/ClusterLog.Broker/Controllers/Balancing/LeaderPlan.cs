@@ -58,6 +58,7 @@ internal sealed class LeaderPlan
                 || snapshot.ByGroup[seat.Group].Topic != InternalTopics.Groups);
         LeaderLevelling.Run([.. movable], counts);
         var plan = new LeaderPlan { Counts = counts };
+        plan._leaders.EnsureCapacity(seats.Length);
         foreach (var seat in seats)
         {
             plan._leaders[seat.Group] = new PlannedLeader(seat.Leader, seat.IsLevelled && isSmall);

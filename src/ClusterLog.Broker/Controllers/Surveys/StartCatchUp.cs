@@ -36,9 +36,9 @@ internal sealed class StartCatchUp(IShards shards, Func<Task<IReadOnlyList<Group
     public async Task RunAsync(CancellationToken cancellationToken, Func<Task>? onMetadata = null)
     {
         // Which replicas this broker has, the metadata says.
-        await ReachAsync([GroupId.Metadata], cancellationToken);
+        await ReachAsync(new([GroupId.Metadata]), cancellationToken);
         await (onMetadata?.Invoke() ?? Task.CompletedTask);
-        await ReachAsync([.. await running()], cancellationToken);
+        await ReachAsync(new(await running()), cancellationToken);
         _behind = 0;
         _isDone = true;
     }
@@ -47,27 +47,40 @@ internal sealed class StartCatchUp(IShards shards, Func<Task<IReadOnlyList<Group
     public static GroupId[] RunningOf(Shard shard) =>
         [.. shard.Replicas.Where(static replica => !replica.IsStopped).Select(static replica => replica.Group)];
 
-    private async Task ReachAsync(GroupId[] waiting, CancellationToken cancellationToken)
+    private async Task ReachAsync(Queue<GroupId> waiting, CancellationToken cancellationToken)
     {
-        while (waiting.Length > 0)
+        while (waiting.Count > 0)
         {
-            _behind = waiting.Length;
-            var unreached = new List<GroupId>();
-            foreach (var groups in waiting.Chunk(QuestionsMax))
+            _behind = waiting.Count;
+            for (var unasked = waiting.Count; unasked > 0; unasked -= QuestionsMax)
             {
-                var deadline = time.GetMilliseconds() + (long)TimeMax.TotalMilliseconds;
-                var asked = groups.Select(group => AskAsync(group, deadline)).ToArray();
-                var reached = await Task.WhenAll(asked).WaitAsync(cancellationToken);
-                unreached.AddRange(groups.Where((_, i) => !reached[i]));
+                await AskNextAsync(waiting, Math.Min(unasked, QuestionsMax), cancellationToken);
             }
 
-            waiting = [.. unreached];
-            if (waiting.Length > 0)
+            if (waiting.Count > 0)
             {
                 // A round visits every waiting group, so many of them are asked less often.
-                var pause = RetryInterval * Math.Max(1, waiting.Length / (8.0 * QuestionsMax));
+                var pause = RetryInterval * Math.Max(1, waiting.Count / (8.0 * QuestionsMax));
                 await Task.Delay(pause, time, cancellationToken);
             }
+        }
+    }
+
+    /// <summary>Asks the queue's first groups together, and puts those that are still behind at its end.</summary>
+    private async Task AskNextAsync(Queue<GroupId> waiting, int count, CancellationToken cancellationToken)
+    {
+        var groups = new GroupId[count];
+        for (var i = 0; i < count; i++)
+        {
+            groups[i] = waiting.Dequeue();
+        }
+
+        var deadline = time.GetMilliseconds() + (long)TimeMax.TotalMilliseconds;
+        var asked = groups.Select(group => AskAsync(group, deadline)).ToArray();
+        var reached = await Task.WhenAll(asked).WaitAsync(cancellationToken);
+        foreach (var group in groups.Where((_, i) => !reached[i]))
+        {
+            waiting.Enqueue(group);
         }
     }
 

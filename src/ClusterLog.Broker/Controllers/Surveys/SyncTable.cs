@@ -10,40 +10,36 @@ namespace ClusterLog.Broker.Controllers.Surveys;
 /// <param name="isConnected">Whether this broker has a connection to another.</param>
 internal sealed class SyncTable(int self, Func<int, bool> isConnected)
 {
-    private readonly Lock _gate = new();
-    private readonly Dictionary<int, SyncReport> _reports = [];
+    private static readonly Comparer<SyncEntry> ByReplicaWorstFirst = Comparer<SyncEntry>.Create(
+        static (left, right) => (left.Group, left.Broker, (int)right.Health)
+            .CompareTo((right.Group, right.Broker, (int)left.Health)));
 
-    // Replaced whole, never changed.
-    private volatile Dictionary<(GroupId Group, int Broker), ReplicaHealth> _replicas = [];
-    private volatile ILookup<int, GroupId> _behindByBroker = Array.Empty<GroupId>().ToLookup(static _ => 0);
+    private readonly Lock _gate = new();
+    private readonly Dictionary<int, (BrokerFitness Fitness, SyncEntry[] Sorted)> _reports = [];
+
+    // The sorted entries of each report that has any. Replaced whole, never changed. While a broker is away, reports
+    // name all its replicas, so merging them at each update would make megabytes of garbage.
+    private volatile SyncEntry[][] _outOfSync = [];
+    private volatile int[] _behindBrokers = [];
 
     /// <summary>Whether a connected broker has a replica that is behind.</summary>
-    public bool IsAnyCatchingUp => _behindByBroker.Any(behind => IsUp(behind.Key));
+    public bool IsAnyCatchingUp => _behindBrokers.Any(IsUp);
 
     /// <summary>Replaces a broker's report, and drops those of brokers that are down.</summary>
     public void Update(int broker, SyncReport report)
     {
+        SyncEntry[] sorted = [.. report.Replicas];
+        Array.Sort(sorted, ByReplicaWorstFirst);
         lock (_gate)
         {
-            _reports[broker] = report;
+            _reports[broker] = (report.Fitness, sorted);
             foreach (var down in _reports.Keys.Where(sender => !IsUp(sender)).ToArray())
             {
                 _reports.Remove(down);
             }
 
-            var entries = _reports.Values.Sum(static one => one.Replicas.Count);
-            var merged = new Dictionary<(GroupId Group, int Broker), ReplicaHealth>(entries);
-            foreach (var (group, holder, health) in _reports.Values.SelectMany(static one => one.Replicas))
-            {
-                if (health > merged.GetValueOrDefault((group, holder)))
-                {
-                    merged[(group, holder)] = health;
-                }
-            }
-
-            _replicas = merged;
-            _behindByBroker = merged.Where(static replica => replica.Value == ReplicaHealth.Behind)
-                .ToLookup(static replica => replica.Key.Broker, static replica => replica.Key.Group);
+            _outOfSync = [.. _reports.Values.Select(static one => one.Sorted).Where(static one => one.Length > 0)];
+            _behindBrokers = FindBehindBrokers();
         }
     }
 
@@ -57,19 +53,69 @@ internal sealed class SyncTable(int self, Func<int, bool> isConnected)
 
         lock (_gate)
         {
-            return _reports.GetValueOrDefault(broker)?.Fitness ?? BrokerFitness.Healthy;
+            return _reports.TryGetValue(broker, out var report) ? report.Fitness : BrokerFitness.Healthy;
         }
     }
 
     public ReplicaHealth HealthOf(PartitionInfo partition, int broker)
     {
-        var reported = IsUp(broker) ? _replicas.GetValueOrDefault((partition.Group, broker)) : ReplicaHealth.Offline;
+        var reported = IsUp(broker) ? WorstReported(partition.Group, broker) : ReplicaHealth.Offline;
         return reported == ReplicaHealth.InSync && partition.IsMovingTo(broker) ? ReplicaHealth.Behind : reported;
     }
 
     /// <summary>The groups whose replica on this broker is behind, unless it is still moving here.</summary>
-    public IEnumerable<GroupId> FindBehind(MetadataSnapshot snapshot) =>
-        _behindByBroker[self].Where(group => snapshot.ByGroup.GetValueOrDefault(group)?.IsMovingTo(self) != true);
+    public IEnumerable<GroupId> FindBehind(MetadataSnapshot snapshot)
+    {
+        if (!_behindBrokers.Contains(self))
+        {
+            return [];
+        }
+
+        return Entries
+            .Where(entry => entry.Broker == self && WorstReported(entry.Group, self) == ReplicaHealth.Behind)
+            .Select(static entry => entry.Group)
+            .Distinct()
+            .Where(group => snapshot.ByGroup.GetValueOrDefault(group)?.IsMovingTo(self) != true);
+    }
 
     public bool IsUp(int broker) => broker == self || isConnected(broker);
+
+    private IEnumerable<SyncEntry> Entries => _outOfSync.SelectMany(static entries => entries);
+
+    private int[] FindBehindBrokers()
+    {
+        HashSet<int> behind = [];
+        foreach (var (group, broker, _) in Entries)
+        {
+            if (!behind.Contains(broker) && WorstReported(group, broker) == ReplicaHealth.Behind)
+            {
+                behind.Add(broker);
+            }
+        }
+
+        return [.. behind];
+    }
+
+    private ReplicaHealth WorstReported(GroupId group, int broker)
+    {
+        var worst = ReplicaHealth.InSync;
+        foreach (var entries in _outOfSync)
+        {
+            // Without an exact match, the search ends at the replica's next worst entry, if it has one.
+            var found = Array.BinarySearch(entries, new(group, broker, ReplicaHealth.Offline), ByReplicaWorstFirst);
+            var position = found < 0 ? ~found : found;
+            if (position == entries.Length)
+            {
+                continue;
+            }
+
+            var entry = entries[position];
+            if (entry.Group == group && entry.Broker == broker && entry.Health > worst)
+            {
+                worst = entry.Health;
+            }
+        }
+
+        return worst;
+    }
 }

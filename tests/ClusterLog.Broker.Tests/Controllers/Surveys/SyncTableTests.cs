@@ -32,6 +32,43 @@ public sealed class SyncTableTests
     }
 
     [Fact]
+    public void Update_RandomReports_GivesTheWorstHealthOfEachReplica() => Assert.All(Enumerable.Range(0, 200), seed =>
+    {
+        var random = new Random(seed);
+        var partitions = Enumerable.Range(1, 6).Select(group => Info with { Group = new((ulong)group) }).ToArray();
+        int[] brokers = [1, 2, 3];
+        List<SyncEntry> reported = [];
+        foreach (var sender in brokers)
+        {
+            var entries = random.GetItems(partitions, random.Next(8))
+                .Select(partition => new SyncEntry(partition.Group, random.Next(1, 4), (ReplicaHealth)random.Next(3)))
+                .ToArray();
+            _table.Update(sender, new(BrokerFitness.Healthy, entries));
+            reported.AddRange(entries);
+        }
+
+        List<SyncEntry> behind = [];
+        foreach (var partition in partitions)
+        {
+            foreach (var broker in brokers)
+            {
+                var worst = reported.Where(entry => entry.Group == partition.Group && entry.Broker == broker)
+                    .DefaultIfEmpty()
+                    .MaxBy(static entry => entry.Health);
+                Assert.Equal(worst.Health, _table.HealthOf(partition, broker));
+                if (worst.Health == ReplicaHealth.Behind)
+                {
+                    behind.Add(worst);
+                }
+            }
+        }
+
+        Assert.Equal(behind.Count > 0, _table.IsAnyCatchingUp);
+        var behindHere = behind.Where(static entry => entry.Broker == 1).Select(static entry => entry.Group);
+        Assert.Equal(behindHere, _table.FindBehind(MetadataSnapshot.Empty).Order());
+    });
+
+    [Fact]
     public void FindBehind_PartitionMovesHere_IsNotInSyncButDoesNotAffectReadiness()
     {
         var moving = Info with { MovesFrom = [2, 3] };
