@@ -8,6 +8,7 @@ Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS
 NativeHeap.KeepSmall();
 MemoryLimit.Process = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 using var collecting = IdleCollection.Start(TimeProvider.System);
+using var limiting = GrowthCollection.Start(TimeProvider.System);
 
 return await ServerCommand.InvokeAsync(
     args, new ServerConsole(Console.Out, Console.Error, Environment.GetEnvironmentVariables()));

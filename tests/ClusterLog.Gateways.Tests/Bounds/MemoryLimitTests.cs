@@ -112,4 +112,14 @@ public sealed class MemoryLimitTests
             Assert.False(collection.IsDue(allocated, 200 * MiB));
         }
     }
+
+    [Theory]
+    [InlineData(new[] { 10, 100, 200, 380, 100, 380 }, new int[0])]
+    [InlineData(new[] { 400, 450, 451, 460, 400, 452 }, new[] { 451, 452 })]
+    [InlineData(new[] { 800, 901, 910, 1000, 1020 }, new[] { 901, 1020 })]
+    public void GrowthCollection_LargeHeap_IsDueOnceForEachEighth(int[] sizesMiB, int[] dueAtMiB)
+    {
+        var collection = new GrowthCollection();
+        Assert.Equal(dueAtMiB, sizesMiB.Where(size => collection.IsDue(size * MiB)).ToArray());
+    }
 }
