@@ -11,6 +11,7 @@ import time
 import types
 
 import cluster as harness
+import compilers
 import peers
 from process import cpu_seconds, resident_mib
 from spread import compared
@@ -94,7 +95,8 @@ def idle():
     """Each queue gets one message."""
     with Gateway() as cluster:
         cluster.measure(KIND, "produce", partitions=IDLE_QUEUES, rate=IDLE_QUEUES, duration=1, warm_up=0)
-        time.sleep(IDLE_SECONDS / 2)
+        # The JIT goes on optimizing the code of that burst for a while.
+        compilers.warm_up([compilers.Side(time.sleep, cluster.pids())], IDLE_SECONDS / 2)
         brokers = cluster.processes.values()
         before = sum(map(cpu_seconds, brokers))
         time.sleep(IDLE_SECONDS)

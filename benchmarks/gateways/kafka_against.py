@@ -104,8 +104,7 @@ class Version(against.Version):
         return sample
 
     def to_warm_up(self, client: Client, load: Load) -> compilers.Side:
-        pids = [process.pid for process in (*self.processes.values(), client.process)]
-        return compilers.Side(functools.partial(self.run_round, client, load), pids)
+        return compilers.Side(functools.partial(self.run_round, client, load), [*self.pids(), client.process.pid])
 
     def jit_seconds(self) -> float:
         return float(sum(self.metric(broker, "dotnet_jit_compilation_time_seconds_total") for broker in self.ids()))

@@ -3,13 +3,14 @@
 
 Three brokers without TLS, first open and then with Basic authentication and ACLs. The Avro schemas have about 2 KiB and
 a subject each. Every connection has one request in flight, for a random id, and all go to one broker. The client writes
-HTTP itself, because it shares the brokers' cores. The first round warms up and is not counted. Memory is the growth of
+HTTP itself, because it shares the brokers' cores. Lookups warm up until the JIT is idle. Memory is the growth of
 the resident set, from after a warm-up with 200 schemas until all are registered. Exit code 1 means a missed target.
 """
 import argparse
 import base64
 import concurrent.futures
 import contextlib
+import functools
 import itertools
 import pathlib
 import random
@@ -21,6 +22,7 @@ import tempfile
 import time
 
 import cluster as harness
+import compilers
 import registry
 from process import cpu_seconds, resident_mib
 from secure_cluster import settings
@@ -56,7 +58,7 @@ def read_response(connection: socket.socket) -> None:
         connection.recv(missing, socket.MSG_WAITALL)
 
 
-def look_up(ids: list[int], headers: dict[str, str], options: argparse.Namespace) -> int:
+def look_up(ids: list[int], headers: dict[str, str], connection_count: int, seconds: float) -> int:
     """Returns the number of answers in one round."""
     lines = "".join(f"{name}: {value}\r\n" for name, value in ({"Host": "localhost"} | headers).items())
     shuffled = random.sample(ids, len(ids))
@@ -64,12 +66,12 @@ def look_up(ids: list[int], headers: dict[str, str], options: argparse.Namespace
     count, connections = 0, {}
     with contextlib.ExitStack() as stack:
         poll = stack.enter_context(select.epoll())
-        for _ in range(options.connections):
+        for _ in range(connection_count):
             connection = stack.enter_context(socket.create_connection(("127.0.0.1", registry.port(1))))
             connections[connection.fileno()] = connection
             poll.register(connection, select.EPOLLIN)
             connection.sendall(next(requests))
-        until = time.monotonic() + options.seconds
+        until = time.monotonic() + seconds
         while time.monotonic() < until:
             for descriptor, _ in poll.poll(1):
                 read_response(connections[descriptor])
@@ -90,16 +92,18 @@ def measure(label: str, extra: list[str], headers: dict[str, str], options: argp
         size = len(registry.avro_schema(f"Order{options.schemas - 1}", FIELDS))
         harness.say(f"{label}: {len(ids):,} schemas of {size:,} bytes add {', '.join(f'{mib:.0f}' for mib in added)} "
                     f"MiB, target at most {MEMORY_TARGET_MIB} for 10,000")
+        run_round = functools.partial(look_up, ids, headers, options.connections)
+        compilers.warm_up([compilers.Side(run_round, cluster.pids())], options.seconds)
         rates = []
-        for _ in range(options.rounds + 1):
+        for _ in range(options.rounds):
             cpu = cpu_seconds(cluster.processes[1])
-            count = look_up(ids, headers, options)
+            count = run_round(options.seconds)
             cpu = cpu_seconds(cluster.processes[1]) - cpu
             rates.append(count / options.seconds)
             harness.say(f"{label}: {rates[-1]:,.0f} lookups/s, {1e6 * cpu / max(count, 1):.0f} µs of broker CPU each")
-    samples.record(f"{label} rate", rates[1:])
+    samples.record(f"{label} rate", rates)
     samples.record(f"{label} memory", [max(added)])
-    rate = statistics.median(rates[1:])
+    rate = statistics.median(rates)
     print(f"{label}: median {rate:,.0f} lookups/s, target at least {LOOKUPS_TARGET:,}")
     return bool(rate >= LOOKUPS_TARGET and max(added) <= MEMORY_TARGET_MIB)
 

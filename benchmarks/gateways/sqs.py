@@ -3,7 +3,7 @@
 
 One standard queue, 3 replicas, 1 KB bodies, no TLS or logins. Every connection repeats SendMessageBatch, ReceiveMessage and
 DeleteMessageBatch, and the connections are spread over three brokers. The client writes the JSON protocol itself, because it shares the
-brokers' cores. The first round warms up and is not counted. Exit code 1 means that the target was missed.
+brokers' cores. The load warms up until the JIT is idle. Exit code 1 means that the target was missed.
 """
 import asyncio
 import contextlib
@@ -13,6 +13,7 @@ import sys
 import time
 
 import cluster as harness
+import compilers
 from process import cpu_seconds
 
 import samples
@@ -59,9 +60,11 @@ async def work(broker, until, sent, deleted):
                 left -= len(messages)
 
 
-async def measure(cluster, options):
-    sent, deleted, started, cpu = [], [], time.monotonic(), sum(map(cpu_seconds, cluster.processes.values()))
-    await asyncio.gather(*(work(1 + i % 3, started + options.seconds, sent, deleted) for i in range(options.connections)))
+async def measure(cluster: harness.Cluster, seconds: float, connections: int) -> float:
+    sent: list[str] = []
+    deleted: list[str] = []
+    started, cpu = time.monotonic(), sum(map(cpu_seconds, cluster.processes.values()))
+    await asyncio.gather(*(work(1 + i % 3, started + seconds, sent, deleted) for i in range(connections)))
     rate, cpu = len(deleted) / (time.monotonic() - started), sum(map(cpu_seconds, cluster.processes.values())) - cpu
     if sorted(sent) != sorted(deleted):
         sys.exit("FAILED: the received messages are not those sent")
@@ -81,7 +84,12 @@ def main():
     harness.build()
     with harness.Cluster(arguments_of=lambda broker: ["--aws-listen", f"127.0.0.1:{port(broker)}"]) as cluster:
         harness.wait_for("the creation of the queue", lambda: asyncio.run(create()), 30)
-        rates = [asyncio.run(measure(cluster, options)) for _ in range(options.rounds + 1)][1:]
+
+        def run_round(seconds: float) -> float:
+            return asyncio.run(measure(cluster, seconds, options.connections))
+
+        compilers.warm_up([compilers.Side(run_round, cluster.pids())], options.seconds)
+        rates = [run_round(options.seconds) for _ in range(options.rounds)]
     samples.record("rate", rates)
     rate = statistics.median(rates)
     print(f"median {rate:,.0f} messages/s, target at least {TARGET:,}")

@@ -35,11 +35,9 @@ class TopicSystem:
 
     client = "native"
     shapes: tuple[Shape, ...] = tuple(LOADS)
+    pids: Callable[[], list[int]]  # Of the brokers.
 
     def servers(self) -> str:
-        raise NotImplementedError
-
-    def pids(self) -> list[int]:
         raise NotImplementedError
 
     def topic(self, partitions: int) -> contextlib.AbstractContextManager[str]:
@@ -80,9 +78,6 @@ class Native(TopicSystem, peers.ClusterLog):
 
     def servers(self) -> str:
         return str(self.bootstrap)
-
-    def pids(self) -> list[int]:
-        return [process.pid for process in self.processes.values()]
 
     @contextlib.contextmanager
     def topic(self, partitions: int) -> Iterator[str]:
@@ -131,9 +126,6 @@ class KafkaListener(KafkaProtocol, Cluster):
 
     def servers(self) -> str:
         return f"127.0.0.1:{self.port(1) + 3}"
-
-    def pids(self) -> list[int]:
-        return [process.pid for process in self.processes.values()]
 
 
 class RunningKafka(KafkaProtocol):

@@ -120,6 +120,9 @@ class Cluster:
     def ids(self):
         return tuple(self.brokers)
 
+    def pids(self) -> list[int]:
+        return [process.pid for process in self.processes.values()]
+
     @property
     def bootstrap(self):
         return ",".join(f"127.0.0.1:{self.port(i)}" for i in self.ids())
