@@ -2,7 +2,7 @@
 """Measures every published figure, and writes the tables of performance.md and the README, and the chart.
 
 It uses the precompiled build in CLUSTERLOG_TOOLS, or runs deploy/publish. A benchmark with a saved result is skipped,
-unless --only names it. The documents are written once every benchmark has a result from this host and build.
+unless --only names it. A table is written once all its benchmarks have a result from this host and build.
 """
 import argparse
 import hashlib
@@ -62,10 +62,19 @@ def main() -> None:
         paths[name].write_text(json.dumps(results[name], indent=2) + "\n")
         say(f"{name}: {tables.problem(name, results[name]) or 'saved'}")
 
-    texts = tables.render(results, PAGE.read_text(), README.read_text())
-    for path, text in zip((PAGE, README, CHART), texts, strict=True):
-        path.write_text(text)
-        say(f"wrote {path.relative_to(ROOT)}")
+    write_documents(results)
+    problems = [f"{name}: {text}" for name in pending if (text := tables.problem(name, results.get(name)))]
+    if problems:
+        sys.exit("\n  ".join(["error: the tables of these benchmarks were not written:", *problems]))
+
+
+def write_documents(results: tables.Results) -> None:
+    PAGE.write_text(tables.render_page(results, PAGE.read_text()))
+    README.write_text(tables.render_readme(results, README.read_text()))
+    complete = tables.complete_tables(results)
+    if BENCHMARKS["compare"].table in complete:
+        CHART.write_text(tables.render_chart(results["compare"]))
+    say(f"tables written: {', '.join(sorted(complete)) or 'none'}")
 
 
 def read_arguments() -> argparse.Namespace:

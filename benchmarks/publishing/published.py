@@ -67,8 +67,6 @@ BENCHMARKS = {
     "amqp-exchange": Benchmark("other", "amqp-gateway 5 --only exchange", {
         "publish per second": "AMQP: confirmed publishing, messages/s",
         "exchange ratio": "AMQP: throughput through an exchange, relative to the default exchange"}),
-    "sqs": Benchmark("other", "sqs 5 8", {
-        "rate": "SQS: send, receive and delete in tens, over 192 connections, messages/s"}),
     "redis-xadd": Benchmark("other", "redis-xadd 5 2", {
         "ClusterLog": "Redis: pipelined XADD of 100 B on one connection, thousand/s",
         "Redis with WAIT 1": "The same on Redis itself, with `appendfsync always` and `WAIT 1`"}),
@@ -86,11 +84,6 @@ BENCHMARKS = {
     "transactions": Benchmark("other", "transactions 5", {
         "ratio": "Transactions: a commit every 100 ms, relative to plain throughput",
         "commit": "Transactions: a commit on two partitions, p50, ms"}),
-    "outbox": Benchmark("other", "outbox 30000 6", {
-        "rate": "[Outbox](../guides/outbox.md): a backlog of 30,000 records of 220 B in PostgreSQL, records/s"}),
-    "schemas": Benchmark("other", "schemas 1 3 --open-only", {
-        "open rate": "Schema registry: lookups by id per second, over 64 connections",
-        "open memory": "Schema registry: 10,000 Avro schemas of 2 KiB, extra MiB per broker"}, runs=5),
     "schema-validation": Benchmark("other", "schema-validation 5", {
         mode: f"Schema validation by `{mode}`, relative to plain throughput" for mode in ("id", "payload")}),
     "link-copy": Benchmark("other", "link-copy 5 --only throughput", {
@@ -111,13 +104,20 @@ BENCHMARKS = {
         "first page": "Console: the first page after a start, ms",
         "memory": "Console: every page opened on an idle cluster with one topic, extra MiB"}, runs=5),
     "connections": Benchmark("other", "connections 5", {"/connections": "Console: the list of 10,000 connections, ms"}),
+    "sqs": Benchmark("requests", "sqs 5 4", {
+        "rate": "SQS: send, receive and delete in tens, over 192 connections, messages/s"}),
+    "outbox": Benchmark("requests", "outbox 30000 5", {
+        "rate": "[Outbox](../guides/outbox.md): a backlog of 30,000 records of 220 B in PostgreSQL, records/s"}),
+    "schemas": Benchmark("requests", "schemas 1 3 --open-only", {
+        "open rate": "Schema registry: lookups by id per second, over 64 connections",
+        "open memory": "Schema registry: 10,000 Avro schemas of 2 KiB, extra MiB per broker"}, runs=5),
     "frozen-leader": Benchmark("failover", "frozen-leader 5", {
         "wait": "The longest wait for an acknowledgement at 2,000 records/s, ms"}),
     "scale": Benchmark(
         "scaling", "scale --rounds 5 --seconds 2 'as usual' '1,000 partitions' '1 broker' '5 brokers' '1 core'", {
             f"{point}: {unit}": f"Produce, {point}, {unit}" for unit in ("MB/s", "CPU s/GB, each broker")
             for point in ("as usual", "1,000 partitions", "1 broker", "5 brokers", "1 core")}),
-    "overload": Benchmark("scaling", "overload 100 5", {
+    "overload": Benchmark("overload", "overload 100 5", {
         "before the kill": "A new client writes one record to each of 50,000 partitions, s",
         "after the kill": "The same after a broker is killed",
         "peak": "Peak broker memory with 50,000 partitions, through a kill and a restart, MiB"}),

@@ -12,6 +12,8 @@ from published import BENCHMARKS, KAFKA, PEERS, README_ROWS, ROUNDS_MIN
 Result = dict[str, Any]
 Results = dict[str, Result]
 
+COMPARISONS = {"compare": PEERS, "compare-kafka": KAFKA}
+
 
 def problem(name: str, result: Result | None) -> str | None:
     """Why a benchmark's result cannot be published, if so."""
@@ -34,33 +36,54 @@ def require_setup(results: Results, setup: dict[str, Any]) -> None:
             raise SystemExit(f"error: {name} is from another host or build: {result['setup']}, not {setup}")
 
 
-def render(results: Results, page: str, readme: str) -> tuple[str, str, str]:
-    """Returns performance.md, the README and the chart. They share one setup line, so every result is required."""
-    problems = [f"{name}: {text}" for name in BENCHMARKS if (text := problem(name, results.get(name)))]
-    if problems:
-        raise SystemExit("\n  ".join(["error: no document was written, because figures are missing:", *problems]))
-    require_setup(results, results["compare"]["setup"])
-    rows = comparison_rows(results)
-    blocks = {benchmark.table: load_table(results, benchmark.table) for benchmark in BENCHMARKS.values()}
-    blocks["setup"] = setup_line(results)
-    for name, systems in (("compare", PEERS), ("compare-kafka", KAFKA)):
-        command = f"benchmarks/run {results[name]['command']}{results[name]['options']}"
-        blocks[BENCHMARKS[name].table] = f"```sh\n{command}\n```\n\n{comparison_table(rows, systems, ranges=True)}"
-    for name, block in blocks.items():
-        page = replace(page, name, block)
-    short = comparison_table([row for row in rows if row["name"] in README_ROWS], PEERS | KAFKA, ranges=False)
-    legend = "These are medians. The best in each row is bold, and a dash means not measured."
-    readme = replace(readme, "summary", f"{blocks['setup']}\n{legend}\n\n{short}")
-    return page, readme, draw(rows, {kind: text for system in compare.SYSTEMS for kind, text in system.kinds.items()})
+def complete_tables(results: Results) -> set[str]:
+    incomplete = {benchmark.table for name, benchmark in BENCHMARKS.items() if problem(name, results.get(name))}
+    return {benchmark.table for benchmark in BENCHMARKS.values()} - incomplete
+
+
+def render_page(results: Results, page: str) -> str:
+    """Rewrites the complete tables. Unless that is all of them, each states its own setup."""
+    complete = complete_tables(results)
+    is_whole = all(benchmark.table in complete for benchmark in BENCHMARKS.values())
+    if is_whole:
+        page = replace(page, "setup", setup_line(results))
+    for table in complete:
+        own = {name: result for name, result in results.items() if BENCHMARKS[name].table == table}
+        block = comparison_block(own) if own.keys() & COMPARISONS.keys() else load_table(results, table)
+        page = replace(page, table, block if is_whole else f"{setup_line(own)}\n\n{block}")
+    return page
+
+
+def render_readme(results: Results, readme: str) -> str:
+    for name, systems in COMPARISONS.items():
+        if problem(name, results.get(name)):
+            continue
+        own = {name: results[name]}
+        rows = [row for row in comparison_rows(own) if row["name"] in README_ROWS]
+        block = f"{setup_line(own)}\n\n{comparison_table(rows, systems, ranges=False)}"
+        readme = replace(readme, BENCHMARKS[name].table, block)
+    return readme
+
+
+def render_chart(result: Result) -> str:
+    """Draws the result of `compare`."""
+    durability = {kind: text for system in compare.SYSTEMS for kind, text in system.kinds.items() if kind in PEERS}
+    return str(draw(comparison_rows({"compare": result}), durability))
+
+
+def comparison_block(results: Results) -> str:
+    [(name, result)] = results.items()
+    table = comparison_table(comparison_rows(results), COMPARISONS[name], ranges=True)
+    return f"```sh\nbenchmarks/run {result['command']}{result['options']}\n```\n\n{table}"
 
 
 def comparison_rows(results: Results) -> list[dict[str, Any]]:
-    samples = {row: results[name]["samples"][row] for name in ("compare", "compare-kafka")
-               for row in BENCHMARKS[name].rows}
+    samples = {row: result["samples"][row] for name, result in results.items() for row in BENCHMARKS[name].rows}
     rows = []
     for name, _, _, unit, more in compare.ROWS:
         values = {kind: samples[f"{kind}: {name}"] for kind in PEERS | KAFKA if f"{kind}: {name}" in samples}
-        rows.append(compare.summarize(name, unit, more, values))
+        if values:
+            rows.append(compare.summarize(name, unit, more, values))
     return rows
 
 
@@ -79,11 +102,11 @@ def load_table(results: Results, table: str) -> str:
 
 
 def setup_line(results: Results) -> str:
-    setup = results["compare"]["setup"]
+    setup = next(iter(results.values()))["setup"]
     dates = " and ".join(sorted({result["date"] for result in results.values()}))
     versions = ", ".join(version for result in results.values() for version in result["versions"])
-    return textwrap.fill(f"Measured on {dates} at commit {setup['commit']}, on {setup['cores']} cores of "
-                         f"{setup['cpu']}. The peers are {versions}.", 120, break_on_hyphens=False)
+    line = f"Measured on {dates} at commit {setup['commit']}, on {setup['cores']} cores of {setup['cpu']}"
+    return textwrap.fill(f"{line}, against {versions}." if versions else f"{line}.", 120, break_on_hyphens=False)
 
 
 def comparison_table(rows: list[dict[str, Any]], systems: dict[str, str], ranges: bool) -> str:
