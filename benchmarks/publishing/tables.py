@@ -49,7 +49,8 @@ def render_page(results: Results, page: str) -> str:
         page = replace(page, "setup", setup_line(results))
     for table in complete:
         own = {name: result for name, result in results.items() if BENCHMARKS[name].table == table}
-        block = comparison_block(own) if own.keys() & COMPARISONS.keys() else load_table(results, table)
+        name = next(iter(own))
+        block = comparison_block(name, own[name]) if name in COMPARISONS else load_table(results, table)
         page = replace(page, table, block if is_whole else f"{setup_line(own)}\n\n{block}")
     return page
 
@@ -58,9 +59,9 @@ def render_readme(results: Results, readme: str) -> str:
     for name, systems in COMPARISONS.items():
         if problem(name, results.get(name)):
             continue
-        own = {name: results[name]}
-        rows = [row for row in comparison_rows(own) if row["name"] in README_ROWS]
-        block = f"{setup_line(own)}\n\n{comparison_table(rows, systems, ranges=False)}"
+        rows = [row for row in comparison_rows(name, results[name]) if row["name"] in README_ROWS]
+        setup = setup_line({name: results[name]})
+        block = f"{setup}\n\n{comparison_table(rows, systems, ranges=False)}"
         readme = replace(readme, BENCHMARKS[name].table, block)
     return readme
 
@@ -68,17 +69,16 @@ def render_readme(results: Results, readme: str) -> str:
 def render_chart(result: Result) -> str:
     """Draws the result of `compare`."""
     durability = {kind: text for system in compare.SYSTEMS for kind, text in system.kinds.items() if kind in PEERS}
-    return str(draw(comparison_rows({"compare": result}), durability))
+    return str(draw(comparison_rows("compare", result), durability))
 
 
-def comparison_block(results: Results) -> str:
-    [(name, result)] = results.items()
-    table = comparison_table(comparison_rows(results), COMPARISONS[name], ranges=True)
+def comparison_block(name: str, result: Result) -> str:
+    table = comparison_table(comparison_rows(name, result), COMPARISONS[name], ranges=True)
     return f"```sh\nbenchmarks/run {result['command']}{result['options']}\n```\n\n{table}"
 
 
-def comparison_rows(results: Results) -> list[dict[str, Any]]:
-    samples = {row: result["samples"][row] for name, result in results.items() for row in BENCHMARKS[name].rows}
+def comparison_rows(benchmark: str, result: Result) -> list[dict[str, Any]]:
+    samples = {row: result["samples"][row] for row in BENCHMARKS[benchmark].rows}
     rows = []
     for name, _, _, unit, more in compare.ROWS:
         values = {kind: samples[f"{kind}: {name}"] for kind in PEERS | KAFKA if f"{kind}: {name}" in samples}
@@ -112,9 +112,7 @@ def setup_line(results: Results) -> str:
 def comparison_table(rows: list[dict[str, Any]], systems: dict[str, str], ranges: bool) -> str:
     lines = []
     for row in rows:
-        medians = {kind: median for kind, median in row["medians"].items() if kind in systems}
-        if not medians:
-            continue
+        medians = row["medians"]
         best = max(medians.values()) if row["more"] else min(medians.values())
         cells = dict.fromkeys(systems, "–")
         for kind, median in medians.items():
