@@ -63,7 +63,9 @@ def main() -> None:
         say(f"{name}: {tables.problem(name, results[name]) or 'saved'}")
 
     write_documents(results)
-    problems = [f"{name}: {text}" for name in pending if (text := tables.problem(name, results.get(name)))]
+    wanted_tables = {BENCHMARKS[name].table for name in pending}
+    needed = [name for name, benchmark in BENCHMARKS.items() if benchmark.table in wanted_tables]
+    problems = [f"{name}: {text}" for name in needed if (text := tables.problem(name, results.get(name)))]
     if problems:
         sys.exit("\n  ".join(["error: the tables of these benchmarks were not written:", *problems]))
 
