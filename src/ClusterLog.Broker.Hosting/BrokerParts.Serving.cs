@@ -73,6 +73,8 @@ internal sealed partial class BrokerParts
 
     private Rounds SessionRounds { get; set; } = null!;
 
+    private Rounds EvictionRounds { get; set; } = null!;
+
     private QueueLimitRaiser LimitRaiser { get; set; } = null!;
 
     public LetterBox Letters { get; private set; } = null!;

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using ClusterLog.Broker.Controllers.Balancing;
+using ClusterLog.Broker.Controllers.Producers;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Telemetry;
@@ -122,6 +123,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             parts.Reaper.Start();
             parts.LimitRaiser.Start();
             parts.SessionRounds.Start();
+            parts.EvictionRounds.Start();
             parts.FeatureJobs.ForEach(static job => job.Start());
             parts._trimming = Beat.Of(time).CreateTimer(_ => parts.Maintain(), null, TrimInterval, TrimInterval);
             var self = options.ToBrokerInfo(
@@ -159,6 +161,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         await DisposeAsync(Reaper);
         await DisposeAsync(LimitRaiser);
         await DisposeAsync(SessionRounds);
+        await DisposeAsync(EvictionRounds);
         await Task.WhenAll(FeatureJobs.Select(static job => job.DisposeAsync().AsTask()));
         await DisposeAsync(AuditWriter);
         await DisposeAsync(Courier);
@@ -231,6 +234,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
                 Mesh.Status.FirstOrDefault(link => link.Peer.Value == peer)?.Counters.BytesReceived ?? 0,
         };
         SessionRounds = Sessions.CreateRounds(logger);
+        EvictionRounds = new ProducerEvictor(Shards, Options.Limits.ProducerBytesMax, Time, logger).CreateRounds();
         Groups = NewGroupServices();
         Health = NewHealthMonitor(logger);
         Compactor = NewCompactor(loggers);

@@ -45,6 +45,7 @@ internal static class MemoryDefaults
         Fit("Limits.BytesBufferedMax", limits.BytesBufferedMax, bufferedMin);
         Fit("Limits.BytesWaitingMax", limits.BytesWaitingMax, waitingMin);
         Fit("Limits.PeerOutboundBytesMax", limits.PeerOutboundBytesMax, limits.PeerFrameBytesMax, ThroughputBytes);
+        Fit("Limits.ProducerBytesMax", limits.ProducerBytesMax, 16 * MiB);
         Fit("Storage.TailBytesMax", options.Storage.TailBytesMax, 4 * MiB, ThroughputBytes);
         Fit("TieredStorage.CacheBytes", options.TieredStorage.CacheBytes, 8 * MiB, ThroughputBytes);
         Fit("Compaction.MapBytesMax", options.Compaction.MapBytesMax, 8 * MiB);

@@ -33,6 +33,7 @@ public sealed class LimitsPageTests
         ["Highest `max.record.bytes`"] = Protocol.ProtocolLimits.LargeRecordBytesMax,
         ["A Kafka record after decompression"] = Protocol.ProtocolLimits.LargeRecordBytesMax,
         ["Idempotent producers per partition"] = ProducerTable.ProducersMax,
+        ["`Limits.ProducerBytesMax`"] = new LimitOptions().ProducerBytesMax,
         ["Remembered batches per producer"] = ProducerState.BatchesRemembered,
         ["Producers per partition with remembered large batches"] = ProducerTable.LargeProducersMax,
         ["`Limits.MessageIdsInMemoryMax`"] = new LimitOptions().MessageIdsInMemoryMax,

@@ -77,6 +77,17 @@ public sealed class MemoryLimitTests
         Assert.InRange((withoutSetting.Sum() + others.Sum()) / MiB, 0, heapMiB);
     }
 
+    [Theory]
+    [InlineData(360, 16)]
+    [InlineData(1536, 64)]
+    [InlineData(24_000, 256)]
+    public void Apply_WithALimit_GivesProducersTheirShare(long heapMiB, long producersMiB)
+    {
+        var options = new BrokerOptions();
+        MemoryDefaults.Apply(options, new(heapMiB * MiB), configured: []);
+        Assert.Equal(producersMiB * MiB, options.Limits.ProducerBytesMax);
+    }
+
     [Fact]
     public void Apply_WithAmpleMemory_ChangesNothing() =>
         Assert.Empty(MemoryDefaults.Apply(new(), new(6144 * MiB), configured: []));

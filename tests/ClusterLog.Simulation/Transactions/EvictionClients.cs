@@ -1,8 +1,10 @@
 using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Replication.Shards;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Worlds;
 using static ClusterLog.Simulation.Transactions.TransactionHistory;
@@ -34,7 +36,7 @@ internal sealed class EvictionClients(World world, SimulatedRandom random, Trans
     public async Task RunAsync()
     {
         var producers = Enumerable.Range(0, Producers).Select(i => ProduceAsync(retriesInOrder: i % 2 == 0));
-        await Task.WhenAll([.. producers, FenceAsync()]);
+        await Task.WhenAll([.. producers, FenceAsync(), EvictIdleAsync()]);
         var stored = new List<Sent>();
         for (var (offset, end) = (-1L, 0L); offset < end;)
         {
@@ -103,6 +105,24 @@ internal sealed class EvictionClients(World world, SimulatedRandom random, Trans
         builder.Append(0, null, BitConverter.GetBytes(sent.Value));
         await at.ProduceAsync(builder.Build(sent.Id, 0, sent.Sequence).ToArray(), isTransactional: false);
         return sent.IsAcknowledged = true;
+    }
+
+    /// <summary>Evicts as a broker above its budget does, so that the table is no longer full.</summary>
+    private async Task EvictIdleAsync()
+    {
+        for (; !world.IsHealed; await calls.PauseAsync(5_000))
+        {
+            await calls.SendAsync(Topic, static at => at.Life.AskAsync(at.Partition.Group, shard =>
+            {
+                if (shard.Find(at.Partition.Group) is { IsStopped: false, Machine: Partition partition } replica)
+                {
+                    shard.Touch(replica);
+                    new EvictProducersCommand(partition.HighWatermark).Propose(partition);
+                }
+
+                return true;
+            }));
+        }
     }
 
     private async Task FenceAsync()

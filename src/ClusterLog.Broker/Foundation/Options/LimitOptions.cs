@@ -74,6 +74,11 @@ internal sealed class LimitOptions
         Min = "100,000", Max = "1,000,000,000")]
     public int MessageIdsMax { get; set; } = 10_000_000;
 
+    [Setting("Memory for the idempotent producers of all partitions (about 200 bytes each). Above it, those idle for "
+        + "15 minutes are evicted.",
+        Min = "1 MiB", Max = "64 GiB")]
+    public long ProducerBytesMax { get; set; } = 256L << 20;
+
     [Setting("Maximum long-poll time of a metadata watch.", Min = "0 s", Max = "10 min")]
     public TimeSpan WatchWaitMax { get; set; } = TimeSpan.FromMinutes(5);
 

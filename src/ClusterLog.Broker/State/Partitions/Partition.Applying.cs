@@ -223,6 +223,9 @@ internal sealed partial class Partition
             case TrackResumedCommand:
                 _appender.Producers.TracksResumed = true;
                 break;
+            case EvictProducersCommand evict:
+                Producers.EvictBefore(evict.BeforeOffset, Transactions);
+                break;
             case TrackEmptyCommand:
                 TrackEmptyCommand.Apply(this);
                 break;

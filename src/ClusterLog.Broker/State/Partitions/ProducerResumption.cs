@@ -34,7 +34,7 @@ internal sealed class ProducerResumption
         Partition partition, ProducerTable table, Deduplication known, in RecordBatchHeader batch)
     {
         var replica = partition.Replica;
-        if (!table.IsFull || !known.IsUnknown(batch.ProducerId)
+        if (!table.MayHaveEvicted || !known.IsUnknown(batch.ProducerId)
             || replica.Services.FeatureLevel() < FeatureLevel.Resilience)
         {
             return known.Check(batch);
@@ -48,8 +48,8 @@ internal sealed class ProducerResumption
 
         return SequenceCheck.Refuse(
             ErrorCode.LeaderNotAvailable,
-            $"{partition.Address} remembers its last {table.Capacity} producers, and producer "
-            + $"{batch.ProducerId} is not among them. Retry from the oldest unacknowledged batch to continue.");
+            $"{partition.Address} has evicted idle producers, and does not know producer {batch.ProducerId}. "
+            + "Retry from the oldest unacknowledged batch to continue.");
     }
 
     public void OnAppended(long producerId) => _candidates.Remove(producerId);

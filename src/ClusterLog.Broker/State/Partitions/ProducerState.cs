@@ -42,6 +42,9 @@ internal sealed class ProducerState
     /// <summary>The latest <see cref="LargeBatches"/> of this epoch, oldest first; null if none are remembered. Kept by the table.</summary>
     public Queue<AppendedBatch>? Large { get; set; }
 
+    /// <summary>The base offset of its latest batch.</summary>
+    public long LastOffset => _latest[BatchCount - 1].BaseOffset;
+
     /// <summary>A remembered batch; the oldest has position 0.</summary>
     public AppendedBatch Batch(int position) => _latest[position];
 

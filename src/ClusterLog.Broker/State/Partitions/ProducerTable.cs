@@ -29,10 +29,10 @@ internal sealed class ProducerTable
     /// <summary>The same on every replica.</summary>
     public int Capacity { get; set; }
 
-    /// <summary>Whether a producer may have been evicted. A full table stays full.</summary>
-    public bool IsFull => Count >= Capacity;
+    /// <summary>Whether a producer may have been evicted. Once true, it stays true.</summary>
+    public bool MayHaveEvicted => TracksResumed || Count >= Capacity;
 
-    /// <summary>Whether <see cref="ProducerState.ResumedAt"/> is kept. Only set in a full table.</summary>
+    /// <summary>Whether <see cref="ProducerState.ResumedAt"/> is kept. Only set in a table that has evicted.</summary>
     public bool TracksResumed { get; set; }
 
     /// <summary>All producers, the one whose last batch lies furthest back in the log first.</summary>
@@ -94,6 +94,23 @@ internal sealed class ProducerTable
         producer.Large.Enqueue(batch);
     }
 
+    /// <summary>Whether <see cref="EvictBefore"/> may find a producer.</summary>
+    public bool HasIdleBefore(long offset) => Count > 1 && _byLastBatch.First!.Value.LastOffset < offset;
+
+    /// <summary>
+    /// Evicts the producers whose last batch lies before an offset, except those with an open transaction. The newest
+    /// producer always stays, because <see cref="TracksResumed"/> is stored with the producers.
+    /// </summary>
+    public void EvictBefore(long offset, PartitionTransactions? transactions)
+    {
+        for (var node = _byLastBatch.First; node?.Next is { } next && node.Value.LastOffset < offset; node = next)
+        {
+            TracksResumed |= TryEvict(node, transactions);
+        }
+
+        _producers.TrimExcess();
+    }
+
     private void ForgetLarge(ProducerState producer)
     {
         _largeProducers -= producer.Large is null ? 0 : 1;
@@ -104,12 +121,20 @@ internal sealed class ProducerTable
     {
         for (var node = _byLastBatch.First; _producers.Count > Capacity && node?.Next is { } next; node = next)
         {
-            if (transactions?.Ledger.Find(node.Value.ProducerId) is null)
-            {
-                ForgetLarge(node.Value);
-                _producers.Remove(node.Value.ProducerId);
-                _byLastBatch.Remove(node);
-            }
+            TryEvict(node, transactions);
         }
+    }
+
+    private bool TryEvict(LinkedListNode<ProducerState> node, PartitionTransactions? transactions)
+    {
+        if (transactions?.Ledger.Find(node.Value.ProducerId) is not null)
+        {
+            return false;
+        }
+
+        ForgetLarge(node.Value);
+        _producers.Remove(node.Value.ProducerId);
+        _byLastBatch.Remove(node);
+        return true;
     }
 }

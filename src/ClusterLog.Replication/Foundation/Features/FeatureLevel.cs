@@ -52,6 +52,7 @@ namespace ClusterLog.Replication.Foundation.Features;
 ///        groups on compacted topics, and their isolation level; the topics of exchanges and SNS topics; peer questions
 ///        107 and 108
 /// 33     remote.log.copy.disable=true on a tiered topic. Peer questions 110 to 112 go to any broker that supports it
+/// 34     idle producers are evicted when a broker remembers too many (partition command 116)
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -168,6 +169,9 @@ internal static class FeatureLevel
     /// <summary>Enables turning off the uploads of a tiered topic.</summary>
     public const int TieringOff = 33;
 
+    /// <summary>Enables evicting idle producers before a partition's table is full.</summary>
+    public const int ProducerBudget = 34;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, TieringOff);
+    public static FeatureLevels Spoken { get; } = new(First, ProducerBudget);
 }
