@@ -11,6 +11,7 @@ from thread_times import thread_ticks
 STEP_SECONDS = 3
 CORES_MAX = 0.15
 SECONDS_MAX = 600
+QUIET_STEPS = 2  # A compiler can pause for one step between its tiers.
 
 
 class Side(NamedTuple):
@@ -25,13 +26,14 @@ def warm_up(sides: list[Side], seconds_min: float, disk_limit_reached: Callable[
 
     A fixed time is unfair to JVMs, which can need minutes on a small machine.
     """
-    started = time.monotonic()
+    started, quiet_steps = time.monotonic(), 0
     while True:
         cores = max(map(compiler_cores, sides))
         seconds = (time.monotonic() - started) / len(sides)
         state = f"after a warm-up of {seconds:.0f} s, the compilers use {cores:.2f} cores"
         at_disk_limit = disk_limit_reached()
-        if cores < CORES_MAX and (seconds >= seconds_min or at_disk_limit):
+        quiet_steps = quiet_steps + 1 if cores < CORES_MAX else 0
+        if (quiet_steps >= QUIET_STEPS and seconds >= seconds_min) or (quiet_steps > 0 and at_disk_limit):
             say(state)
             return
         if at_disk_limit or seconds >= max(seconds_min, SECONDS_MAX):
