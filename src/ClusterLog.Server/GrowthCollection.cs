@@ -1,9 +1,9 @@
 namespace ClusterLog.Server;
 
 /// <summary>
-/// Starts a background GC when a large heap has grown by an eighth. The runtime waits for up to half, which costs a
-/// broker with 50,000 replicas about 300 MiB. A higher <c>System.GC.ConserveMemory</c> would collect sooner too, but
-/// also compact sooner, and compacting such a heap stops the broker for seconds.
+/// Starts a background GC when a large heap has grown by an eighth. The runtime waits for up to half, which matters
+/// with tens of thousands of replicas. A higher <c>System.GC.ConserveMemory</c> would collect sooner too, but also
+/// compact sooner, and compacting stops every thread.
 /// </summary>
 internal sealed class GrowthCollection
 {
