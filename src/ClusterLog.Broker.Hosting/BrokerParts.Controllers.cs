@@ -250,6 +250,7 @@ internal sealed partial class BrokerParts
         HasSessionEnded = id => Sessions.HasEnded(id),
         HasExactLimits = queue => Metadata.Snapshot.Catalog.Find(AmqpValues.QueueKeyOf(queue)) is not null,
         IsSealed = topic => Metadata.Snapshot.Catalog.Find(QueueSeal.KeyOf(topic)) is not null,
+        AskParents = (questions, pause) => Clients.Parents.AskAsync(questions, pause),
         CatchUp = CatchUp,
         OnAssignmentReached = OnAssignmentReached,
         OnDurabilityReached = OnDurabilityReached,

@@ -1,4 +1,6 @@
 using ClusterLog.Broker.Controllers.Auditing;
+using ClusterLog.Broker.Controllers.Growth;
+using ClusterLog.Broker.Controllers.Producers;
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Sessions;
 using ClusterLog.Broker.Controllers.Surveys;
@@ -71,9 +73,7 @@ internal sealed partial class BrokerParts
 
     private QueueReaper Reaper { get; set; } = null!;
 
-    private Rounds SessionRounds { get; set; } = null!;
-
-    private Rounds EvictionRounds { get; set; } = null!;
+    private List<Rounds> Loops { get; } = [];
 
     private QueueLimitRaiser LimitRaiser { get; set; } = null!;
 
@@ -149,6 +149,17 @@ internal sealed partial class BrokerParts
         {
             engine.Counters.OnTimed = OnStorageTimed;
         }
+    }
+
+    private void CreateLoops(ILogger logger)
+    {
+        var splits = new SplitDriver(Metadata, MetadataService, Shards, Clients.StaleWrites, Time, logger)
+        {
+            QuietTime = Options.Topics.GrowthQuietTime,
+        };
+        Loops.Add(Sessions.CreateRounds(logger));
+        Loops.Add(new ProducerEvictor(Shards, Options.Limits.ProducerBytesMax, Time, logger).CreateRounds());
+        Loops.Add(splits.CreateRounds());
     }
 
     private void OnStorageTimed(StallCause cause, TimeSpan elapsed)

@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using ClusterLog.Broker.Controllers.Balancing;
-using ClusterLog.Broker.Controllers.Producers;
 using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Telemetry;
@@ -122,8 +121,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             parts.Tiering?.Start();
             parts.Reaper.Start();
             parts.LimitRaiser.Start();
-            parts.SessionRounds.Start();
-            parts.EvictionRounds.Start();
+            parts.Loops.ForEach(static loop => loop.Start());
             parts.FeatureJobs.ForEach(static job => job.Start());
             parts._trimming = Beat.Of(time).CreateTimer(_ => parts.Maintain(), null, TrimInterval, TrimInterval);
             var self = options.ToBrokerInfo(
@@ -160,8 +158,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         await DisposeAsync(Clients?.Links);
         await DisposeAsync(Reaper);
         await DisposeAsync(LimitRaiser);
-        await DisposeAsync(SessionRounds);
-        await DisposeAsync(EvictionRounds);
+        await Task.WhenAll(Loops.Select(static loop => loop.DisposeAsync().AsTask()));
         await Task.WhenAll(FeatureJobs.Select(static job => job.DisposeAsync().AsTask()));
         await DisposeAsync(AuditWriter);
         await DisposeAsync(Courier);
@@ -233,8 +230,6 @@ internal sealed partial class BrokerParts : IAsyncDisposable
             BytesFrom = peer =>
                 Mesh.Status.FirstOrDefault(link => link.Peer.Value == peer)?.Counters.BytesReceived ?? 0,
         };
-        SessionRounds = Sessions.CreateRounds(logger);
-        EvictionRounds = new ProducerEvictor(Shards, Options.Limits.ProducerBytesMax, Time, logger).CreateRounds();
         Groups = NewGroupServices();
         Health = NewHealthMonitor(logger);
         Compactor = NewCompactor(loggers);
@@ -248,6 +243,7 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Clients.IsBeyondCut = Checks.Paths.IsBeyondCut;
         CreateQueues(loggers);
         CreateSurvey(logger);
+        CreateLoops(logger);
         Balancer = NewBalancer(loggers.CreateLogger(LogCategories.LeaderBalancer));
         Attach(events, peers, logger);
         Metrics.Observe(new BrokerGaugeReader(this, Survey, CatchUp).ReadGauges, Time);

@@ -34,6 +34,7 @@ internal static class PeerHandlers
             .Add(SilenceVote.Call, (_, request) => parts.Sessions.Vote.Answer(request))
             .Add(QuorumQuestion.Call, _ => QuorumQuestion.DescribeAsync(parts.Shards))
             .Add(PartitionProbe.Call, request => PartitionProbe.AnswerAsync(parts.Shards, request))
+            .Add(ParentProbe.Call, clients.Parents.AnswerAsync)
             .Add(CleanQuestion.Call, parts.Horizons.AnswerAsync)
             .Add(LagQuestion.Call, parts.Lags.AnswerAsync)
             .Add(LetterQuestion.Call, parts.Letters.AnswerAsync)

@@ -41,6 +41,7 @@ internal sealed class ApiTable
             .. Topics(new(services), new(services)),
             .. PreviewRoutes.Of(new(services)),
             .. Moves(new(services)),
+            .. GrowthRoutes.Of(new(services)),
             .. Brokers(new(services), new(services)),
             .. Security(new(services)),
             .. TenantRoutes.Of(new(services)),
@@ -128,7 +129,11 @@ internal sealed class ApiTable
         {
             var group = await groups.DescribeAsync(request, body.Group, body.TimeoutMs);
             var (state, epoch, members, offsets) = group;
-            request.Succeed(new DescribeGroupResponse(state, epoch, members, offsets) { IsPaused = group.IsPaused });
+            request.Succeed(new DescribeGroupResponse(state, epoch, members, offsets)
+            {
+                IsPaused = group.IsPaused,
+                Waits = group.Waits.Count > 0 ? group.Waits : null,
+            });
         }),
         ApiRoute.Async<ListGroupsRequest>(async (request, _) =>
         {

@@ -181,8 +181,14 @@ internal sealed class ClientServices
     /// <summary>True once the broker has begun to stop: new work is refused with ShuttingDown.</summary>
     public bool IsStopping { get; set; }
 
+    public ParentProbe Parents =>
+        field ?? LazyInitializer.EnsureInitialized(ref field, () => new(Shards, Metadata, LeaderPaths, Time));
+
+    public StaleWrites StaleWrites => field ?? LazyInitializer.EnsureInitialized(ref field, () => new(Metrics, Time));
+
     /// <summary>Makes a probe for the current feature level.</summary>
-    public PartitionProbe NewProbe() => new(Options.BrokerId, Shards, Leaders, Peers, Metadata.Snapshot.FeatureLevel);
+    public PartitionProbe NewProbe(bool keepsOrder = false) =>
+        new(Options.BrokerId, Shards, Leaders, Peers, Metadata.Snapshot.FeatureLevel) { KeepsOrder = keepsOrder };
 
     /// <summary>The broker of a replica, if it is known and is not this one.</summary>
     public BrokerInfo? OtherBroker(ReplicaId replica) =>

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 
@@ -97,6 +98,9 @@ internal sealed record ConsumerGroupPartitionJson(
     DateTimeOffset? OldestTimestamp,
     double? TimeLagSeconds)
 {
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ParentWaitJson? Wait { get; init; }
+
     /// <summary>Takes over what the client told.</summary>
     public static ConsumerGroupPartitionJson From(ConsumerGroupPartition partition) => new(
         partition.Partition.Topic,
@@ -110,8 +114,14 @@ internal sealed record ConsumerGroupPartitionJson(
         partition.Lag,
         partition.Missed,
         partition.OldestTimestamp,
-        partition.TimeLag?.TotalSeconds);
+        partition.TimeLag?.TotalSeconds)
+    {
+        Wait = partition.Wait is { } wait ? new(wait.Parent, wait.Offset?.Value) : null,
+    };
 }
+
+/// <summary>What a new partition of a grown topic waits for.</summary>
+internal sealed record ParentWaitJson(int Parent, long? Offset);
 
 /// <summary>What `group delete` writes.</summary>
 internal sealed record ConsumerGroupDeletedJson(string? Deleted);

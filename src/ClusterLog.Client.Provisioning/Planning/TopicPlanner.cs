@@ -107,7 +107,11 @@ internal sealed class TopicPlanner(Plan plan)
         async Task RunAsync(CancellationToken token)
         {
             // The broker has checked the new counts against the old settings.
-            if ((partitions ?? replicas) is not null)
+            if (partitions % existing.PartitionCount == 0)
+            {
+                await GrowAsync(topic.Name, partitions!.Value, replicas, token).ConfigureAwait(false);
+            }
+            else if ((partitions ?? replicas) is not null)
             {
                 await plan.Admin.ResizeTopicAsync(topic.Name, partitions, replicas, token).ConfigureAwait(false);
             }
@@ -116,6 +120,25 @@ internal sealed class TopicPlanner(Plan plan)
             {
                 await plan.Admin.AlterTopicAsync(topic.Name, topic.Settings, token).ConfigureAwait(false);
             }
+        }
+    }
+
+    private async Task GrowAsync(string name, int partitions, int? replicas, CancellationToken token)
+    {
+        if (replicas is not null)
+        {
+            await plan.Admin.ResizeTopicAsync(name, partitions: null, replicas, token).ConfigureAwait(false);
+        }
+
+        try
+        {
+            await plan.Admin.GrowTopicAsync(name, partitions, progress: null, token).ConfigureAwait(false);
+        }
+        catch (ClusterLogException error)
+            when (error.Code is ErrorCode.FeatureLevelTooLow or ErrorCode.UnknownApi or ErrorCode.UnsupportedVersion)
+        {
+            // The cluster is not upgraded yet.
+            await plan.Admin.ResizeTopicAsync(name, partitions, replicas: null, token).ConfigureAwait(false);
         }
     }
 }

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text;
-using ClusterLog.Client.Producing;
 using ClusterLog.Client.Spool.Files;
 using ClusterLog.Protocol;
 using DotNext.Buffers;

@@ -1,7 +1,6 @@
 using System.Buffers;
 using ClusterLog.Client.Consuming;
 using ClusterLog.Client.Metadata;
-using ClusterLog.Client.Producing;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 

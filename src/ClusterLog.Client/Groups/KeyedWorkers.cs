@@ -1,5 +1,5 @@
 using System.Threading.Channels;
-using ClusterLog.Client.Producing;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Groups;
 

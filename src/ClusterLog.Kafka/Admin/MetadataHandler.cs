@@ -72,6 +72,11 @@ internal sealed class MetadataHandler(ClientServices services)
             : await body.Topics!.DistinctBy(static topic => string.IsNullOrEmpty(topic.Name) ? (object)topic.Id : topic.Name)
                 .MapAsync(topic => FindAsync(request, topic, body, listed));
 
+        foreach (var topic in topics.Where(static topic => topic.Error == KafkaError.None))
+        {
+            request.Connection.Refresh.Topics.Add(topic.Name!);
+        }
+
         // Any broker takes administrative requests.
         var controller = listed.Contains(view.ControllerId) ? view.ControllerId : services.Options.BrokerId;
         var operations = AuthorizedOperations.OfCluster(call, body.IncludeClusterOperations);
@@ -184,8 +189,10 @@ internal sealed class MetadataHandler(ClientServices services)
         var replicas = brokers.ToLookup(
             broker => placed is null ? ReplicaHealth.Offline : services.Health!.Sync.Table.HealthOf(placed, broker));
 
+        // Producers keep the batches of a partition without a leader. Refusing them could reorder their retries.
+        var hasLeader = listed.Contains(partition.LeaderId) && placed is not { IsClosed: true };
+
         // Only a leader can say who is in sync with it, and it is so itself.
-        var hasLeader = listed.Contains(partition.LeaderId);
         var inSync = brokers
             .Where(broker => broker == partition.LeaderId || replicas[ReplicaHealth.InSync].Contains(broker));
         return new(

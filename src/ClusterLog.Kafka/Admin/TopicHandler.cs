@@ -18,6 +18,7 @@ internal sealed class TopicHandler(ClientServices services)
     private readonly TopicService _topics = new(services);
     private readonly TopicPreviewService _previews = new(services);
     private readonly MoveService _moves = new(services);
+    private readonly GrowthService _growth = new(services);
     private readonly AssignmentService _assignments = new(services);
 
     public async Task<CreateTopicsResponse> CreateAsync(KafkaRequest request, CreateTopicsRequest body) => new(
@@ -44,14 +45,18 @@ internal sealed class TopicHandler(ClientServices services)
         }));
     }
 
-    public async Task<CreatePartitionsResponse> GrowAsync(KafkaRequest request, CreatePartitionsRequest body) => new(
-        request.ThrottleMs,
-        await body.Topics.GroupBy(static topic => topic.Name).MapAsync(async same =>
+    public async Task<CreatePartitionsResponse> GrowAsync(KafkaRequest request, CreatePartitionsRequest body)
+    {
+        // librdkafka's admin client would fail its next call.
+        request.Connection.Refresh.IsSpared = true;
+        var results = await body.Topics.GroupBy(static topic => topic.Name).MapAsync(async same =>
         {
             var (error, message, _) = await request.RunAsync(
                 ErrorsOf(same.First().Assignments, KafkaErrors.OfTopic), call => GrowAsync(call, Only(same), body));
             return new CreatePartitionsResponse.Topic(same.Key, error, message);
-        }));
+        });
+        return new(request.ThrottleMs, results);
+    }
 
     private static T Only<T>(IEnumerable<T> same) => same.Count() == 1
         ? same.First()
@@ -170,11 +175,22 @@ internal sealed class TopicHandler(ClientServices services)
             ? ThirdReplicas.Add(
                 [.. assignments.Select(static one => one.Brokers.ToImmutableArray())], topic.Name, services)
             : default(ImmutableArray<ImmutableArray<int>>?);
-        await _previews.GrowAsync(call, topic.Name, topic.Count, placement);
-        if (!body.ValidateOnly)
+        var keepsOrder = GrowthRules.IsPreferred(services.Metadata.Snapshot, topic.Name, topic.Count);
+        await _previews.GrowAsync(call, topic.Name, topic.Count, placement, keepsOrder);
+        if (body.ValidateOnly)
+        {
+            return;
+        }
+
+        if (!keepsOrder)
         {
             await _moves.ResizeAsync(
                 call, topic.Name, Guid.Empty, topic.Count, replicas: 0, force: false, body.TimeoutMs, placement);
+            return;
         }
+
+        // Success means that the partitions exist, so the answer must come before the client's own timeout.
+        await _growth.BeginAsync(call, topic.Name, Guid.Empty, topic.Count, body.TimeoutMs, placement);
+        await _growth.WaitUntilOpenAsync(call, topic.Name, services.AdminTimeout(body.TimeoutMs) / 2);
     }
 }

@@ -10,12 +10,18 @@ internal readonly record struct ClientSoftware(bool IsLibrdkafka, bool ShipsAllC
     /// <summary>The name that a link gives when it reads another cluster.</summary>
     public const string LinkName = "clusterlog-link";
 
+    /// <summary>Whether it may be kcat, which exits when its connections to all brokers are closed.</summary>
+    public bool MayExitWhenDisconnected { get; private init; }
+
     public static ClientSoftware Of(string name)
     {
         var isConfluent = name.StartsWith("confluent-kafka", StringComparison.Ordinal);
         return new(
             IsLibrdkafka: isConfluent || name.Contains("rdkafka", StringComparison.Ordinal),
-            ShipsAllCodecs: isConfluent || name is "apache-kafka-java" or "kgo" or "sarama" or LinkName);
+            ShipsAllCodecs: isConfluent || name is "apache-kafka-java" or "kgo" or "sarama" or LinkName)
+        {
+            MayExitWhenDisconnected = name == "librdkafka",
+        };
     }
 
     /// <summary>Whether every build of the library has a codec.</summary>

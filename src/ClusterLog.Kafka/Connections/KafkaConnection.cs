@@ -42,6 +42,9 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
 
     public Enlistments Enlistments => field ??= new(Services);
 
+    public MetadataRefresh Refresh =>
+        field ??= new(this, () => Close("A topic has grown, so the client must fetch metadata."));
+
     /// <summary>The library that the client has named in its ApiVersions request.</summary>
     public ClientSoftware Software { get; set; }
 
@@ -49,7 +52,15 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
     public int FetchExpansion { get; set; } = 1;
 
     /// <summary>Runs after the connection's last request has ended.</summary>
-    public Func<Task>? Cleanup { get; set; }
+    public Func<Task>? Cleanup
+    {
+        get;
+        set
+        {
+            field = value;
+            Refresh.IsSpared = true;
+        }
+    }
 
     // Not the client's disconnect: a producer with acks=0 leaves as soon as it has sent.
     protected override CancellationToken ReadCancellation => _closing.Token;
@@ -82,12 +93,15 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
             Close(error.Message);
         }
 
+        Services.StaleWrites.AddListener(Refresh.OnGrowing);
         try
         {
             await base.RunAsync();
         }
         finally
         {
+            Services.StaleWrites.RemoveListener(Refresh.OnGrowing);
+            await (Refresh.Closing ?? Task.CompletedTask);
             await (Cleanup?.Invoke() ?? Task.CompletedTask);
         }
     }
@@ -98,7 +112,8 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
         _closing.Cancel();
     }
 
-    protected override bool Dispatch(in ReadOnlySequence<byte> frame) => Start(frame, oversizedBytes: 0);
+    protected override bool Dispatch(in ReadOnlySequence<byte> frame) =>
+        Refresh.DropsRequests || Start(frame, oversizedBytes: 0);
 
     protected override async Task<bool> DiscardAsync(PipeReader input, int length)
     {
@@ -200,8 +215,10 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
         }
 
         request.StartedAt = Services.Time.GetTimestamp();
-        var message = Decode(request, body);
-        var response = await (message is null ? RefuseElementsAsync(request, body) : api.Handle(request, message));
+        var message = RequestBody.Decode(request, body);
+        var response = await (message is null
+            ? RequestBody.RefuseElementsAsync(request, body)
+            : api.Handle(request, message));
         if (response is not IPendingResponse)
         {
             RecordLatency(request);
@@ -212,38 +229,6 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
 
     private void RecordLatency(KafkaRequest request) => Services.Metrics.RequestEnded(
         request.Api.Name, Services.Time.GetElapsedTime(request.StartedAt) - request.Waited);
-
-    /// <summary>Null if the request has too many elements.</summary>
-    private static object? Decode(KafkaRequest request, ReadOnlyMemory<byte> body)
-    {
-        var reader = new KafkaReader(body, request.Version, request.Version >= request.Api.Versions.Flexible);
-        reader.SkipTags();
-        try
-        {
-            return MessageCodec.Of(request.Api.Request).Read(ref reader);
-        }
-        catch (InvalidDataException) when (reader.HasTooManyElements)
-        {
-            return null;
-        }
-    }
-
-    private static async ValueTask<object?> RefuseElementsAsync(KafkaRequest request, ReadOnlyMemory<byte> body)
-    {
-        // Walking millions of elements would hold up the other connections of a socket thread.
-        await Task.Yield();
-        var response = new ElementRefusal(request.Api, request.Version).Answer(body);
-        var call = new KafkaCall(request);
-        request.ReleaseWhenSent(call);
-        if (!call.TryHold(response.Length))
-        {
-            throw new BrokerException(ErrorCode.TooManyRequests, ElementRefusal.Reason);
-        }
-
-        call.Weigh(response.Length);
-        call.Fail(ErrorCode.InvalidArgument, ElementRefusal.Reason);
-        return response;
-    }
 
     private ReadOnlyMemory<byte> ReadHeader(KafkaRequest request)
     {

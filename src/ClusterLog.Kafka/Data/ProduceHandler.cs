@@ -17,6 +17,8 @@ internal sealed class ProduceHandler(ClientServices services)
     /// <summary>Maximum invalid records that a response names per batch.</summary>
     private const int RecordErrorsMax = 100;
 
+    private const int OpeningMsMax = 1_000;
+
     private readonly ProduceService _produce = new(services);
 
     /// <summary>Starts the request's batches in order, and returns a <see cref="PendingProduce"/>.</summary>
@@ -36,8 +38,10 @@ internal sealed class ProduceHandler(ClientServices services)
         var keepsFormat = services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.KafkaBatches;
         using var importer = new BatchImporter(
             services.Options.Limits, services.Clock.LatestMs, deadlineRefusal, keepsFormat);
+        request.Connection.Refresh.IsSpared |= body.Acks == 0;
         foreach (var topic in body.Topics)
         {
+            request.Connection.Refresh.Topics.Add(topic.Name);
             pending.AddTopic(topic.Name, topic.Partitions.Length);
             foreach (var partition in topic.Partitions)
             {
@@ -141,8 +145,7 @@ internal sealed class ProduceHandler(ClientServices services)
                 call.InvalidRecords = FindKeyless(bytes.ToArray());
             }
 
-            if (!call.IsDone || call.Code != ErrorCode.TooManyRequests
-                || services.Time.GetElapsedTime(startedAt).TotalMilliseconds >= services.CommitTimeout(timeoutMs))
+            if (!call.IsDone || services.Time.GetElapsedTime(startedAt).TotalMilliseconds >= HoldMs(call, timeoutMs))
             {
                 return call;
             }
@@ -150,6 +153,15 @@ internal sealed class ProduceHandler(ClientServices services)
             await Task.Delay(TimeSpan.FromMilliseconds(call.RetryAfterMs), services.Time);
         }
     }
+
+    private long HoldMs(KafkaCall refused, int timeoutMs) => refused.Code switch
+    {
+        ErrorCode.TooManyRequests => services.CommitTimeout(timeoutMs),
+
+        // Another broker has told the client that a new partition is open, and this one is about to hear of it.
+        ErrorCode.LeaderNotAvailable when refused.RetryAfterMs > 0 => OpeningMsMax,
+        _ => 0,
+    };
 
     private static List<int> FindKeyless(ReadOnlyMemory<byte> batch)
     {

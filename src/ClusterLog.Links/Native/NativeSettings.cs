@@ -37,6 +37,12 @@ internal static class NativeSettings
         }
 
         var (link, services) = (context.Definition, context.Services);
+        if (config.Splits is not null && services.Metadata.Snapshot.FeatureLevel < FeatureLevel.OrderedGrowth)
+        {
+            Warn("It has grown, and its copy keeps key order only after this cluster's upgrade is finished.");
+            config = config with { Splits = null };
+        }
+
         var replicas = link.Replicas > 0
             ? link.Replicas
             : Math.Min(services.Options.Topics.ReplicasDefault, services.Metadata.Snapshot.Brokers.Count);

@@ -24,6 +24,9 @@ internal static class TopicRoutes
             .Named("configureTopic", "Change a topic's settings");
         topics.MapPost("/{topic}/resize", ResizeAsync)
             .Named("resizeTopic", "Add partitions or change the replica count");
+        topics.MapPost("/{topic}/grow", static (ApiCall call, string topic, GrowBody body) =>
+                call.Admin.BeginGrowthAsync(topic, body.Partitions, call.Aborted))
+            .Named("growTopic", "Add partitions in key order; repeat the call until all are open");
         topics.MapPut("/{topic}/demotion", static (ApiCall call, string topic, DemotionBody? body) =>
                 call.Admin.DemoteTopicAsync(topic, body?.Reason, call.Aborted).NoContentAsync())
             .Named("demoteTopic", "Make a topic read-only, and stop its queues and retention");
@@ -90,6 +93,8 @@ internal static class TopicRoutes
     internal sealed record NewTopic(string Name, int Partitions = 0, int Replicas = 0, Dictionary<string, ScalarText>? Config = null);
 
     internal sealed record ResizeBody(int? Partitions = null, int? Replicas = null, bool Force = false);
+
+    internal sealed record GrowBody(int Partitions);
 
     internal sealed record DemotionBody(string? Reason = null);
 

@@ -30,6 +30,23 @@ public sealed class ChurnTests : BackupTestBase
     }
 
     [Fact]
+    public async Task Restore_OfAGrownTopic_KeepsItsNewPartitionWaiting()
+    {
+        await ProduceAsync(Record("a"));
+        await Client.Admin.GrowTopicAsync("t", 2, cancellationToken: Token);
+        await CreateAsync(() => Task.CompletedTask);
+
+        await ReplaceClusterAsync();
+        await BackupAsync("restore");
+
+        await using var consumer = Client.JoinGroup(new() { Group = "late", Topics = ["t"] });
+        await using var records = consumer.ConsumeAsync(Token).GetAsyncEnumerator(Token);
+        Assert.True(await records.MoveNextAsync());
+        var group = await Client.Admin.DescribeGroupAsync("late", Token);
+        Assert.Equal([null, new(0, new(1))], group.Partitions.Select(static one => one.Wait));
+    }
+
+    [Fact]
     public async Task Create_WhileTopicsGrowAndAreRecreated_FinishesWithoutTheDeletedOne()
     {
         var reads = 0;

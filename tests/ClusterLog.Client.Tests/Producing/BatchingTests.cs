@@ -170,7 +170,7 @@ public sealed class BatchingTests : IAsyncDisposable
         for (var i = 0; i < _partitions.Length; i++)
         {
             Assert.All(_partitions[i].Records, record =>
-                Assert.Equal(i, Client.Producing.KeyHash.PartitionOf(Text.Bytes(record.Key!), 4)));
+                Assert.Equal(i, KeyHash.PartitionOf(Text.Bytes(record.Key!), 4)));
         }
 
         Assert.Equal(100, _partitions.Sum(partition => partition.Records.Count()));

@@ -1,5 +1,5 @@
-using ClusterLog.Client.Producing;
 using ClusterLog.Client.Tests.Support;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Tests.Producing;
 

@@ -36,6 +36,7 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
         Of("describeTopic", "GET topics/$", "Describe Topic b-shop"),
         Of("deleteTopic", "DELETE topics/$", "Delete Topic b-shop"),
         Of("configureTopic", "PATCH topics/$/config {'retention.time':'7d'}", "AlterConfigs Topic b-shop"),
+        Of("growTopic", "POST topics/$/grow {'partitions':2}", "Alter Topic b-shop"),
         Of("resizeTopic", "POST topics/$/resize {'partitions':2}", "Alter Topic b-shop"),
         Of("listOffsets", "GET topics/$/offsets", "Describe Topic b-shop"),
         Of("demoteTopic", "PUT topics/$/demotion {'reason':'moved'}", "Alter Topic b-shop"),

@@ -57,6 +57,7 @@ public sealed partial class NativeAccessTests(AccessCluster cluster) : IClassFix
         Of(n => new DemoteTopicRequest(n, default, "", 0), "Alter Topic b-shop"),
         Of(n => new RetireTopicRequest(n, default, 0), "Delete Topic b-shop"),
         Of(n => new DescribeTopicRequest(n), "Describe Topic b-shop"),
+        Of(n => new GrowTopicRequest(n, 2, 0, default), "Alter Topic b-shop"),
         Of(n => new ResizeTopicRequest(n, 0, 1, 0), "Alter Topic b-shop"),
         .. RecordIdRows(),
         Of(n => new PreviewChangeRequest(PreviewKind.Topic, n, [], 0, 0, false), "Describe Topic b-shop"),

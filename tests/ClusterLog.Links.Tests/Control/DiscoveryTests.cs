@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
@@ -10,6 +11,23 @@ public sealed class DiscoveryTests(TwoSites sites)
     private Site Source => sites.Source;
 
     private Site Target => sites.Target;
+
+    [Fact]
+    public async Task Link_OfATopicThatGrows_CopiesItsSplits()
+    {
+        await using var link = new TestLink(Source, Target, LinkProtocol.ClusterLog);
+        var orders = await link.AddTopicAsync("orders");
+        await Source.ProduceAsync(orders);
+        await link.StartAsync(orders);
+
+        await Source.Native.Admin.GrowTopicAsync(orders, 2, cancellationToken: Cancelled);
+
+        var split = new ParentSplit(0, (await Source.DumpAsync(orders)).Length);
+        await UntilAsync(() => Target.Snapshot.Topics[orders].Config.Splits?.ParentOf(1) == split);
+        await Source.ProduceAsync(orders, partitions: 2);
+        await link.CatchUpAsync(orders);
+        await link.AssertSameAsync(orders);
+    }
 
     [Theory]
     [InlineData(LinkProtocol.ClusterLog)]

@@ -196,6 +196,8 @@ internal static partial class GoldenMessages
         Response(ApiKey.RetireTopic, 242, new RetireTopicResponse()),
         new GoldenRequest<DemoteTopicRequest>("DemoteTopicRequest", 244, new(Topic, TopicId, "r", 5)),
         Response(ApiKey.DemoteTopic, 244, new DemoteTopicResponse()),
+        new GoldenRequest<GrowTopicRequest>("GrowTopicRequest", 245, new(Topic, 8, 5, TopicId)),
+        Response(ApiKey.GrowTopic, 245, new GrowTopicResponse(4)),
         new GoldenRequest<CheckLeasesRequest>("CheckLeasesRequest", 243, new(Mails, Topic, 3, TopicId, [new(7, 9)])),
         Response(ApiKey.CheckLeases, 243, new CheckLeasesResponse([0])),
         new GoldenRequest<CreateSubscriptionRequest>(

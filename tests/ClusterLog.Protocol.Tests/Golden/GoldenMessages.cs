@@ -124,6 +124,11 @@ internal static partial class GoldenMessages
             24,
             new DescribeGroupResponse(GroupState.Empty, 0, [], []) { IsPaused = true },
             "DescribeGroupResponse.Paused"),
+        Response(
+            ApiKey.DescribeGroup,
+            24,
+            new DescribeGroupResponse(GroupState.Empty, 0, [], []) { IsPaused = true, Waits = [new(Topic, 5, 1, 45)] },
+            "DescribeGroupResponse.Paused.Waits"),
         new GoldenRequest<ListGroupsRequest>("ListGroupsRequest", 25, new()),
         Response(
             ApiKey.ListGroups,

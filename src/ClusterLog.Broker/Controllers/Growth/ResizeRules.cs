@@ -40,8 +40,10 @@ internal static class ResizeRules
         if (isChecked
             && facts.Values.FirstOrDefault(static one => one.ResizeObstacle.Length > 0).ResizeObstacle is { } obstacle)
         {
+            var force = add.KeepsOrder ? "topic alter --force" : "--force";
             throw new BrokerException(
-                ErrorCode.InvalidArgument, $"{refused}: {obstacle}, or accept this with --force (Admin.ForceResizeTopicAsync).");
+                ErrorCode.InvalidArgument,
+                $"{refused}: {obstacle}, or accept this with {force} (Admin.ForceResizeTopicAsync).");
         }
 
         if (isChecked && (IsCompacted(topic.Config) || topic.Subscriptions.Any(static one => one.Settings.IsByKey)))
@@ -81,7 +83,7 @@ internal static class ResizeRules
     }
 
     /// <summary>What in this partition prevents adding partitions; null for nothing. Runs on the partition's shard.</summary>
-    public static string? FindObstacle(Partition partition)
+    public static string? FindObstacle(Partition partition, bool keepsOrder)
     {
         if (IsCompacted(partition.Address.Config) && partition.HighWatermark > partition.FirstOffset)
         {
@@ -89,7 +91,8 @@ internal static class ResizeRules
                 + "delete them. Copy the records to a new topic with more partitions";
         }
 
-        if (partition.Address.ServedSubscriptions.FirstOrDefault(one => one.Settings.IsByKey && HasUnfinished(partition, one)) is { } ordered)
+        var subscriptions = keepsOrder ? [] : partition.Address.ServedSubscriptions;
+        if (subscriptions.FirstOrDefault(one => one.Settings.IsByKey && HasUnfinished(partition, one)) is { } ordered)
         {
             return $"subscription '{ordered.Name}' has order=key and unfinished records in {partition.Address}, which later records of the "
                 + "same keys would overtake. Pause the producers until its workers have finished";

@@ -21,6 +21,7 @@ internal partial class BrokerMetrics : IDisposable
     private readonly Counter<long> _produceDuplicates;
     private readonly Counter<long> _duplicateRecords;
     private readonly Counter<long> _schemaViolations;
+    private readonly Counter<long> _growthUnordered;
     private readonly Counter<long> _fetchBatches;
     private readonly Counter<long> _fetchRecords;
     private readonly Counter<long> _fetchBytes;
@@ -55,6 +56,8 @@ internal partial class BrokerMetrics : IDisposable
         _duplicateRecords = Counter(
             "produce.duplicate.records", "{record}", "Records deduplicated by message id.");
         _schemaViolations = Counter("produce.schema.violations", "{record}", "Records refused by schema validation.");
+        _growthUnordered = Counter(
+            "growth.unordered", "{event}", "Events that may break key order across a topic's growth, by reason.");
         _fetchBatches = Counter("fetch.batches", "{batch}", "Record batches sent to consumers.");
         _fetchRecords = Counter("fetch.records", "{record}", "Records sent to consumers, counting whole batches.");
         _fetchBytes = Counter("fetch.bytes", "By", "Bytes of record batches sent to consumers.");
@@ -113,6 +116,9 @@ internal partial class BrokerMetrics : IDisposable
 
     /// <summary>It was recognised as already kept.</summary>
     public void ProduceDuplicate() => _produceDuplicates.Add(1);
+
+    public void GrowthUnordered(string reason) =>
+        _growthUnordered.Add(1, new KeyValuePair<string, object?>("reason", reason));
 
     public void DuplicateRecords(int count) => _duplicateRecords.Add(count);
 

@@ -55,7 +55,11 @@ internal sealed class TopicPreviewService(ClientServices services)
 
     /// <summary>Unlike a resize, this also fails if the count would stay the same.</summary>
     public Task GrowAsync(
-        ServiceRequest request, string name, int partitions, ImmutableArray<ImmutableArray<int>>? placement)
+        ServiceRequest request,
+        string name,
+        int partitions,
+        ImmutableArray<ImmutableArray<int>>? placement,
+        bool keepsOrder = false)
     {
         if (Find(request, name, AclOperation.Alter).Partitions.Length is var present && partitions <= present)
         {
@@ -65,9 +69,14 @@ internal sealed class TopicPreviewService(ClientServices services)
                 + (partitions < present ? ", and partitions cannot be removed." : "."));
         }
 
-        var add = new AddPartitionsCommand(name, partitions, placement ?? []) { IsPinned = placement is not null };
+        var add = new AddPartitionsCommand(name, partitions, placement ?? [])
+        {
+            IsPinned = placement is not null,
+            KeepsOrder = keepsOrder,
+        };
         services.MetadataService.Preview(add);
+        var probe = services.NewProbe(keepsOrder);
         return ResizeRules.CheckAsync(
-            add, services.Metadata.Snapshot, services.NewProbe(), request.Caller.MayMoveKeys, request.Caller.Closed);
+            add, services.Metadata.Snapshot, probe, request.Caller.MayMoveKeys, request.Caller.Closed);
     }
 }

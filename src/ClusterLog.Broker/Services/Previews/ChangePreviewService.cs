@@ -84,7 +84,8 @@ internal sealed class ChangePreviewService(ClientServices services)
 
         if (wanted.Partitions > topic.Partitions.Length)
         {
-            await _topics.GrowAsync(request, name, wanted.Partitions, placement: null);
+            var keepsOrder = GrowthRules.IsPreferred(services.Metadata.Snapshot, name, wanted.Partitions);
+            await _topics.GrowAsync(request, name, wanted.Partitions, placement: null, keepsOrder);
         }
 
         if (wanted.Replicas != 0 && wanted.Replicas != topic.ReplicaCount)

@@ -49,7 +49,7 @@ internal sealed class ProduceService(ClientServices services)
         KafkaBatchSummary? summary = null)
     {
         if (FindPartition(request, target) is not { } partition
-            || IsStopping(request, partition) || !CanWrite(request, partition)
+            || !ProduceAdmission.Admits(services, request, partition)
             || !TryFindTenant(request, partition, out var tenant))
         {
             return;
@@ -95,11 +95,16 @@ internal sealed class ProduceService(ClientServices services)
         work.Tenant = tenant;
         work.FreesSpace = tenant is { IsNearlyFull: true } && TombstoneCheck.OnlyDeletes(partition, batch);
         work.MustNotWait = GatewayName.IsRouting(request.Caller.ClientName);
-        PostWhenValidated(request, work);
+        PostWhenValidated(request, work, isFromKafka: sentBytes is not null);
     }
 
-    private void PostWhenValidated(ServiceRequest request, ProduceWork work)
+    private void PostWhenValidated(ServiceRequest request, ProduceWork work, bool isFromKafka)
     {
+        if (work.Address.Config.Splits is { } splits)
+        {
+            services.StaleWrites.Observe(work.Address, splits.Last, work.Batch, isFromKafka);
+        }
+
         // Earlier batches may still be waiting after validation was turned off.
         var mayWait = work.Address.Config.ValidatesSchemas || request.Caller.Validations is not null;
         if (!mayWait || !services.Validator.TryDefer(request, work, Post))
@@ -194,33 +199,6 @@ internal sealed class ProduceService(ClientServices services)
         return validation.IsValid && partition.Config.Cleanup.Has(CleanupPolicy.Compact) && summary?.HasAllKeys != true
             ? KeyCheck.Check(batch, recordBytesMax)
             : validation;
-    }
-
-    /// <summary>A broker that stops has handed over what it led, and says to whom.</summary>
-    private bool IsStopping(ServiceRequest request, PartitionInfo partition)
-    {
-        if (!services.IsStopping)
-        {
-            return false;
-        }
-
-        var leader = services.Leaders.LeaderOf(partition.Group);
-        request.Fail(
-            services.OtherBroker(leader.Leader) is null ? ErrorCode.ShuttingDown : ErrorCode.NotLeader,
-            $"Broker {services.Options.BrokerId} is stopping.",
-            leader: leader);
-        return true;
-    }
-
-    private bool CanWrite(ServiceRequest request, PartitionInfo partition)
-    {
-        if (WriteCheck.RefuseRecords(services.Shards.Services, partition, services.Options.BrokerId) is { } refusal)
-        {
-            request.Fail(refusal.Code, refusal.Message, refusal.RetryAfterMs);
-            return false;
-        }
-
-        return true;
     }
 
     private bool TryFindTenant(ServiceRequest request, PartitionInfo partition, out TenantAccount? tenant)

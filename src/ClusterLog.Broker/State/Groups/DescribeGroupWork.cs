@@ -8,5 +8,9 @@ internal sealed class DescribeGroupWork(PartitionInfo coordinator, string name) 
     /// <summary>Whether offsets carry topic ids.</summary>
     public bool WantsIds { get; init; }
 
-    protected override void Read(ConsumerGroup group, MetadataSnapshot metadata) => Complete(GroupDescription.Of(group, WantsIds ? metadata : null));
+    protected override void Read(ConsumerGroup group, MetadataSnapshot metadata)
+    {
+        var details = GroupDescription.Of(group, WantsIds ? metadata : null);
+        Complete(details with { Waits = [.. Machine!.Gate.Describe(Name)] });
+    }
 }

@@ -107,9 +107,17 @@ internal sealed partial class GroupCoordinator
         if (_serves)
         {
             _fence.OnMetadata();
+            Gate.Follow(Metadata);
             _planner.OnMetadata();
             CallIfDue();
         }
+    }
+
+    /// <summary>A group may need another plan.</summary>
+    public void Replan(string group)
+    {
+        _planner.Add(group);
+        Replica.CallSoon();
     }
 
     /// <summary>The cluster time has changed: the next call looks for expired groups.</summary>
@@ -137,6 +145,7 @@ internal sealed partial class GroupCoordinator
 
         _fence.Run(nowMilliseconds);
         Classic.Run(nowMilliseconds);
+        Gate.Run();
         _planner.Run(nowMilliseconds);
         CallIfDue();
     }
@@ -153,6 +162,7 @@ internal sealed partial class GroupCoordinator
         }
 
         _fence.Begin();
+        Gate.Follow(Metadata);
         _planner.Begin();
         _forgetAt = now;
         CallIfDue();
@@ -163,6 +173,7 @@ internal sealed partial class GroupCoordinator
         _serves = false;
         _sessions.Clear();
         _fence.Clear();
+        Gate.Clear();
         _planner.Clear();
         Classic.Clear();
     }
@@ -179,7 +190,9 @@ internal sealed partial class GroupCoordinator
                 metrics.OffsetsCommitted(result.Partitions.Count(static outcome => outcome == ErrorCode.None));
                 if (command is CommitCommand { Member.Length: > 0 } or KafkaCommitCommand { Claim.Generation: >= 0 })
                 {
-                    // Nobody waits for that.
+                    // Only a new partition waits for that.
+                    Gate.OnCommitted(name);
+                    CallIfDue();
                     return;
                 }
 
@@ -200,6 +213,7 @@ internal sealed partial class GroupCoordinator
         var now = Replica.NowMilliseconds;
         _sessions.Follow(name, group, now);
         Classic.Follow(name, group);
+        Gate.Observe(name, command);
         if (command is not ReleaseCommand)
         {
             _planner.Add(name);
@@ -235,9 +249,9 @@ internal sealed partial class GroupCoordinator
     /// <summary>Has this replica called when there is something to do next.</summary>
     private void CallIfDue()
     {
-        if (_planner.IsDue)
+        if (_planner.IsDue || Gate.IsDue)
         {
-            _planner.IsDue = false;
+            _planner.IsDue = Gate.IsDue = false;
             Replica.CallSoon();
         }
 

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.State.Groups.Growth;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
@@ -35,7 +36,10 @@ internal sealed partial class GroupCoordinator : IPartitionMachine, ITransaction
         Classic = new ClassicCoordinator(this, _sessions, services.Options);
         Consumers = new ConsumerHeartbeats(this, _sessions);
         Shares = new ShareHeartbeats(this, _sessions);
+        Gate = new GroupGate(this, services);
     }
+
+    public GroupGate Gate { get; }
 
     public ClassicCoordinator Classic { get; }
 

@@ -74,6 +74,8 @@ internal sealed record GroupDetails(
     GroupState State, long Epoch, IReadOnlyList<GroupMember> Members, IReadOnlyList<GroupOffset> Offsets)
 {
     public bool IsPaused { get; init; }
+
+    public IReadOnlyList<GroupWait> Waits { get; init; } = [];
 }
 
 internal sealed record MemberAssignment(long MemberEpoch, IReadOnlyList<AssignedPartition> Assignment);

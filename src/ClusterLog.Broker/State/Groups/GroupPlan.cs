@@ -19,7 +19,13 @@ internal static class GroupPlan
     /// <summary>The plan to propose; null where the last one still holds.</summary>
     /// <param name="room">How large it may be.</param>
     /// <param name="leftOut">Topics that the group does not consume, since there is no room for them.</param>
-    public static PlanCommand? Make(ConsumerGroup group, MetadataSnapshot snapshot, PlanRoom room, out int leftOut)
+    /// <param name="withheld">The partitions of grown topics that nobody is to have yet.</param>
+    public static PlanCommand? Make(
+        ConsumerGroup group,
+        MetadataSnapshot snapshot,
+        PlanRoom room,
+        out int leftOut,
+        Dictionary<string, HashSet<int>>? withheld = null)
     {
         // Those for which there is no room go with the next plan.
         ImmutableArray<(string Topic, long CreatedAt)> deleted =
@@ -33,14 +39,14 @@ internal static class GroupPlan
             metadataAt = group.MetadataAt;
         }
 
-        return group.IsPlanned && deleted.IsEmpty && IsAsPlanned(group, consumed)
+        return group.IsPlanned && deleted.IsEmpty && IsAsPlanned(group, consumed) && IsWithheld(group, withheld)
             ? null
             : new PlanCommand(
                 group.Name,
                 group.ChangedAt,
                 metadataAt,
                 [.. members.Select(static member => member.Number)],
-                Share(group, snapshot, members, consumed),
+                [.. Share(group, snapshot, members, consumed).Select(topic => Withhold(topic, withheld))],
                 deleted);
     }
 
@@ -118,6 +124,18 @@ internal static class GroupPlan
         && topics.TrueForAll(topic => group.Topics.TryGetValue(topic.Topic.Name, out var known)
             && known.CreatedAt == (long)topic.Topic.CreatedAt.Value
             && known.PlannedCount == topic.Topic.Partitions.Length);
+
+    /// <summary>Whether the last plan leaves out exactly these partitions of the grown topics.</summary>
+    private static bool IsWithheld(ConsumerGroup group, Dictionary<string, HashSet<int>>? withheld) =>
+        withheld is null || withheld.All(grown =>
+            !group.Topics.TryGetValue(grown.Key, out var known)
+            || known.Partitions.Take(known.PlannedCount)
+                .All(one => (one.Target is null) == grown.Value.Contains(one.Number)));
+
+    private static PlannedTopic Withhold(PlannedTopic topic, Dictionary<string, HashSet<int>>? withheld) =>
+        withheld?.GetValueOrDefault(topic.Name) is { Count: > 0 } partitions
+            ? topic with { Members = [.. topic.Members.Select((member, i) => partitions.Contains(i) ? 0 : member)] }
+            : topic;
 
     private static ImmutableArray<PlannedTopic> Share(
         ConsumerGroup group, MetadataSnapshot snapshot, Member[] members, List<(TopicInfo Topic, int[] Subscribers)> topics)

@@ -112,7 +112,7 @@ internal sealed class GroupPlanner(GroupCoordinator coordinator, GroupServices s
         }
 
         var room = services.RoomFor(group, coordinator.StateBytes);
-        var plan = GroupPlan.Make(group, snapshot, room, out var leftOut);
+        var plan = GroupPlan.Make(group, snapshot, room, out var leftOut, coordinator.Gate.Withheld(name, snapshot));
         if (plan is null)
         {
             return;

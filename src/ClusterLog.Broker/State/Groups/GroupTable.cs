@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Groups.Growth;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
@@ -48,6 +49,7 @@ internal sealed partial class GroupTable
             DeleteCommand delete => Delete(delete),
             ForgetCommand forget => Forget(forget),
             PauseCommand pause => PauseRules.Apply(this, pause, index),
+            StartOffsetsCommand start => start.ApplyTo(this),
             CopyOffsetsCommand copy => CopiedOffsetRules.Apply(this, copy),
             AdoptOffsetsCommand adopt => CopiedOffsetRules.Adopt(this, adopt),
             GroupParticipantCommand participant => Participate(participant.Command, index),
@@ -76,6 +78,7 @@ internal sealed partial class GroupTable
         DeleteCommand delete => delete.Group,
         ForgetCommand forget => forget.Group,
         PauseCommand pause => pause.Group,
+        StartOffsetsCommand start => start.Group,
         CopyOffsetsCommand copy => copy.Copy.Name,
         AdoptOffsetsCommand adopt => adopt.Group,
         KafkaGroupCommand kafka => kafka.Group,

@@ -57,7 +57,7 @@ internal static class PauseRules
 
     /// <summary>Keeps out a member that would fail on an empty assignment. Clients retry this error.</summary>
     public static GroupResult? RefuseJoin(ConsumerGroup? group, MemberInfo joiner) =>
-        group is { IsPaused: true } && !CanBePaused(joiner)
+        group is { IsPaused: true } && !IsStandard(joiner)
             ? new(ErrorCode.LeaderNotAvailable, $"Group '{group.Name}' is paused. This member can join on resume.")
             : null;
 
@@ -73,11 +73,12 @@ internal static class PauseRules
 
     private static string? FindObstacle(ConsumerGroup group) =>
         group.IsShare ? "it is a share group without subscriptions of its own. Pause the subscription that it consumes"
-        : group.Members.Values.All(static member => CanBePaused(member.Info)) ? null
+        : group.Members.Values.All(static member => IsStandard(member.Info)) ? null
         : "its members exchange assignments in a format of their own, as Kafka Streams and Kafka Connect do, and would "
             + "fail on an empty one. Pause or stop the application instead";
 
-    private static bool CanBePaused(MemberInfo member) =>
+    /// <summary>Whether the member accepts an assignment that its leader did not compute.</summary>
+    public static bool IsStandard(MemberInfo member) =>
         member.Kafka is not ClassicMember classic
         || (classic.ProtocolType == ClassicGroup.ConsumerType && classic.Protocols.All(IsStandard));
 

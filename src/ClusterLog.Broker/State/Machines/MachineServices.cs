@@ -63,6 +63,10 @@ internal sealed class MachineServices : ShardServices
     /// <summary>How many message ids of a partition are in memory, about, where there is an archive.</summary>
     public int MessageIdsInMemoryMax { get; init; } = 100_000;
 
+    /// <summary>Asks the leaders of parent partitions, after a pause.</summary>
+    public Func<IReadOnlyList<ParentQuestion>, TimeSpan, Task<ParentState[]>> AskParents { get; init; } =
+        static (_, _) => throw new InvalidOperationException("This broker has no probe for parent partitions.");
+
     public override void CountElection() => Metrics.Campaigned();
 
     public override void CountLeaderChange() => Metrics.BecameLeader();

@@ -97,6 +97,8 @@ internal sealed class MetadataState
 
         CreateTopicCommand create => TopicRules.Create(before, create),
         DeleteTopicCommand delete => DeleteTopic(before, delete),
+        AddPartitionsCommand { KeepsOrder: true } grow => GrowthRules.Begin(before, grow),
+        SplitPartitionsCommand split => GrowthRules.Split(before, split),
         AddPartitionsCommand add => TopicRules.AddPartitions(before, add),
         SetReplicaCountCommand set => TopicRules.SetReplicaCount(before, set),
 

@@ -93,6 +93,9 @@ internal sealed record PartitionInfo(
     /// <summary>Whether the group's leader has yet to report that its members are those that there are to be.</summary>
     public bool IsMoving => !MovesFrom.IsEmpty;
 
+    /// <summary>Whether it refuses records, because producers may still write its keys to its parent.</summary>
+    public bool IsClosed => Config.Splits?.ParentOf(Partition) is { IsPending: true };
+
     /// <summary>The latest entry that placed one of the replicas.</summary>
     public LogIndex LastPlacedAt => Replicas.Aggregate(CreatedAt, (last, replica) => LogIndex.Max(last, PlacedAt(replica)));
 

@@ -146,6 +146,12 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
     /// <inheritdoc/>
     public bool HasParked => _appender.HasParked || _queues is { HasRequests: true };
 
+    /// <summary>Whether batches wait for room or for a leader.</summary>
+    public bool HoldsBatches => _appender.HasParked;
+
+    /// <summary>When the leader last changed, by <see cref="Replica.NowMilliseconds"/>.</summary>
+    public long LeaderSince { get; private set; }
+
     /// <inheritdoc cref="BatchAppender.Produce"/>
     public void Produce(ProduceWork work) => _appender.Produce(work);
 
@@ -212,6 +218,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
     /// <inheritdoc/>
     public void OnLeaderChanged(ReplicaId leader, bool leads)
     {
+        LeaderSince = Replica.NowMilliseconds;
         Waits.WakeAll();
         foreach (var feature in Features)
         {

@@ -204,13 +204,14 @@ internal sealed partial class PartitionQueues
     /// <summary>A backlog knows which records its queue has passed: one that went back is read anew.</summary>
     private void ForgetSought(QueueCommand command)
     {
-        if (_backlogs.Count == 0)
+        if (_backlogs.Count == 0 && _gate is null)
         {
             return;
         }
 
         foreach (var seek in command.Changes.Where(static change => change is SeekChange or PositionChange))
         {
+            _gate?.Reset();
             DropBacklog(seek.Subscription);
         }
     }

@@ -21,6 +21,8 @@ internal sealed partial class PartitionQueues
 
     private readonly Dictionary<LogIndex, (SubscriptionInfo Subscription, QueueWaiters Waiters)> _waiting = [];
 
+    private SubscriptionGate? _gate;
+
     // The last two entries that have followed a batch at once.
     private (Term Term, LogIndex Index) _followed;
     private (Term Term, LogIndex Index) _followedBefore;
@@ -32,8 +34,21 @@ internal sealed partial class PartitionQueues
     public PartitionQueue QueueOf(SubscriptionInfo subscription) =>
         Table.Find(subscription.Id) ?? new PartitionQueue(subscription.Id, FirstOf(subscription)) { Freed = Table.Freed };
 
-    /// <summary>Whether nothing may be leased. <see cref="OnMetadataChanged"/> wakes the waiters.</summary>
+    /// <summary>Whether it is paused. <see cref="OnMetadataChanged"/> wakes the waiters.</summary>
     public bool IsPaused(SubscriptionInfo subscription) => _partition.Address.IsPaused(subscription);
+
+    /// <summary>Whether nothing may be leased: it is paused, or waits for the partition's parent.</summary>
+    public bool IsHeld(SubscriptionInfo subscription)
+    {
+        if (IsPaused(subscription))
+        {
+            return true;
+        }
+
+        return _partition.Address.Config.Splits is { } splits
+            && subscription.Settings.IsByKey
+            && (_gate ??= new(_partition, OnParentsAnswered)).Holds(subscription, splits);
+    }
 
     /// <summary>Whether a receive would get anything, unless the subscription is paused.</summary>
     public bool HasReady(SubscriptionInfo subscription, IsolationMode isolation = IsolationMode.Off)
@@ -49,7 +64,7 @@ internal sealed partial class PartitionQueues
     public long AwaitNews(ReceiveWork asked)
     {
         var subscription = asked.Subscription;
-        if (IsPaused(subscription))
+        if (IsHeld(subscription))
         {
             return AddWaiter(asked, dueAt: long.MaxValue);
         }
@@ -93,7 +108,7 @@ internal sealed partial class PartitionQueues
         var before = _requests.Count;
         foreach (var (subscription, waiters) in _waiting.Values)
         {
-            if (!waiters.IsEmpty && !IsSorted(subscription) && !IsPaused(subscription))
+            if (!waiters.IsEmpty && !IsSorted(subscription) && !IsHeld(subscription))
             {
                 var free = QueueOf(subscription).NewRecords(Replica.Log.NextOffset, LimitsOf(subscription));
                 var count = Math.Min(records, free);
@@ -115,7 +130,7 @@ internal sealed partial class PartitionQueues
     {
         foreach (var (subscription, waiters) in _waiting.Values)
         {
-            if (!waiters.IsEmpty && !IsPaused(subscription))
+            if (!waiters.IsEmpty && !IsHeld(subscription))
             {
                 var (ready, dueAt) = LookAhead(subscription);
                 waiters.Wake(ready);
@@ -191,6 +206,18 @@ internal sealed partial class PartitionQueues
 
         var ready = HasReady(subscription) ? Math.Min(backlog.Ready, limits.RoomForNew(queue.Runs)) : 0;
         return (ready, NextDueOf(queue, backlog, limits));
+    }
+
+    // The receivers of a subscription that is still held stay asleep, and have the gate ask again.
+    private void OnParentsAnswered()
+    {
+        foreach (var (subscription, waiters) in _waiting.Values)
+        {
+            if (subscription.Settings.IsByKey && !waiters.IsEmpty && !IsHeld(subscription))
+            {
+                waiters.WakeAll();
+            }
+        }
     }
 
     private void WakeAllReceivers()

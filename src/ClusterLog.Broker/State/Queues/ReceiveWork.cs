@@ -119,7 +119,7 @@ internal sealed class ReceiveWork(
             Fail(ErrorCode.LeaseLost, LiveSessions.EndedMessage);
         }
         else if (!queues.SessionLeases.Release(subscription.Id)
-            && (queues.IsPaused(subscription) || !(NeedsEntry(queues) || queues.HasReady(subscription, Isolation))))
+            && (queues.IsHeld(subscription) || !(NeedsEntry(queues) || queues.HasReady(subscription, Isolation))))
         {
             Complete();
         }
@@ -130,7 +130,7 @@ internal sealed class ReceiveWork(
     /// <inheritdoc/>
     public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes)
     {
-        if (queues.IsPaused(subscription))
+        if (queues.IsHeld(subscription))
         {
             return;
         }
@@ -219,7 +219,7 @@ internal sealed class ReceiveWork(
         }
 
         SettlePicks();
-        if (_leases.Count == 0 && _queues!.IsPaused(subscription))
+        if (_leases.Count == 0 && _queues!.IsHeld(subscription))
         {
             _answer.TryGive(new Received(ErrorCode.None, string.Empty, [], _queues.AwaitNews(this)));
             return;

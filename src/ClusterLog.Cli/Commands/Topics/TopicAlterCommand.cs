@@ -27,8 +27,8 @@ internal static class TopicAlterCommand
         command.Details = "Only the named settings change. " + TopicConfigOption.Settings
             + ". The value 'default' resets a setting.\n\nA change to durability=disk returns when all "
                 + "acknowledged records are fsynced on a majority. Adding "
-                + "partitions maps most keys to a different partition, so key order holds only from then on. Replica "
-                + "counts change a few partitions at a time.";
+                + "partitions maps most keys to a different partition, so key order holds only from then on; "
+                + "`topic grow` keeps it. Replica counts change a few partitions at a time.";
         command.Validators.Add(result =>
         {
             if (result.GetResult(config) is null && result.GetResult(partitions) is null && result.GetResult(replicas) is null)

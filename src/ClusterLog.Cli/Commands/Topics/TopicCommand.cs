@@ -16,6 +16,7 @@ internal static class TopicCommand
         TopicListCommand.Create(host),
         TopicDescribeCommand.Create(host),
         TopicAlterCommand.Create(host),
+        TopicGrowCommand.Create(host),
         TopicTrimCommand.CreateTrim(host),
         TopicTrimCommand.CreatePurge(host),
         TopicDemoteCommand.Create(host),

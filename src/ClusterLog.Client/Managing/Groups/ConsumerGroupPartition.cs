@@ -46,6 +46,9 @@ public sealed record ConsumerGroupPartition(
     /// <summary>The <see cref="TopicDescription.Id"/> that the committed offset belongs to; empty if there is none, or it is unknown.</summary>
     public Guid TopicId { get; init; }
 
+    /// <summary>Why a partition that a growth has added is not assigned yet; otherwise null.</summary>
+    public ParentWait? Wait { get; init; }
+
     /// <summary>The lag as the leader counted it; null if the leader is too old to count.</summary>
     internal long? CountedLag { get; init; }
 }

@@ -28,7 +28,11 @@ internal static class GroupDescriber
             .ConfigureAwait(false);
         var ranges = await OffsetRanges.FindKnownAsync(
             access, partitions, one => offsets.GetValueOrDefault(one)?.Offset, cancellationToken).ConfigureAwait(false);
-        var behind = Array.ConvertAll(partitions, partition => ToPartition(partition, holders, offsets, ranges));
+        var waits = (group.Waits ?? []).ToDictionary(
+            static wait => new TopicPartition(wait.Topic, wait.Partition),
+            static wait => new ParentWait(wait.Parent, wait.Offset < 0 ? null : new Offset(wait.Offset)));
+        var behind = Array.ConvertAll(
+            partitions, one => ToPartition(one, holders, offsets, ranges) with { Wait = waits.GetValueOrDefault(one) });
         var times = await RecordTimes.FindAsync(
             access,
             behind.Where(static one => one.Lag > 0).Select(static one => KeyValuePair.Create(

@@ -21,4 +21,14 @@ internal sealed partial record DescribeGroupResponse(
     /// <summary>Whether it is paused. The state is Rebalancing until its members have released everything.</summary>
     [WireOptional]
     public bool IsPaused { get; init; }
+
+    /// <summary>The partitions of grown topics that are not assigned yet; nil for none.</summary>
+    [WireOptional]
+    public IReadOnlyList<GroupWait>? Waits { get; init; }
 }
+
+/// <summary>A partition that waits until the group has processed the earlier records of its keys.</summary>
+/// <param name="Parent">The partition that has those records.</param>
+/// <param name="Offset">They lie below this offset; -1 while the topic is still growing.</param>
+[WireRecord]
+internal sealed partial record GroupWait(string Topic, int Partition, int Parent, long Offset);

@@ -53,6 +53,7 @@ namespace ClusterLog.Replication.Foundation.Features;
 ///        107 and 108
 /// 33     remote.log.copy.disable=true on a tiered topic. Peer questions 110 to 112 go to any broker that supports it
 /// 34     idle producers are evicted when a broker remembers too many (partition command 116)
+/// 35     growing a topic in key order (metadata command 231, group command 64, peer question 113)
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -172,6 +173,9 @@ internal static class FeatureLevel
     /// <summary>Enables evicting idle producers before a partition's table is full.</summary>
     public const int ProducerBudget = 34;
 
+    /// <summary>Enables adding partitions that wait for their parents.</summary>
+    public const int OrderedGrowth = 35;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, ProducerBudget);
+    public static FeatureLevels Spoken { get; } = new(First, OrderedGrowth);
 }

@@ -28,6 +28,7 @@ public sealed class PeerMessageTests
         AssertBytes("920791920509", new LagRequest([new(new(5), 9)]), LagQuestion.Call.Kind);
         AssertBytes("930805C40101", new LetterRequest(new(5), new([1])), LetterQuestion.Call.Kind);
         AssertBytes("920B920506", new ProbeRequest([new(5), new(6)]), PartitionProbe.Call.Kind);
+        AssertBytes("92719193A1740105", new ParentQuestions([new("t", 1, 5)]), ParentProbe.Call.Kind);
         AssertBytes("961C0501020304", new UploadRequest(new(5), new(1, 2), 3, 4), UploadQuorum.Call.Kind);
         AssertBytes(
             "9318009193050201", new SyncReport(default, [new(new(5), 2, (ReplicaHealth)1)]), SyncReport.Call.Kind);

@@ -55,6 +55,7 @@ public sealed class MetadataCommandFormatTests
             + "CreateMirror FinishPromotion GrowMirror RecordLinkSource RecordOffsetsTime StopMirror",
             "31 RetireMirror",
             "32 DemoteTopic RecordDemotion RecordFirstGap",
+            "35 SplitPartitions",
         ];
         Assert.Equal(expected, gated);
     }

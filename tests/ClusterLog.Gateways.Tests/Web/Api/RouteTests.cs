@@ -131,7 +131,7 @@ public sealed class RouteTests(SecureCluster secure)
         "createSnsSubscription" => "{'topic':'vault','queue':'vault'}",
         "createTopic" or "createQueue" or "createSnsTopic" or "createTenant" => "{'name':'x'}",
         "configureTopic" or "configureSubscription" => "{'overflow':'hold'}",
-        "resizeTopic" => "{'partitions':2}",
+        "resizeTopic" or "growTopic" => "{'partitions':2}",
         "trimTopic" => "{'before':'latest'}",
         "trimLog" => "{'keep':0}",
         "hideRecords" => "{'ids':['1-0']}",

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.State.Groups.Growth;
 using ClusterLog.Protocol;
 using ClusterLog.Replication.Foundation;
 
@@ -58,6 +59,12 @@ internal sealed class ClassicCoordinator(GroupCoordinator coordinator, SessionTa
         }
         else if (group!.Classic!.Phase == ClassicPhase.Syncing && group.Members[claim.MemberId].Number == group.Classic.Leader)
         {
+            if (coordinator.Gate.Withheld(name, coordinator.Metadata) is { } withheld)
+            {
+                assignments = ImmutableArray.CreateRange(
+                    assignments, one => (one.Item1, AssignmentFilter.Without(one.Item2, withheld)));
+            }
+
             work.Propose(new SyncCommand(name, claim, coordinator.Limits.BytesMax, assignments), _ => WaitAsync(name, claim.MemberId, isSync: true));
         }
         else
@@ -80,7 +87,11 @@ internal sealed class ClassicCoordinator(GroupCoordinator coordinator, SessionTa
         }
 
         sessions.Find(name, claim.MemberId)?.Renew(Now);
-        return group.Classic.IsJoining ? KafkaRules.RebalanceInProgress : GroupResult.Done;
+
+        // The leader's rejoin starts a rebalance.
+        var isLeader = group.Members[claim.MemberId].Number == group.Classic.Leader;
+        var mustJoin = group.Classic.IsJoining || (isLeader && coordinator.Gate.NeedsRebalance(name));
+        return mustJoin ? KafkaRules.RebalanceInProgress : GroupResult.Done;
     }
 
     /// <summary>

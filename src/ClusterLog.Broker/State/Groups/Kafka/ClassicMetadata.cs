@@ -51,6 +51,15 @@ internal sealed record ClassicMetadata(HashSet<(string Topic, int Partition)> Pa
         return reader.HasFailed ? null : metadata;
     }
 
+    /// <summary>Where an assignment's user data begins; null if the bytes are malformed.</summary>
+    public static int? FindAssignmentTail(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new Reader(bytes);
+        reader.ReadInt16();
+        reader.ReadPartitions();
+        return reader.HasFailed ? null : bytes.Length - reader.RestBytes;
+    }
+
     private ref struct Reader(ReadOnlySpan<byte> bytes)
     {
         private ReadOnlySpan<byte> _rest = bytes;
@@ -58,6 +67,8 @@ internal sealed record ClassicMetadata(HashSet<(string Topic, int Partition)> Pa
         public bool HasFailed { get; private set; }
 
         public readonly bool IsAtEnd => _rest.IsEmpty;
+
+        public readonly int RestBytes => _rest.Length;
 
         public short ReadInt16() => BinaryPrimitives.TryReadInt16BigEndian(Take(2), out var value) ? value : default;
 

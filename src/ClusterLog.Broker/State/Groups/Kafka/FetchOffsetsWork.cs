@@ -29,7 +29,9 @@ internal sealed class FetchOffsetsWork(PartitionInfo coordinator, string name, M
             .OrderBy(static topic => topic.Name, StringComparer.Ordinal)
             .SelectMany(static topic => topic.Partitions)
             .Where(static partition => partition.Offset != GroupPartition.NoOffset)
-            .Select(static one => new CommittedOffset(one.Topic.Name, one.Topic.CreatedAt, one.Number, Epoch: 0, one.Offset, one.Note, one.LeaderEpoch))]);
+            .Select(static one => new CommittedOffset(
+                one.Topic.Name, one.Topic.CreatedAt, one.Number, Epoch: 0, one.Offset, one.Note, one.LeaderEpoch))
+            .Concat(Machine!.Gate.StartsOf(group).Where(start => topics?.Contains(start.Topic) != false))]);
     }
 
     private GroupResult? RefuseMember(ConsumerGroup group) =>

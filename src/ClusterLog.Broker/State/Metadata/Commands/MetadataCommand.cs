@@ -196,8 +196,14 @@ internal sealed partial record AddPartitionsCommand(
     [WireOptional]
     public bool IsPinned { get; init; }
 
+    /// <summary>Whether the new partitions wait for their parents. See <see cref="GrowthRules"/>.</summary>
+    [WireOptional]
+    public bool KeepsOrder { get; init; }
+
     public override (int Level, string What) NeededByValues() =>
-        IsPinned ? (FeatureLevel.KafkaTools, ManualAssignment.Feature) : FeatureGate.None;
+        KeepsOrder ? (FeatureLevel.OrderedGrowth, GrowthRules.Feature)
+        : IsPinned ? (FeatureLevel.KafkaTools, ManualAssignment.Feature)
+        : FeatureGate.None;
 }
 
 /// <summary>Says how many replicas a topic's partitions are to have; they get there by moves, a few at a time.</summary>

@@ -145,6 +145,9 @@ internal sealed record TopicConfig
     /// <summary>The Unix time before which none of its queues is deleted for being idle. Read-only.</summary>
     public long IdleGraceEndMs { get; init; }
 
+    /// <summary>Null unless the topic has grown in key order. Read-only.</summary>
+    public TopicSplits? Splits { get; init; }
+
     /// <summary>Whether only a link writes to the topic.</summary>
     public bool IsMirror => MirrorLink.Length > 0;
 

@@ -280,7 +280,8 @@ internal static class TopicDescriptors
         new(HiddenRetentionTime),
         new(RetentionAcked, RetiredFrom),
         new(Demoted),
-        new(CopyDescriptors.Lineage, CopyDescriptors.IdleGraceEnd));
+        new(CopyDescriptors.Lineage, CopyDescriptors.IdleGraceEnd),
+        new(SplitsDescriptor.Splits));
 
     private static int LevelOfRetention(long limit) => limit == 0 ? FeatureLevel.KafkaTools : FeatureLevel.First;
 }

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace ClusterLog.Client.Producing;
+namespace ClusterLog.Protocol;
 
 /// <summary>
 /// The hash that gives a key its partition: MurmurHash2 of 32 bits by Austin Appleby, with the seed and the

@@ -1,0 +1,146 @@
+using ClusterLog.Broker.State.Machines;
+using ClusterLog.Broker.State.Metadata;
+
+namespace ClusterLog.Broker.State.Groups.Growth;
+
+/// <summary>Which partitions of one grown topic a group must not read yet. Owned by the shard.</summary>
+internal sealed class TopicWaits
+{
+    private readonly Dictionary<(int Parent, int PartitionCount), ParentWait> _parents = [];
+
+    private int _partitionCount;
+
+    /// <summary>The partition count when a member was seen to start at the end, as then all members do.</summary>
+    private int _skippedCount;
+
+    /// <summary>The partitions that wait for their parents.</summary>
+    public HashSet<int> Withheld { get; private set; } = [];
+
+    /// <summary>What to ask the parents' leaders, and the wait that each answer is for.</summary>
+    public List<(ParentQuestion Question, ParentWait Wait)> Questions { get; } = [];
+
+    /// <summary>For a new leader: what the group is reading was released by an earlier one.</summary>
+    public void ReleaseAssigned(GroupProgress progress)
+    {
+        foreach (var step in progress.Splits.Steps.Where(static step => !step.IsPending))
+        {
+            for (var parent = 0; parent < step.From; parent++)
+            {
+                if (step.ChildrenOf(parent).Any(progress.Owners.ContainsKey))
+                {
+                    WaitOf(step, parent).ReleasedAt = Math.Min(progress.CommittedIn(parent), step.Offsets[parent]);
+                }
+            }
+        }
+    }
+
+    /// <summary>Recomputes the waits and the questions. Returns whether <see cref="Withheld"/> has changed.</summary>
+    public bool Update(GroupProgress progress, long now)
+    {
+        HashSet<int> withheld = [];
+        Questions.Clear();
+        _partitionCount = progress.Topic.Partitions.Length;
+        foreach (var step in progress.Splits.Steps)
+        {
+            for (var parent = 0; parent < step.From; parent++)
+            {
+                // A parent that waits itself passes that on, even if it has no records.
+                if (!HasPassed(progress, step, parent, now) || withheld.Contains(parent))
+                {
+                    withheld.UnionWith(step.ChildrenOf(parent));
+                }
+            }
+        }
+
+        var hasChanged = !withheld.SetEquals(Withheld);
+        Withheld = withheld;
+        return hasChanged;
+    }
+
+    /// <returns>Whether the wait was given up, because the group commits nothing.</returns>
+    public bool Take(ParentQuestion question, ParentWait wait, ParentState state, TimeSpan commitTimeout)
+    {
+        if (state == ParentState.Skipped)
+        {
+            _skippedCount = _partitionCount;
+        }
+
+        var isOverdue = state == ParentState.Unfinished
+            && wait.AssignedAt is not null
+            && question.AssignedMs >= commitTimeout.TotalMilliseconds;
+        if (state == ParentState.Finished || isOverdue)
+        {
+            wait.ReleasedAt = question.Committed;
+        }
+
+        return isOverdue;
+    }
+
+    private bool HasPassed(GroupProgress progress, GrowthStep step, int parent, long now)
+    {
+        var split = step.Offsets[parent];
+        if (split == ParentSplit.Pending)
+        {
+            return false;
+        }
+
+        var committed = progress.CommittedIn(parent);
+        if (split == 0 || committed >= split)
+        {
+            return true;
+        }
+
+        var wait = WaitOf(step, parent);
+        var isCommitted = committed != GroupPartition.NoOffset;
+        var isSkipped = step.To <= _skippedCount;
+        if (!isCommitted && (isSkipped || step.ChildrenOf(parent).Any(child => progress.CommittedIn(child) > 0)))
+        {
+            wait.ReleasedAt = committed;
+        }
+
+        // A reset to an earlier offset makes the children wait again.
+        if (committed >= wait.ReleasedAt)
+        {
+            return true;
+        }
+
+        var owner = isCommitted ? null : progress.Owners.GetValueOrDefault(parent)?.Info;
+        if (isCommitted || progress.Group.IsPaused)
+        {
+            wait.AssignedAt = null;
+        }
+        else if (owner is not null)
+        {
+            wait.AssignedAt ??= now;
+        }
+
+        var question = new ParentQuestion(progress.Topic.Name, parent, split)
+        {
+            Committed = committed,
+            Member = owner is null ? "" : ParentQuestion.NameOf(owner.ClientName, owner.Host),
+            AssignedMs = now - (wait.AssignedAt ?? now),
+        };
+        Questions.Add((question, wait));
+        return false;
+    }
+
+    private ParentWait WaitOf(GrowthStep step, int parent)
+    {
+        if (!_parents.TryGetValue((parent, step.To), out var wait))
+        {
+            _parents.Add((parent, step.To), wait = new());
+        }
+
+        return wait;
+    }
+
+    /// <summary>The wait of one parent's children, while the committed offset is below the split.</summary>
+    internal sealed class ParentWait
+    {
+        /// <summary>The committed offset at which the children were released; null while they are not.</summary>
+        public long? ReleasedAt { get; set; }
+
+        /// <summary>Since when a member has had the parent without a commit.</summary>
+        public long? AssignedAt { get; set; }
+    }
+}

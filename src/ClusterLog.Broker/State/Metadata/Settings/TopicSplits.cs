@@ -1,0 +1,59 @@
+using System.Collections.Immutable;
+using ClusterLog.Protocol.Serialization;
+
+namespace ClusterLog.Broker.State.Metadata;
+
+/// <summary>The growths of a topic, oldest first. See docs/internals/growth.md.</summary>
+[WireRecord]
+internal sealed partial record TopicSplits(ImmutableArray<GrowthStep> Steps)
+{
+    /// <summary>The latest growth. Only it can be pending.</summary>
+    public GrowthStep Last => Steps[^1];
+
+    /// <summary>Null unless a growth has added the partition.</summary>
+    public ParentSplit? ParentOf(int partition)
+    {
+        foreach (var step in Steps)
+        {
+            if (partition >= step.From && partition < step.To)
+            {
+                var parent = partition % step.From;
+                return new(parent, step.Offsets[parent]);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The partition's parent, then that one's parent, and so on.</summary>
+    public IEnumerable<ParentSplit> AncestorsOf(int partition)
+    {
+        for (var split = ParentOf(partition); split is { } found; split = ParentOf(found.Parent))
+        {
+            yield return found;
+        }
+    }
+
+    public bool Equals(TopicSplits? other) => other is not null && Steps.SequenceEqual(other.Steps);
+
+    public override int GetHashCode() => Steps.Length;
+
+    private void Validate(ref WireReader reader)
+    {
+        if (reader.Ok && Steps.IsEmpty)
+        {
+            reader.Fail("at least one growth", "none");
+        }
+    }
+}
+
+/// <summary>Where a partition's keys were before it was added.</summary>
+/// <param name="Parent">The partition that had them.</param>
+/// <param name="Offset">The split offset: the parent's records of these keys lie below it.</param>
+internal readonly record struct ParentSplit(int Parent, long Offset)
+{
+    /// <summary>The offset while producers may still write these keys to the parent.</summary>
+    public const long Pending = -1;
+
+    public bool IsPending => Offset == Pending;
+}

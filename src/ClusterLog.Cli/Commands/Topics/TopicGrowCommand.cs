@@ -1,0 +1,55 @@
+using System.CommandLine;
+using ClusterLog.Cli.Commands.Accounts;
+using ClusterLog.Cli.Output;
+using ClusterLog.Client;
+using ClusterLog.Protocol.Text;
+
+namespace ClusterLog.Cli.Commands;
+
+/// <summary><c>clusterlog topic grow</c>.</summary>
+internal static class TopicGrowCommand
+{
+    public static Command Create(CliHost host)
+    {
+        var topic = TopicArgument.Existing(host);
+        var partitions = Options.Integer("--partitions", "New partition count: a multiple of the current one", 1);
+        partitions.Required = true;
+        var command = new CliCommand(
+            "grow",
+            "Add partitions without breaking key order",
+            new("Go from 6 partitions to 12", "clusterlog topic grow orders --partitions 12"),
+            new("See which partitions a group still waits for", "clusterlog group describe billing"))
+        {
+            topic, partitions,
+        };
+        command.Details = "Producers and consumers keep running. Records for the new partitions wait for about a "
+            + "second. A group, or a subscription with order=key, reads a new partition once it has finished the "
+            + "earlier records of that partition's keys.";
+        return AccountRun.Bind(host, command, run =>
+            RunAsync(run, run.Parse.GetRequiredValue(topic), run.Parse.GetValue(partitions).GetValueOrDefault()));
+    }
+
+    private static async Task<int> RunAsync(AccountRun run, string topic, int partitions)
+    {
+        var progress = new ProgressLines(run.Context.Console.Error);
+        await run.Client.Admin.GrowTopicAsync(topic, partitions, progress, run.Cancel);
+        return await run.WriteAsync(
+            new TopicResizedJson(topic, partitions, Replicas: null),
+            $"Grew topic {topic} to {HumanFormat.Count(partitions, "partition")}.\n");
+    }
+
+    private sealed class ProgressLines(TextWriter output) : IProgress<TopicGrowth>
+    {
+        private TopicGrowth? _last;
+
+        public void Report(TopicGrowth value)
+        {
+            if (value != _last && value.Open < value.Partitions)
+            {
+                output.WriteLine($"{value.Open} of {value.Partitions} partitions accept records so far");
+            }
+
+            _last = value;
+        }
+    }
+}

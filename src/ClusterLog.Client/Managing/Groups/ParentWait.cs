@@ -1,0 +1,8 @@
+using ClusterLog.Protocol;
+
+namespace ClusterLog.Client;
+
+/// <summary>What a group must process before it is assigned a partition that a growth has added.</summary>
+/// <param name="Parent">The partition that has the earlier records of its keys.</param>
+/// <param name="Offset">Those records lie below this offset; null while the topic is still growing.</param>
+public sealed record ParentWait(int Parent, Offset? Offset);

@@ -1,0 +1,90 @@
+using System.IO.Hashing;
+using System.Text;
+using ClusterLog.Broker.Controllers.Growth;
+using ClusterLog.Broker.State.Groups.Growth;
+using ClusterLog.Broker.State.Groups.Kafka;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+
+namespace ClusterLog.Broker.Tests.State.Groups;
+
+/// <summary>The pure parts of growing a topic.</summary>
+public sealed class GrowthRulesTests
+{
+    private static readonly GrowthStep Step = GrowthStep.Begin(2, 8);
+
+    [Fact]
+    public void AncestorsOf_AfterTwoGrowths_LeadsToAnOriginalPartition()
+    {
+        var splits = new TopicSplits([new(4, [10, 11]), new(16, [20, 21, 22, ParentSplit.Pending])]);
+
+        Assert.Equal([new(2, 22), new(0, 10)], splits.AncestorsOf(6));
+        Assert.Equal([new ParentSplit(1, 21)], splits.AncestorsOf(13));
+        Assert.Empty(splits.AncestorsOf(1));
+        Assert.Empty(splits.AncestorsOf(16));
+        Assert.Equal(3, splits.Last.ClosedCount);
+    }
+
+    [Fact]
+    public void Splits_InATopicsSettings_SurviveTheirEncoding()
+    {
+        var config = TopicConfig.Default with { Splits = new([new(4, [10, 11]), GrowthStep.Begin(4, 8)]) };
+
+        var reader = new Protocol.Serialization.WireReader(TopicConfigCodec.Encode(config));
+
+        Assert.Equal(config, TopicConfigCodec.Read(ref reader));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void MovedKeys_OfEitherHash_AreFoundOnlyByTheEarlierCount(bool usesCrc)
+    {
+        int PartitionOf(byte[] key, int count) =>
+            usesCrc ? (int)(Crc32.HashToUInt32(key) % count) : KeyHash.PartitionOf(key, count);
+        var keys = Enumerable.Range(0, 200).Select(static number => Encoding.UTF8.GetBytes($"key-{number}")).ToArray();
+        var current = keys.Where(key => PartitionOf(key, Step.To) == 1).ToArray();
+
+        Assert.True(AreMoved(keys.Where(key => PartitionOf(key, Step.From) == 1)));
+        Assert.False(AreMoved(current));
+        Assert.All(current, key => Assert.False(AreMoved([key])));
+        Assert.False(AreMoved(keys));
+    }
+
+    [Fact]
+    public void AssignmentFilter_OfSeededAssignments_RemovesOnlyTheWithheldPartitions()
+    {
+        for (var seed = 0; seed < 200; seed++)
+        {
+            var random = new Random(seed);
+            int[] assigned = [.. Enumerable.Range(0, 8).Where(_ => random.Next(2) == 0)];
+            HashSet<int> withheld = [.. Enumerable.Range(0, 8).Where(_ => random.Next(2) == 0)];
+            byte[] tail = [0, 0, 0, 1, (byte)seed];
+            byte[] bytes =
+            [
+                0, 3, 0, 0, 0, 1, 0, 1, (byte)'t', 0, 0, 0, (byte)assigned.Length,
+                .. assigned.SelectMany(static partition => new byte[] { 0, 0, 0, (byte)partition }),
+                .. tail,
+            ];
+
+            var filtered = AssignmentFilter.Without(new(bytes, [new("t", assigned)]), new() { ["t"] = withheld });
+
+            var read = ClassicMetadata.ReadAssignment(filtered.Bytes)!.Partitions.Select(static one => one.Partition);
+            Assert.True(assigned.Except(withheld).SequenceEqual(read.Order()), $"seed {seed}");
+            Assert.Equal(assigned.Except(withheld), filtered.Topics.SelectMany(static topic => topic.Partitions));
+            Assert.Equal([0, 3, .. tail], [.. filtered.Bytes[..2], .. filtered.Bytes[^tail.Length..]]);
+        }
+    }
+
+    private static bool AreMoved(IEnumerable<byte[]> keys)
+    {
+        using var builder = new RecordBatchBuilder();
+        foreach (var key in keys)
+        {
+            builder.Append(1, key, new byte[1]);
+        }
+
+        return MovedKeys.AreIn(builder.Build(-1, -1, -1).ToArray(), 1, Step, mayUseCrc: true);
+    }
+}

@@ -1,0 +1,234 @@
+using System.Collections.Concurrent;
+using System.Text;
+using ClusterLog.Broker.Hosting.Options;
+using ClusterLog.Client;
+using Confluent.Kafka;
+using Confluent.Kafka.Admin;
+using ErrorCode = ClusterLog.Protocol.ErrorCode;
+
+namespace ClusterLog.Kafka.Tests.Groups;
+
+/// <summary>Growing a topic under groups and workers. A group and its topic have the same name.</summary>
+public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture<GrowthTests.QuickBroker>
+{
+    private Client.Admin Admin => cluster.Native.Admin;
+
+    [Theory]
+    [InlineData("range")]
+    [InlineData("cooperative-sticky")]
+    [InlineData("consumer")]
+    [Trait("Category", "Sweep")]
+    public async Task Grow_UnderAKafkaGroup_WithholdsTheChildUntilTheParentIsCommitted(string strategy)
+    {
+        var name = await cluster.CreateTopicAsync();
+        await Admin.ResetGroupAsync(name, new() { Topic = name, Create = true, To = StartPosition.Latest }, Cancelled);
+        await ProduceAsync(name, 0, "a", "b");
+        using var consumer = Subscribe(name, strategy, "auto.offset.reset=latest");
+        var first = consumer.Consume(Patience);
+
+        using var admin = cluster.Admin();
+        await admin.CreatePartitionsAsync([new PartitionsSpecification { Topic = name, IncreaseTo = 2 }]);
+        await ProduceAsync(name, 1, "c");
+
+        await UntilAsync(async () => await WaitOfAsync(name, 1) == new ParentWait(0, new(2)));
+        var second = consumer.Consume(Patience);
+        Assert.Equal([0], consumer.Assignment.Select(one => one.Partition.Value));
+        consumer.Commit(second);
+        var third = consumer.Consume(Patience);
+        Assert.Equal(["a", "b", "c"], new[] { first, second, third }.Select(one => one.Message.Value));
+        Assert.Null(await WaitOfAsync(name, 1));
+    }
+
+    [Fact]
+    public async Task Grow_Twice_GivesANewGroupItsRecordsInOrder()
+    {
+        var name = await cluster.CreateTopicAsync();
+        await ProduceAsync(name, 0, "a", "b");
+        await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
+        await Admin.GrowTopicAsync(name, 4, cancellationToken: Cancelled);
+        await ProduceAsync(name, 3, "c");
+
+        await using var consumer = cluster.Native.JoinGroup(new() { Group = name, Topics = [name] });
+        await using var records = consumer.ConsumeAsync(Cancelled).GetAsyncEnumerator(Cancelled);
+        Assert.True(await records.MoveNextAsync());
+
+        // Its parent is empty, but waits itself.
+        Assert.Equal(new ParentWait(1, new(0)), await WaitOfAsync(name, 3));
+        Assert.Equal(0, Assert.Single(consumer.Assignment).Partition.Partition);
+        Assert.True(await records.MoveNextAsync());
+        Assert.True(await records.MoveNextAsync());
+        Assert.Equal("c", Encoding.UTF8.GetString(records.Current.Value!.Value.Span));
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task NewGroup_ThatStartsAtTheEnd_GetsEveryPartitionWithoutACommitAndReplaysNothing()
+    {
+        var name = await CreateGrownAsync();
+        using var consumer = Subscribe(name, "range", "auto.offset.reset=latest");
+
+        await UntilAsync(() =>
+        {
+            Assert.Null(consumer.Consume(50));
+            return consumer.Assignment.Count == 2;
+        });
+
+        var group = await Admin.DescribeGroupAsync(name, Cancelled);
+        Assert.All(group.Partitions, one => Assert.Null(one.CommittedOffset));
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Group_ThatNeverCommits_GetsTheChildAfterTheTimeout()
+    {
+        await using var impatient = new QuickBroker { CommitTimeout = TimeSpan.FromMilliseconds(500) };
+        await impatient.InitializeAsync();
+        var tests = new GrowthTests(impatient);
+        var name = await tests.CreateGrownAsync();
+
+        using var consumer = tests.Subscribe(name, "range");
+
+        await UntilAsync(() => consumer.Consume(50)?.Message.Value == "child");
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Group_ThatCommitsBeforeATransactionMarker_GetsTheChild()
+    {
+        var name = await cluster.CreateTopicAsync();
+        using var producer = cluster.Producer($"transactional.id={name}", "message.timeout.ms=60000");
+        producer.InitTransactions(Patience);
+        producer.BeginTransaction();
+        await producer.ProduceAsync(name, new() { Value = "parent" }, Cancelled);
+        await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
+        producer.CommitTransaction();
+        await ProduceAsync(name, 1, "child");
+        await Admin.GrowTopicAsync(name, 4, cancellationToken: Cancelled);
+        await ProduceAsync(name, 2, "behind the marker");
+        using var consumer = Subscribe(name, "cooperative-sticky");
+
+        var first = consumer.Consume(Patience);
+        consumer.Commit(first);
+
+        Assert.Equal("parent", first.Message.Value);
+        string?[] rest = [consumer.Consume(Patience).Message.Value, consumer.Consume(Patience).Message.Value];
+        Assert.Equal(["behind the marker", "child"], rest.Order());
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("kind = 'wanted'")]
+    public async Task Grow_UnderAWorkerWithKeyOrder_HoldsTheChildUntilTheParentIsAcknowledged(string filter)
+    {
+        var name = await cluster.CreateTopicAsync();
+        var settings = new Dictionary<string, string> { ["order"] = "key", ["filter"] = filter };
+        await Admin.CreateSubscriptionAsync(name, name, new SubscriptionOptions { Settings = settings }, Cancelled);
+        await ProduceAsync(name, 0, "wanted");
+        await using var worker = cluster.Native.OpenWorker(name);
+        var first = Assert.Single(await worker.ReceiveAsync(10, Patience, Cancelled));
+        if (filter.Length > 0)
+        {
+            await ProduceAsync(name, 0, "unwanted");
+        }
+
+        await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
+        await ProduceAsync(name, 1, "wanted");
+
+        Assert.Empty(await worker.ReceiveAsync(10, TimeSpan.FromMilliseconds(600), Cancelled));
+        await worker.AckAsync([first], Cancelled);
+        var second = Assert.Single(await worker.ReceiveAsync(10, Patience, Cancelled));
+        Assert.Equal(1, second.Record.Partition.Partition);
+    }
+
+    [Fact]
+    public async Task Grow_UnderAnIdleKafkaProducer_MakesItLearnTheCount()
+    {
+        var name = await cluster.CreateTopicAsync();
+        using var producer = cluster.Producer();
+        await producer.ProduceAsync(name, new() { Key = "0", Value = "" }, Cancelled);
+
+        await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
+
+        // Without the closed connection, it would ask again after five minutes.
+        var key = 0;
+        await UntilAsync(async () =>
+            (await producer.ProduceAsync(name, new() { Key = $"{key++}", Value = "" }, Cancelled)).Partition == 1);
+    }
+
+    [Fact]
+    public async Task Grow_OnTheOnlyBroker_KeepsTheConnectionOfAClientThatWouldExit()
+    {
+        var name = await cluster.CreateTopicAsync();
+        var errors = new ConcurrentQueue<Confluent.Kafka.ErrorCode>();
+        using var kcat = new ProducerBuilder<string?, string?>(cluster.Config("client.software.name=librdkafka"))
+            .SetErrorHandler((_, error) => errors.Enqueue(error.Code))
+            .Build();
+        await kcat.ProduceAsync(name, new() { Value = "" }, Cancelled);
+
+        await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
+
+        await kcat.ProduceAsync(name, new() { Value = "" }, Cancelled);
+        Assert.Empty(errors);
+    }
+
+    [Fact]
+    public async Task Grow_ToNoMultipleOrOfACompactedTopic_IsRefused()
+    {
+        var name = await cluster.CreateTopicAsync(2);
+        await Admin.AlterTopicAsync(name, new Dictionary<string, string> { ["cleanup"] = "compact" }, Cancelled);
+
+        Assert.Equal(ErrorCode.InvalidPartitionCount, await RefusalAsync(3));
+        await ProduceAsync(name, 0, "a");
+        Assert.Equal(ErrorCode.InvalidArgument, await RefusalAsync(4));
+
+        async Task<ErrorCode> RefusalAsync(int partitions) => (await Assert.ThrowsAsync<ClusterLogException>(
+            () => Admin.GrowTopicAsync(name, partitions, cancellationToken: Cancelled))).Code;
+    }
+
+    private async Task<string> CreateGrownAsync()
+    {
+        var name = await cluster.CreateTopicAsync();
+        await ProduceAsync(name, 0, "parent");
+        await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
+        await ProduceAsync(name, 1, "child");
+        return name;
+    }
+
+    private IConsumer<string?, string?> Subscribe(string name, string strategy, params string[] settings)
+    {
+        string[] protocol = strategy == "consumer"
+            ? ["group.protocol=consumer"]
+            : [$"partition.assignment.strategy={strategy}", "heartbeat.interval.ms=100"];
+        var consumer = cluster.Consumer([$"group.id={name}", $"client.id={name}", .. protocol, .. settings]);
+        consumer.Subscribe(name);
+        return consumer;
+    }
+
+    private async Task<ParentWait?> WaitOfAsync(string name, int partition) =>
+        (await Admin.DescribeGroupAsync(name, Cancelled)).Partitions
+            .SingleOrDefault(one => one.Partition.Partition == partition)?.Wait;
+
+    private async Task ProduceAsync(string topic, int partition, params string[] values)
+    {
+        await using var producer = cluster.Native.CreateProducer();
+        foreach (var value in values.Select(Encoding.UTF8.GetBytes))
+        {
+            var record = new ProducerRecord(topic, value) { Key = "key"u8.ToArray(), Partition = partition };
+            await producer.ProduceAsync(record with { Headers = [new("kind", value)] }, Cancelled);
+        }
+    }
+
+    /// <summary>One broker whose growths take little time. By default, a group's wait never times out.</summary>
+    public sealed class QuickBroker : KafkaCluster
+    {
+        public QuickBroker() => Size = 1;
+
+        public TimeSpan CommitTimeout { get; init; } = TimeSpan.FromHours(1);
+
+        internal override void Configure(BrokerOptions broker, ClusterLogClientOptions client)
+        {
+            broker.Topics.GrowthQuietTime = TimeSpan.FromMilliseconds(100);
+            broker.Groups.ParentCommitTimeout = CommitTimeout;
+        }
+    }
+}
