@@ -22,6 +22,7 @@ internal sealed partial class BrokerLife
             .Add(ClockQuestion.Call, (_, _) => _clocks.Answer())
             .Add(SilenceVote.Call, (_, request) => Sessions.Keeper.Vote.Answer(request))
             .Add(PartitionProbe.Call, request => PartitionProbe.AnswerAsync(this, request))
+            .Add(ParentProbe.Call, Services.Shared.Parents.AnswerAsync)
             .Add(CleanQuestion.Call, horizons.AnswerAsync)
             .Add(LetterQuestion.Call, letters.AnswerAsync)
             .Add(CatalogPeers.Call, (_, request, token) => Sessions.Peers.AnswerAsync(request, token))

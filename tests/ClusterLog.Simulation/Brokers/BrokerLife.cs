@@ -264,6 +264,7 @@ internal sealed partial class BrokerLife : IShardSet, IColdReads
         Pacing = _world.Settings.Pacing,
         Checkpoints = _world.Settings.Checkpoints,
         FeatureLevel = () => Metadata.Snapshot.FeatureLevel,
+        AskParents = (questions, pause) => Services.Shared.Parents.AskAsync(questions, pause),
         HasSessionEnded = id => Sessions.Keeper.HasEnded(id),
         Logger = loggers.Logger,
         OnStorageFailed = _broker.OnStorageFailed,

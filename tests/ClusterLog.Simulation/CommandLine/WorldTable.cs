@@ -1,4 +1,5 @@
 using ClusterLog.Simulation.Clocks;
+using ClusterLog.Simulation.Growth;
 using ClusterLog.Simulation.Incidents;
 using ClusterLog.Simulation.Migration;
 using ClusterLog.Simulation.Mirrors;
@@ -39,6 +40,7 @@ internal static class WorldTable
         new(SessionWorkload.Name, 7, 2, SessionWorkload.Run),
         new(SitesWorld.Name, 7, 3, SitesWorld.Run),
         new(IncidentWorkload.Name, 7, 4, IncidentWorkload.Run),
+        new(GrowthWorkload.Name, 7, 5, GrowthWorkload.Run),
         new(TieredWorld.Name, 11, 0, static (seed, text) => Cluster.RunTiered(seed, text).Result),
         new("accounts", 11, 2, Long(static world => new AccountsWorkload(world))),
         new("classic-groups", 11, 4, Long(static world => new ClassicGroupWorkload(world))),

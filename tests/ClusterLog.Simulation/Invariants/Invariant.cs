@@ -261,4 +261,10 @@ internal enum Invariant
 
     /// <summary>Every object of the newest manifest is encrypted with the key that the manifest has for it.</summary>
     TieredObjectsAreReadable,
+
+    /// <summary>
+    /// A group or a subscription with key order gets a record of a partition that a growth has added only after it has
+    /// processed every earlier record of its key, unless a producer wrote that one behind the split.
+    /// </summary>
+    KeyOrderSurvivesGrowth,
 }

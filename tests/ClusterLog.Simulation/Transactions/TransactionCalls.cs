@@ -12,7 +12,7 @@ internal sealed class TransactionCalls(World world, SimulatedRandom random, int 
     private const int AttemptsMax = 8;
 
     public static PartitionInfo? Find(BrokerLife? life, string topic, int index = 0) =>
-        life?.Metadata.Snapshot.Topics.GetValueOrDefault(topic)?.Partitions[index];
+        life?.Metadata.Snapshot.Topics.GetValueOrDefault(topic)?.Partitions.ElementAtOrDefault(index);
 
     public Task PauseAsync(int millisecondsMax) => world.Delay(random.Between(1, millisecondsMax) * WorldSettings.Millisecond);
 

@@ -168,7 +168,7 @@ internal sealed class TransactionRequests(BrokerLife life, PartitionInfo partiti
         return [.. entries.Where(static entry => entry.OffsetCount > 0).Select(entry => read.Aborted.Hide(entry).ToArray())];
     }
 
-    private static Dictionary<long, WorkloadRecord> Decode(IReadOnlyList<ReadOnlySequence<byte>> batches)
+    public static Dictionary<long, WorkloadRecord> Decode(IReadOnlyList<ReadOnlySequence<byte>> batches)
     {
         var records = new Dictionary<long, WorkloadRecord>();
         foreach (var batch in batches)

@@ -1,0 +1,68 @@
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Simulation.Invariants;
+using ClusterLog.Simulation.Transactions;
+
+namespace ClusterLog.Simulation.Growth;
+
+/// <summary>What the producer has stored, and what each reader has processed.</summary>
+internal sealed class GrowthHistory
+{
+    public const string Group = "the group";
+    public const string Worker = "the worker";
+
+    private readonly List<Stored> _stored = [];
+    private readonly HashSet<(string Reader, int Partition, long Offset)> _processed = [];
+    private readonly Dictionary<int, ParentSplit> _splits = [];
+    private TopicSplits? _seen;
+
+    /// <summary>A stored record that a reader lacks, in words; null if there is none.</summary>
+    public string? Unprocessed => (
+        from reader in new[] { Group, Worker }
+        from record in _stored
+        where !_processed.Contains((reader, record.Partition, record.Offset))
+        select $"{reader} has not processed {record}").FirstOrDefault();
+
+    /// <summary>Takes the split offsets that any broker has applied. They never change.</summary>
+    public void Follow(TopicSplits? splits)
+    {
+        if (splits is null || ReferenceEquals(splits, _seen))
+        {
+            return;
+        }
+
+        _seen = splits;
+        for (var child = 0; child < splits.Last.To; child++)
+        {
+            if (splits.ParentOf(child) is { IsPending: false } split && !_splits.TryAdd(child, split))
+            {
+                Require(_splits[child] == split, $"partition {child} has two splits: {_splits[child]} and {split}");
+            }
+        }
+    }
+
+    public void OnStored(string key, int partition, long offset)
+    {
+        Require(partition == 0 || _splits.ContainsKey(partition), $"partition {partition} opened before its split");
+        _stored.Add(new(key, partition, offset));
+    }
+
+    /// <summary>A reader has been given a record, and is about to process it.</summary>
+    public void OnDelivered(string reader, string key, int partition, long offset)
+    {
+        for (var child = partition; _splits.TryGetValue(child, out var split); child = split.Parent)
+        {
+            var earlier = _stored.Find(one => one.Key == key
+                && one.Partition == split.Parent
+                && one.Offset < split.Offset
+                && !_processed.Contains((reader, one.Partition, one.Offset)));
+            Require(earlier is null, $"{reader} got offset {offset} of partition {partition} before {earlier}");
+        }
+    }
+
+    public void OnProcessed(string reader, int partition, long offset) => _processed.Add((reader, partition, offset));
+
+    private static void Require(bool holds, string problem) =>
+        TransactionHistory.Require(holds, Invariant.KeyOrderSurvivesGrowth, problem);
+
+    private sealed record Stored(string Key, int Partition, long Offset);
+}

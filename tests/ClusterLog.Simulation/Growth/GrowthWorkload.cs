@@ -1,0 +1,125 @@
+using ClusterLog.Broker.Controllers.Growth;
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Replication.Foundation;
+using ClusterLog.Simulation.Brokers;
+using ClusterLog.Simulation.Invariants;
+using ClusterLog.Simulation.Transactions;
+using ClusterLog.Simulation.Workload;
+using ClusterLog.Simulation.Worlds;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace ClusterLog.Simulation.Growth;
+
+/// <summary>
+/// A topic grows from 1 to 2 to 4 partitions under a producer, a slow group and a slow worker with key order. Checks
+/// <see cref="Invariant.KeyOrderSurvivesGrowth"/>.
+/// </summary>
+internal sealed class GrowthWorkload(World world) : IWorkload
+{
+    public const string Name = "growth";
+    public const string Topic = "t";
+    public const int PartitionsMax = 4;
+
+    private readonly SimulatedRandom _random = ClusterWorkload.RandomOf(world, 0);
+    private readonly HashSet<BrokerLife> _driven = [];
+    private string? _missing = "the topic is not created";
+
+    public GrowthHistory History { get; } = new();
+
+    /// <summary>The newest description that a running broker has.</summary>
+    public TopicInfo? Described => world.Brokers
+        .Select(static broker => broker.Life?.Metadata.Snapshot)
+        .MaxBy(static snapshot => snapshot?.Version.Value)?.Topics.GetValueOrDefault(Topic);
+
+    public static SimulationResult Run(ulong seed, TextWriter? text) =>
+        TransactionWorkload.RunShortWorld(seed, text, Name, static world => new GrowthWorkload(world));
+
+    public TransactionCalls CallsTo(int partition) => new(world, _random, partition);
+
+    public Task PauseAsync(int millisecondsMax) => CallsTo(0).PauseAsync(millisecondsMax);
+
+    public async void Start(World world)
+    {
+        while (world.Brokers.All(static one => TransactionCalls.Find(one.Life, InternalTopics.Groups) is null))
+        {
+            await AskAnyAsync(CreateAsync);
+        }
+
+        var clients = new GrowthClients(this);
+        var producing = clients.ProduceAsync();
+        clients.Consume(isClassic: world.Seed % 2 == 0);
+        clients.Work();
+        for (var count = 2; count <= PartitionsMax; count *= 2)
+        {
+            _missing = $"the topic has not grown to {count} partitions";
+            await PauseAsync(4_000);
+            while (Described?.Config.Splits?.Last is not { IsPending: false } step || step.To < count)
+            {
+                var grow = new AddPartitionsCommand(Topic, count, []) { KeepsOrder = true };
+                await AskAnyAsync(life => life.MetadataService.ProposeAsync(grow, default));
+            }
+        }
+
+        _missing = "the producer has not finished";
+        await PauseAsync(2_000);
+        clients.IsStopping = true;
+        await producing;
+        _missing = null;
+    }
+
+    public void OnStep(SimulatedBroker broker)
+    {
+        if (broker.Life is { } life && _driven.Add(life))
+        {
+            Drive(life);
+        }
+
+        History.Follow(broker.Life?.Metadata.Snapshot.Topics.GetValueOrDefault(Topic)?.Config.Splits);
+    }
+
+    public string? MissingForLiveness(World world) => _missing ?? History.Unprocessed;
+
+    private static async void Drive(BrokerLife life)
+    {
+        var stale = life.Services.Shared.StaleWrites;
+        var driver = new SplitDriver(life.Metadata, life.MetadataService, life, stale, life.Time, NullLogger.Instance)
+        {
+            QuietTime = TimeSpan.FromMilliseconds(750),
+        };
+        try
+        {
+            await driver.ProcessAsync(CancellationToken.None);
+        }
+        catch (OperationCanceledException) when (life.IsDead)
+        {
+            // A broker that stops cancels the questions to its shards.
+        }
+    }
+
+    private static async Task CreateAsync(BrokerLife life)
+    {
+        var settings = new SubscriptionSettings { IsByKey = true, FailuresMax = 0 };
+        var service = life.MetadataService;
+        var create = new CreateQueueCommand(new(Topic, 1, 3, 1, []), new(Topic, Topic, 1, [], settings), []);
+        await service.ProposeAsync(create, default);
+        await service.MakeInternalTopicAsync(InternalTopics.Groups, 1, TimeSpan.FromSeconds(2), default);
+    }
+
+    private Task AskAnyAsync(Func<BrokerLife, Task> request)
+    {
+        world.Clients.Call(_random.Next(1, world.Brokers.Count + 1), Serve, static () => { });
+        return PauseAsync(600);
+
+        async void Serve(SimulatedBroker broker, ClientCall call)
+        {
+            try
+            {
+                await request(broker.Life!);
+            }
+            catch (BrokerException error)
+            {
+                world.Trace.Note($"client: growth: {error.Message}");
+            }
+        }
+    }
+}
