@@ -49,6 +49,11 @@ internal sealed class MetadataRefresh(KafkaConnection connection, Action close)
     private async Task CloseAsync(RequestWindow window, TimeProvider time)
     {
         await window.WhenEmptyAsync().WaitAsync(IdleWait, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (IsSpared)
+        {
+            return;
+        }
+
         _dropsRequests = true;
         do
         {

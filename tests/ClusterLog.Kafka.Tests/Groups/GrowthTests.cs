@@ -79,6 +79,37 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
 
     [Fact]
     [Trait("Category", "Sweep")]
+    public async Task Group_WhoseOffsetWasDeleted_GetsTheChildWhenItStartsAtTheEnd()
+    {
+        var name = await cluster.CreateTopicAsync();
+        await Admin.ResetGroupAsync(name, new() { Topic = name, Create = true, To = StartPosition.Latest }, Cancelled);
+        await ProduceAsync(name, 0, "deleted", "skipped");
+        await Admin.TrimTopicAsync(name, StartPosition.AtOffset(1), cancellationToken: Cancelled);
+        await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
+        await ProduceAsync(name, 1, "child");
+
+        using var consumer = Subscribe(name, "cooperative-sticky", "auto.offset.reset=latest");
+
+        Assert.Equal("child", consumer.Consume(Patience).Message.Value);
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Group_ThatSkippedTheParentAndIsResetWhilePaused_WaitsAgain()
+    {
+        var name = await CreateGrownAsync();
+        await using var consumer = new PollingConsumer(
+            cluster, name, name, "range", $"client.id={name}", "auto.offset.reset=latest");
+        await UntilAsync(() => consumer.Assignment.Count == 2);
+        await Admin.PauseGroupAsync(name, Cancelled);
+
+        await Admin.ResetGroupAsync(name, new() { Topic = name, To = StartPosition.Earliest }, Cancelled);
+
+        await UntilAsync(async () => await WaitOfAsync(name, 1) == new ParentWait(0, new(1)));
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Group_ThatNeverCommits_GetsTheChildAfterTheTimeout()
     {
         await using var impatient = new QuickBroker { CommitTimeout = TimeSpan.FromMilliseconds(500) };

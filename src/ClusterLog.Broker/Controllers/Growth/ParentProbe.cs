@@ -62,7 +62,12 @@ internal sealed class ParentProbe(IShards shards, IMetadataGroup metadata, Leade
 
         // Readers need not commit past transaction markers and aborted records.
         var hasRecords = position < end && parent.Records.Count(position, end) > 0;
-        return hasRecords ? ParentState.Unfinished : ParentState.Finished;
+        if (!hasRecords)
+        {
+            return ParentState.Finished;
+        }
+
+        return question.Committed < parent.FirstOffset ? ParentState.NotStarted : ParentState.Unfinished;
     }
 
     private async Task<ParentState> AnswerAsync(ParentQuestion question)
@@ -76,7 +81,7 @@ internal sealed class ParentProbe(IShards shards, IMetadataGroup metadata, Leade
             shard.Find(group) is { IsReadyToServe: true, Machine: Partition parent }
                 ? Judge(parent, question)
                 : ParentState.Unknown);
-        var isSkipped = state == ParentState.Unfinished
+        var isSkipped = state == ParentState.NotStarted
             && Lookups.StartsAtEnd(group, question.Member, question.AssignedMs);
         return isSkipped ? ParentState.Skipped : state;
     }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Replication.Foundation;
 
@@ -33,6 +34,12 @@ internal sealed class ClassicGroupService(ClientServices services)
     {
         request.Access.Group(group, AclOperation.Read);
         var list = assignments.ToImmutableArray();
+        if (list.SelectMany(static one => one.Assignment.Topics).Any(HasUnknownPartition))
+        {
+            // The client may know of a growth first. The coordinator must too, to withhold the new partitions.
+            await services.MetadataBarrier.TryPassAsync();
+        }
+
         return await WaitAsync(request, await _router.AskAsync<Task<ClassicView>>(group, (work, machine) => machine.Classic.Sync(work, group, claim, list)));
     }
 
@@ -76,6 +83,10 @@ internal sealed class ClassicGroupService(ClientServices services)
         await request.WaitForNewsAsync(answer, Timeout.InfiniteTimeSpan);
         return await answer;
     }
+
+    private bool HasUnknownPartition(TopicPartitions assigned) =>
+        services.Metadata.Snapshot.Topics.TryGetValue(assigned.Topic, out var topic)
+        && assigned.Partitions.Any(partition => partition >= topic.Partitions.Length);
 
     private void Validate(ServiceRequest request, string group, MemberInfo member)
     {

@@ -15,7 +15,7 @@ internal sealed partial record ParentQuestion(string Topic, int Parent, long Spl
     [WireOptional]
     public long Committed { get; init; } = -1;
 
-    /// <summary>The member that has the parent, if nothing is committed. See <see cref="NameOf"/>.</summary>
+    /// <summary>The member that has the parent, if it is known since when. See <see cref="NameOf"/>.</summary>
     [WireOptional]
     public string Member { get; init; } = "";
 
@@ -35,6 +35,9 @@ internal enum ParentState
     Unfinished = 1,
     Finished = 2,
 
-    /// <summary>Records are left, but the member has chosen to start at the end of the partition.</summary>
+    /// <summary>As <see cref="NotStarted"/>, but the member has chosen to start at the end of the partition.</summary>
     Skipped = 3,
+
+    /// <summary>Records are left, and the group has no offset, or one whose record was deleted.</summary>
+    NotStarted = 4,
 }

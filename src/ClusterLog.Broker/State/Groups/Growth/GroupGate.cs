@@ -1,7 +1,6 @@
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.State.Groups.Growth;
@@ -71,11 +70,15 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
             return;
         }
 
-        if (command is SyncCommand)
+        foreach (var tracked in TrackedOf(group))
         {
-            foreach (var tracked in TrackedOf(group))
+            if (command is SyncCommand)
             {
                 tracked.RebalancesLeft--;
+            }
+            else if (command is CommitCommand or KafkaCommitCommand && coordinator.Find(group) is { IsPaused: true })
+            {
+                tracked.Waits.Forget();
             }
         }
 
@@ -153,7 +156,7 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
         }
 
         // Without offsets, nothing shows when the group began. If it is waiting, it must not skip the records so far.
-        var isWaiting = !progress.HasOffsets && group.State == GroupState.Stable && !group.IsPaused;
+        var isWaiting = !progress.HasOffsets && !group.IsPaused;
         var unassigned = progress.Children.Where(child => isWaiting && !progress.Owners.ContainsKey(child));
         Track(progress, unassigned.Cast<int?>().FirstOrDefault()).Waits.ReleaseAssigned(progress);
     }

@@ -65,15 +65,20 @@ internal sealed class TopicWaits
             _skippedCount = _partitionCount;
         }
 
-        var isOverdue = state == ParentState.Unfinished
-            && wait.AssignedAt is not null
-            && question.AssignedMs >= commitTimeout.TotalMilliseconds;
-        if (state == ParentState.Finished || isOverdue)
+        var isOverdue = state == ParentState.NotStarted && question.AssignedMs >= commitTimeout.TotalMilliseconds;
+        if (state is ParentState.Finished or ParentState.Skipped || isOverdue)
         {
             wait.ReleasedAt = question.Committed;
         }
 
         return isOverdue;
+    }
+
+    /// <summary>The group's offsets were reset, so that every wait begins again.</summary>
+    public void Forget()
+    {
+        _parents.Clear();
+        _skippedCount = 0;
     }
 
     private bool HasPassed(GroupProgress progress, GrowthStep step, int parent, long now)
@@ -87,6 +92,7 @@ internal sealed class TopicWaits
         var committed = progress.CommittedIn(parent);
         if (split == 0 || committed >= split)
         {
+            _parents.Remove((parent, step.To));
             return true;
         }
 
@@ -98,14 +104,15 @@ internal sealed class TopicWaits
             wait.ReleasedAt = committed;
         }
 
-        // A reset to an earlier offset makes the children wait again.
+        // A commit of an earlier offset makes the children wait again.
         if (committed >= wait.ReleasedAt)
         {
             return true;
         }
 
-        var owner = isCommitted ? null : progress.Owners.GetValueOrDefault(parent)?.Info;
-        if (isCommitted || progress.Group.IsPaused)
+        var owner = progress.Owners.GetValueOrDefault(parent)?.Info;
+        wait.WasUnassigned |= owner is null;
+        if (progress.Group.IsPaused)
         {
             wait.AssignedAt = null;
         }
@@ -117,7 +124,7 @@ internal sealed class TopicWaits
         var question = new ParentQuestion(progress.Topic.Name, parent, split)
         {
             Committed = committed,
-            Member = owner is null ? "" : ParentQuestion.NameOf(owner.ClientName, owner.Host),
+            Member = owner is null || !wait.WasUnassigned ? "" : ParentQuestion.NameOf(owner.ClientName, owner.Host),
             AssignedMs = now - (wait.AssignedAt ?? now),
         };
         Questions.Add((question, wait));
@@ -140,7 +147,10 @@ internal sealed class TopicWaits
         /// <summary>The committed offset at which the children were released; null while they are not.</summary>
         public long? ReleasedAt { get; set; }
 
-        /// <summary>Since when a member has had the parent without a commit.</summary>
+        /// <summary>Since when a member is known to have had the parent.</summary>
         public long? AssignedAt { get; set; }
+
+        /// <summary>If not, the member looked up its start before the wait began, and later lookups mislead.</summary>
+        public bool WasUnassigned { get; set; }
     }
 }
