@@ -98,6 +98,26 @@ public sealed class AckedRetentionTests : IDisposable
     }
 
     [Fact]
+    public void Redeliver_OfARecordThatTheLeaderTakesForNew_SucceedsOnlyWithAMajority()
+    {
+        Start(_info);
+        Produce(10);
+        var queue = new HandQueue(_cluster, _info);
+        Assert.Single(queue.Receive(1, recordsMax: 1).Leases);
+        CutFollowers();
+
+        // Under another leader the record may have died, and its letter is removed after a success.
+        var answer = queue.BeginSettle(1, new SettledItem(5, 1, 0, SettleVerb.Redeliver, 0, string.Empty));
+        _cluster.Settle();
+
+        Assert.False(answer.IsCompleted);
+        HealFollowers();
+        _cluster.TickUntil(() => answer.IsCompletedSuccessfully);
+        var next = Assert.Single(queue.Receive(1, recordsMax: 10).Leases);
+        Assert.Equal((1, 9), (next.First, next.Count));
+    }
+
+    [Fact]
     public void Records_ThatAreAboutToComeAgain_Stay_ThoughMoreOfThatIsRefused()
     {
         Start(_info);

@@ -193,6 +193,9 @@ internal sealed class SettleWork(
         var count = item.Verb == SettleVerb.Redeliver ? CountOld(item, queue) : item.Count;
         if (count == 0)
         {
+            // The caller removes the letters after this answer, and a deposed leader may not know that the records
+            // have died. Opening an open queue changes nothing, but its commit proves that this replica leads.
+            changes.Add(new OpenChange(subscription.Id, subscription.StartOf(Address)));
             return;
         }
 
