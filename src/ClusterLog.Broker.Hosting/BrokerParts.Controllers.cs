@@ -5,6 +5,7 @@ using ClusterLog.Broker.Controllers.Clocks;
 using ClusterLog.Broker.Controllers.Compaction;
 using ClusterLog.Broker.Controllers.Compaction.Horizons;
 using ClusterLog.Broker.Controllers.Compaction.Keys;
+using ClusterLog.Broker.Controllers.Growth;
 using ClusterLog.Broker.Controllers.Moves;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Surveys;
@@ -57,6 +58,9 @@ internal sealed partial class BrokerParts
     public KeyIndex Keys { get; private set; } = null!;
 
     public HorizonKeeper Horizons { get; private set; } = null!;
+
+    public CompactedKeys CompactedKeys =>
+        field ??= new(Shards, Metadata, Clean, Clients.ColdFetches, Clients.LeaderPaths);
 
     public ClockMonitor Clocks { get; private set; } = null!;
 
@@ -216,6 +220,7 @@ internal sealed partial class BrokerParts
         loggers.CreateLogger(LogCategories.Compactor))
     {
         Tenants = Health.Sync.Tenants,
+        ReadKeysAsync = (group, from, token) => CompactedKeys.AskAsync(group, from, token),
     };
 
     private KeyIndex NewKeyIndex(ILoggerFactory loggers) => new(

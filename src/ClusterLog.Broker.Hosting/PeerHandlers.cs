@@ -10,6 +10,7 @@ using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Hosting.Joining;
 using ClusterLog.Broker.Services;
+using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Replication.Peers;
 
@@ -35,6 +36,9 @@ internal static class PeerHandlers
             .Add(QuorumQuestion.Call, _ => QuorumQuestion.DescribeAsync(parts.Shards))
             .Add(PartitionProbe.Call, request => PartitionProbe.AnswerAsync(parts.Shards, request))
             .Add(ParentProbe.Call, clients.Parents.AnswerAsync)
+            .Add(AncestorIds.Call, clients.AncestorIds.AnswerAsync)
+            .Add(KeyProbe.Call, new KeyProbe(clients).AnswerAsync)
+            .Add(CompactedKeys.Call, parts.CompactedKeys.AnswerAsync)
             .Add(CleanQuestion.Call, parts.Horizons.AnswerAsync)
             .Add(LagQuestion.Call, parts.Lags.AnswerAsync)
             .Add(LetterQuestion.Call, parts.Letters.AnswerAsync)

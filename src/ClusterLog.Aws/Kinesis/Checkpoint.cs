@@ -24,9 +24,20 @@ internal sealed record Checkpoint(SequenceNumber Number, bool IsAfter)
     }
 
     /// <summary>Fails if the reader may not have seen the records before the result.</summary>
-    public async Task<long> FindOffsetAsync(AwsCall call, DataStream stream)
+    public async Task<long> FindOffsetAsync(AwsCall call, DataStream stream, Shard shard)
     {
-        var log = call.Lease.Client.GetLog(stream.Name, Number.Shard, stream.Topic.Id);
+        if (!shard.IsOpen && Number == SequenceNumber.EndOf(stream.Name, shard.Number))
+        {
+            return long.MaxValue;
+        }
+
+        // Reads start at the shard's first offset anyway.
+        if (shard.Generation > 0 && Number == SequenceNumber.StartOf(stream.Name, shard.Number))
+        {
+            return 0;
+        }
+
+        var log = call.Lease.Client.GetLog(stream.Name, shard.Partition, stream.Topic.Id);
         var offset = await log.FindOffsetAsync(Number.FirstId(IsAfter), call.Aborted);
         if (Number.Record.Offset >= 0
             && (await log.GetIdsAsync([Number.Record.Offset], call.Aborted))[0] == Number.Record)

@@ -1,7 +1,7 @@
-using System.Globalization;
 using System.Text;
 using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
+using ClusterLog.Client.FrontEnds;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
@@ -68,11 +68,7 @@ internal sealed record DataStream(LocalTopic Topic, KinesisResource Resource, Sh
         }
 
         var catalog = broker.Catalog;
-        var original = catalog.Find(ShardsKeyOf(name)) is { } entry
-            && int.TryParse(entry.Value.Span, CultureInfo.InvariantCulture, out var count)
-                ? Math.Clamp(count, 1, topic.Partitions)
-                : topic.Partitions;
-        return new(topic, KinesisResource.OfStream(catalog, name), new(original, topic.Partitions));
+        return new(topic, KinesisResource.OfStream(catalog, name), ShardMap.Of(topic, catalog));
     }
 
     /// <summary>The streams that the caller may describe.</summary>
@@ -102,10 +98,22 @@ internal sealed record DataStream(LocalTopic Topic, KinesisResource Resource, Sh
 
     public string ArnFor(AwsCall call) => call.Arn("kinesis", "stream/" + Name);
 
-    public int ShardIn(AwsCall call)
+    /// <summary>The shards as this broker knows them now, which may be later than <see cref="Shards"/>.</summary>
+    public ShardMap CurrentShards(ILocalBroker broker) =>
+        broker.DescribeTopic(Name) is { } topic && topic.Id == Topic.Id ? ShardMap.Of(topic, broker.Catalog) : Shards;
+
+    /// <summary>The shard that the request names.</summary>
+    public async Task<Shard> ShardInAsync(AwsCall call)
     {
         var id = call.Input["ShardId"].Required;
-        return Shards.Find(id) ?? throw KinesisErrors.NotFound(
+        if (Shards.Find(id) is { } known)
+        {
+            return known;
+        }
+
+        // Another broker may have just listed it.
+        await call.Broker.TrySyncAsync();
+        return CurrentShards(call.Broker).Find(id) ?? throw KinesisErrors.NotFound(
             $"Shard {id} in stream {Name} under account {call.Names.AccountId} does not exist");
     }
 
@@ -121,18 +129,19 @@ internal sealed record DataStream(LocalTopic Topic, KinesisResource Resource, Sh
 
     /// <summary>
     /// Prepares for writing or reading. The first use records the shard count, which fixes the hash key ranges and
-    /// makes the brokers refuse more partitions unless that is forced.
+    /// makes the brokers refuse more partitions, except by a growth or by force.
     /// </summary>
     public async Task OpenAsync(AwsCall call)
     {
         await call.FollowAsync(Name);
-        if (call.Catalog.Find(ShardsKeyOf(Name)) is not null)
+        await call.Lease.Client.RefreshIfGrownAsync(Name, Topic.Partitions, call.Aborted);
+        if (call.Catalog.Find(ShardMap.KeyOf(Name)) is not null)
         {
             return;
         }
 
-        var count = Encoding.UTF8.GetBytes($"{Shards.Count}");
-        var entry = new CatalogEntry(ShardsKeyOf(Name), count) { OwnerTopic = Name };
+        var count = Encoding.UTF8.GetBytes($"{Shards.OpenCount}");
+        var entry = new CatalogEntry(ShardMap.KeyOf(Name), count) { OwnerTopic = Name };
         try
         {
             await call.Broker.ChangeCatalogAsync([CatalogChange.Put(entry, CatalogChange.Absent)], call.Aborted);
@@ -142,7 +151,4 @@ internal sealed record DataStream(LocalTopic Topic, KinesisResource Resource, Sh
             // Another request was first, or the next one tries again. A full catalog or disk must not stop readers.
         }
     }
-
-    private static CatalogKey ShardsKeyOf(string name) =>
-        new(KinesisDefinition.ShardsKind, AclResourceType.Topic, name);
 }

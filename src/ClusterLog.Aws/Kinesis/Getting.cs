@@ -51,12 +51,14 @@ internal static class Getting
 
         call.Input.StopIfDryRun();
         await call.FollowAsync(stream.Name);
+        await call.Lease.Client.RefreshIfGrownAsync(stream.Name, stream.Topic.Partitions, call.Aborted);
         call.Connection?.Record(ResourceUse.Consumer(stream.Name));
         var reader = new ShardReader(call, stream, position);
         return new()
         {
             ["Records"] = await reader.ReadAsync(limit, ResponseBytesMax),
-            ["NextShardIterator"] = IteratorOf(call, reader.Position),
+            ["NextShardIterator"] = reader.Children is null ? IteratorOf(call, reader.Position) : null,
+            ["ChildShards"] = reader.Children,
             ["MillisBehindLatest"] = reader.MillisBehind,
         };
     }
@@ -65,7 +67,8 @@ internal static class Getting
     public static async Task<ShardPosition> LocateAsync(
         AwsCall call, DataStream stream, string type, Parameters sequenceNumber, Parameters timestamp)
     {
-        var position = new ShardPosition(stream.Name, stream.Topic.Id, stream.ShardIn(call), 0);
+        var shard = await stream.ShardInAsync(call);
+        var position = new ShardPosition(stream.Name, stream.Topic.Id, shard.Number, 0);
         var checkpoint = Checkpoint.From(type, sequenceNumber, position.Shard);
         position = type switch
         {
@@ -76,9 +79,10 @@ internal static class Getting
         };
         call.Input.StopIfDryRun();
         await stream.OpenAsync(call);
+        await call.Lease.Client.RefreshIfGrownAsync(stream.Name, shard.Partition + 1, call.Aborted);
         if (checkpoint is not null)
         {
-            return position with { Offset = await checkpoint.FindOffsetAsync(call, stream) };
+            return position with { Offset = await checkpoint.FindOffsetAsync(call, stream, shard) };
         }
 
         // A read that starts before the oldest record continues there, so TRIM_HORIZON needs no lookup.
@@ -90,7 +94,7 @@ internal static class Getting
         var start = type == "LATEST"
             ? StartPosition.Latest
             : StartPosition.AtTimestamp(DateTimeOffset.FromUnixTimeMilliseconds(position.NotBefore));
-        var offsets = await call.Lease.Client.FindOffsetsAsync(stream.Name, [position.Shard], start, call.Aborted);
+        var offsets = await call.Lease.Client.FindOffsetsAsync(stream.Name, [shard.Partition], start, call.Aborted);
         return position with { Offset = offsets[0] };
     }
 

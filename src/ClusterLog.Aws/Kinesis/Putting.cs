@@ -16,6 +16,8 @@ internal static class Putting
     public const int RequestBytesMax = 10 << 20;
     public const int KeyLengthMax = 256;
 
+    private const int SettlingPausesMax = 100;
+
     private static readonly string[] EntryFields = Fields.Split(' ');
 
     // SequenceNumberForOrdering needs nothing: a record gets a higher number than all that were acknowledged before.
@@ -78,9 +80,9 @@ internal static class Putting
         return new(stream.Name, data)
         {
             Key = text is null ? default(ReadOnlyMemory<byte>?) : key,
-            Partition = isPlacedByKey
-                ? stream.Shards.ShardOf(ExplicitHashKey(input) ?? ShardMap.HashOf(key))
-                : RandomNumberGenerator.GetInt32(stream.Shards.Original),
+            Partition = stream.Shards.PartitionOf(isPlacedByKey
+                ? ExplicitHashKey(input) ?? HashRanges.HashOf(key)
+                : BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16))),
         };
     }
 
@@ -107,8 +109,8 @@ internal static class Putting
 
     private static async Task<Reply> StoreAsync(AwsCall call, DataStream stream, ProducerRecord record)
     {
-        var shard = record.Partition!.Value;
         var stored = await call.Lease.StreamProducer.ProduceAsync(record, call.Aborted);
+        var shard = await FindShardAsync(call, stream, record.Partition!.Value, stored.Offset.Value);
 
         // The id is unknown only if the record has been deleted already.
         var id = stored.Id ?? new(0, stored.Offset.Value);
@@ -117,6 +119,19 @@ internal static class Putting
             ["ShardId"] = ShardMap.IdOf(shard),
             ["SequenceNumber"] = SequenceNumber.StartOf(stream.Name, shard).Of(id).ToString(),
         };
+    }
+
+    /// <summary>While the stream grows, this waits for the split offset. Without it, the parent is named.</summary>
+    private static async Task<int> FindShardAsync(AwsCall call, DataStream stream, int partition, long offset)
+    {
+        var shard = stream.CurrentShards(call.Broker).Holding(partition, offset);
+        for (var pauses = 0; !shard.IsSettled && pauses < SettlingPausesMax; pauses++)
+        {
+            await Task.Delay(ShardMap.SettlingPause, call.Broker.Clock, call.Aborted);
+            shard = stream.CurrentShards(call.Broker).Holding(partition, offset);
+        }
+
+        return shard.Number;
     }
 
     private static async Task<(Reply? Stored, AwsException? Error)> TryStoreAsync(

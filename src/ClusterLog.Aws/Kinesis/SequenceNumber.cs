@@ -23,6 +23,10 @@ internal readonly record struct SequenceNumber(int Shard, long Time, long Positi
     public static SequenceNumber StartOf(string stream, int shard) =>
         new(shard, 0, 0, EventStream.Crc32(Encoding.UTF8.GetBytes(stream)));
 
+    /// <summary>Above the numbers of all records of a closed shard.</summary>
+    public static SequenceNumber EndOf(string stream, int shard) =>
+        StartOf(stream, shard) with { Time = long.MaxValue, Position = long.MaxValue - 1 };
+
     /// <summary>Null if it is malformed.</summary>
     public static SequenceNumber? Parse(string text) =>
         text is ['4', ..] && text.Length == Length && text.All(char.IsAsciiDigit)

@@ -5,21 +5,22 @@ using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Aws.Kinesis;
 
-/// <summary>Lists shards, and refuses to change them.</summary>
+/// <summary>Lists shards, and multiplies them.</summary>
 internal static class ShardActions
 {
     private const int PageSizeMax = 1000;
 
     public static async Task<Reply?> ListAsync(AwsCall call)
     {
-        var (name, after) = (DataStream.NameIn(call.Input), StartOf(call));
+        var name = DataStream.NameIn(call.Input);
+        var filter = ShardQuery.In(call);
         string? topicId = null;
         if (call.Input["NextToken"].IsPresent)
         {
             // A request with a token need not name the stream. SDK paginators repeat the other parameters.
-            (name, topicId, after) = Page.After(call).Split('/') is [var inToken, var id, var last]
-                && (name ?? inToken) == inToken
-                    ? (inToken, id, last)
+            (name, topicId, filter) = Page.After(call).Split('/', 3) is [var inToken, var id, var rest]
+                && (name ?? inToken) == inToken && ShardQuery.Parse(rest) is { } continued
+                    ? (inToken, id, continued)
                     : throw KinesisErrors.Invalid("Invalid NextToken value.");
         }
 
@@ -31,81 +32,94 @@ internal static class ShardActions
             throw new AwsException("ExpiredNextTokenException", $"The token is of an earlier stream named {name}.");
         }
 
-        var (shards, hasMore) = PageOf(stream, after, call.Input["MaxResults"].PageSize(PageSizeMax));
+        var size = call.Input["MaxResults"].PageSize(PageSizeMax);
+        var (shards, hasMore) = PageOf(await filter.SelectAsync(call, stream), filter.After, size);
+        var next = hasMore ? filter with { After = shards[^1].Id } : null;
         return new()
         {
             ["Shards"] = shards.ConvertAll(shard => Describe(stream, shard)),
-            ["NextToken"] = hasMore ? Page.TokenOf($"{name}/{stream.Topic.Id:N}/{ShardMap.IdOf(shards[^1])}") : null,
+            ["NextToken"] = next is null ? null : Page.TokenOf($"{name}/{stream.Topic.Id:N}/{next}"),
         };
     }
 
-    /// <summary>Accepts only the current count, which provisioning tools send. It changes nothing.</summary>
+    /// <summary>Grows the topic. The current count, which provisioning tools send, changes nothing.</summary>
     public static async Task<Reply?> UpdateCountAsync(AwsCall call)
     {
         var stream = await DataStream.OfAsync(call);
         call.Input["ScalingType"].OneOf("UNIFORM_SCALING");
-        var target = call.Input["TargetShardCount"].Number(1, int.MaxValue);
-        if (target != stream.Shards.Count || stream.Mode == DataStream.OnDemand)
+        var current = stream.Shards.OpenCount;
+        var target = call.Input["TargetShardCount"].Number(1, int.MaxValue) ?? 0;
+        if (target < current || target % current != 0 || stream.Mode == DataStream.OnDemand)
         {
             throw RefusalOf(call, stream);
+        }
+
+        if (target > current)
+        {
+            await GrowAsync(call, stream, target);
         }
 
         return new()
         {
             ["StreamName"] = stream.Name,
             ["StreamARN"] = stream.ArnFor(call),
-            ["CurrentShardCount"] = (long)stream.Shards.Count,
-            ["TargetShardCount"] = (long)stream.Shards.Count,
+            ["CurrentShardCount"] = (long)current,
+            ["TargetShardCount"] = (long)target,
         };
     }
 
     public static async Task RefuseReshardingAsync(AwsCall call) =>
         throw RefusalOf(call, await DataStream.OfAsync(call));
 
-    public static (List<int> Shards, bool HasMore) PageOf(DataStream stream, string after, int size) =>
-        Page.Cut(Enumerable.Range(0, stream.Shards.Count), after, size, ShardMap.IdOf);
+    public static (List<Shard> Shards, bool HasMore) PageOf(IEnumerable<Shard> shards, string after, int size) =>
+        Page.Cut(shards, after, size, static shard => shard.Id);
 
-    public static Reply Describe(DataStream stream, int shard)
+    public static Reply Describe(DataStream stream, Shard shard) => new()
     {
-        var (first, last) = stream.Shards.RangeOf(shard);
+        ["ShardId"] = shard.Id,
+        ["ParentShardId"] = stream.Shards.ParentOf(shard)?.Id,
+        ["HashKeyRange"] = DescribeRange(stream.Shards, shard),
+        ["SequenceNumberRange"] = new Reply
+        {
+            ["StartingSequenceNumber"] = SequenceNumber.StartOf(stream.Name, shard.Number).ToString(),
+            ["EndingSequenceNumber"] = shard.IsOpen ? null : SequenceNumber.EndOf(stream.Name, shard.Number).ToString(),
+        },
+    };
+
+    public static Reply DescribeChild(ShardMap shards, Shard parent, Shard child) => new()
+    {
+        ["ShardId"] = child.Id,
+        ["ParentShards"] = new[] { parent.Id },
+        ["HashKeyRange"] = DescribeRange(shards, child),
+    };
+
+    private static Reply DescribeRange(ShardMap shards, Shard shard)
+    {
+        var (first, last) = shards.RangeOf(shard);
         return new()
         {
-            ["ShardId"] = ShardMap.IdOf(shard),
-            ["HashKeyRange"] = new Reply
-            {
-                ["StartingHashKey"] = first.ToString(CultureInfo.InvariantCulture),
-                ["EndingHashKey"] = last.ToString(CultureInfo.InvariantCulture),
-            },
-            ["SequenceNumberRange"] = new Reply
-            {
-                ["StartingSequenceNumber"] = SequenceNumber.StartOf(stream.Name, shard).ToString(),
-            },
+            ["StartingHashKey"] = first.ToString(CultureInfo.InvariantCulture),
+            ["EndingHashKey"] = last.ToString(CultureInfo.InvariantCulture),
         };
+    }
+
+    private static async Task GrowAsync(AwsCall call, DataStream stream, int target)
+    {
+        call.Authorize(stream.Name, AclOperation.Alter);
+        if (stream.Shards.IsUpdating)
+        {
+            throw KinesisErrors.InUse(
+                $"Stream {stream.Name} under account {call.Names.AccountId} not ACTIVE, instead in state UPDATING");
+        }
+
+        // Records the present shards, which become the parents.
+        await stream.OpenAsync(call);
+        await call.Admin.BeginGrowthAsync(stream.Name, target, call.Aborted);
     }
 
     private static AwsException RefusalOf(AwsCall call, DataStream stream) => KinesisErrors.Validation(
         stream.Mode == DataStream.OnDemand
             ? $"Request is invalid. Stream {stream.Name} under account {call.Names.AccountId} is in On-Demand mode."
-            : $"{call.Request.Action} is not supported: ClusterLog does not reshard streams. A shard has no throughput "
-                + "limit here. For more parallel readers, create a stream with more shards.");
-
-    /// <summary>The id after which the listing starts. No shard ever closes, so other filters match all.</summary>
-    private static string StartOf(AwsCall call)
-    {
-        var filter = call.Input["ShardFilter"].Only("Type", "ShardId", "Timestamp");
-        var type = filter["Type"].OneOf(
-            "AFTER_SHARD_ID", "AT_TRIM_HORIZON", "FROM_TRIM_HORIZON", "AT_LATEST", "AT_TIMESTAMP", "FROM_TIMESTAMP");
-        switch (type)
-        {
-            case null when filter.IsPresent:
-                throw AwsException.Missing("ShardFilter.Type");
-            case "AFTER_SHARD_ID":
-                return filter["ShardId"].Text ?? throw KinesisErrors.Invalid("AFTER_SHARD_ID needs a ShardId.");
-            case "AT_TIMESTAMP" or "FROM_TIMESTAMP":
-                filter["Timestamp"].Milliseconds(call.Request);
-                break;
-        }
-
-        return call.Input["ExclusiveStartShardId"].Text ?? "";
-    }
+            : "ClusterLog can only multiply a stream's shards. Call UpdateShardCount with a multiple of "
+                + $"{stream.Shards.OpenCount}, such as {2 * stream.Shards.OpenCount}.");
 }

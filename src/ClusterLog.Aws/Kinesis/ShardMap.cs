@@ -1,51 +1,111 @@
-using System.Buffers.Binary;
-using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
-using System.Security.Cryptography;
+using ClusterLog.Gateways.Sessions;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
+using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Aws.Kinesis;
 
 /// <summary>
-/// Divides the 128-bit hash keys among a topic's partitions. The first <paramref name="Original"/> share them evenly.
-/// Each partition that was added later has a single key at the top, so no partition key moves to a shard that running
-/// readers may not know.
+/// A topic's shards. Each growth closes every shard at its partition's split offset, and begins a generation with one
+/// shard per partition. Shards are numbered by generation, and then by partition.
 /// </summary>
-internal readonly record struct ShardMap(int Original, int Count)
+/// <param name="original">The partition count when Kinesis clients first used the topic.</param>
+internal sealed class ShardMap(int original, int partitions, IEnumerable<LocalGrowth> growths)
 {
+    /// <summary>Between two looks at a shard that is not settled.</summary>
+    public static readonly TimeSpan SettlingPause = TimeSpan.FromMilliseconds(50);
+
     private const string IdPrefix = "shardId-";
 
-    private UInt128 LastOriginalKey => UInt128.MaxValue - (uint)(Count - Original);
+    private readonly LocalGrowth[] _growths = [.. growths.Where(growth => growth.From >= original)];
 
-    /// <summary>2^128 divided by the number of shards, rounded down. Unused with one shard.</summary>
-    private UInt128 Width => ((UInt128.MaxValue - (uint)Original + 1) / (uint)Original) + 1;
+    public int OpenCount => partitions;
+
+    /// <summary>Includes the closed shards.</summary>
+    public int Count => FirstOf(_growths.Length) + partitions;
+
+    public bool IsUpdating => _growths is [.., var last] && last.Splits.Any(static split => split < 0);
+
+    public IEnumerable<Shard> All => Enumerable.Range(0, Count).Select(number => this[number]);
+
+    public Shard this[int number]
+    {
+        get
+        {
+            var generation = 0;
+            while (generation < _growths.Length && number >= FirstOf(generation + 1))
+            {
+                generation++;
+            }
+
+            return At(generation, number - FirstOf(generation));
+        }
+    }
+
+    public static ShardMap Of(LocalTopic topic, CatalogSnapshot catalog)
+    {
+        var original = catalog.Find(KeyOf(topic.Name)) is { } entry
+            && int.TryParse(entry.Value.Span, CultureInfo.InvariantCulture, out var count)
+                ? Math.Clamp(count, 1, topic.Partitions)
+                : topic.Partitions;
+        return new(original, topic.Partitions, topic.Growths);
+    }
+
+    /// <summary>The catalog entry that has the original count.</summary>
+    public static CatalogKey KeyOf(string topic) => new(KinesisDefinition.ShardsKind, AclResourceType.Topic, topic);
 
     public static string IdOf(int shard) => string.Create(CultureInfo.InvariantCulture, $"{IdPrefix}{shard:D12}");
 
-    [SuppressMessage("Security", "CA5351", Justification = "Kinesis places records by MD5; it protects nothing.")]
-    public static UInt128 HashOf(ReadOnlySpan<byte> partitionKey) =>
-        BinaryPrimitives.ReadUInt128BigEndian(MD5.HashData(partitionKey));
-
     /// <summary>Null unless the stream has this shard.</summary>
-    public int? Find(string id) => id.StartsWith(IdPrefix, StringComparison.Ordinal)
-        && int.TryParse(id.AsSpan(IdPrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var shard)
-        && shard < Count && IdOf(shard) == id
-            ? shard
+    public Shard? Find(string id) => id.StartsWith(IdPrefix, StringComparison.Ordinal)
+        && int.TryParse(id.AsSpan(IdPrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        && number < Count && IdOf(number) == id
+            ? this[number]
             : null;
 
-    public int ShardOf(UInt128 hashKey) =>
-        hashKey > LastOriginalKey ? Original + (int)(UInt128.MaxValue - hashKey)
-        : Original == 1 ? 0
-        : (int)UInt128.Min(hashKey / Width, (uint)Original - 1);
-
-    public (UInt128 First, UInt128 Last) RangeOf(int shard)
+    /// <summary>The shard that has a record. If it is not settled, the record may turn out to be in the next.</summary>
+    public Shard Holding(int partition, long offset)
     {
-        if (shard >= Original)
+        var generation = Array.FindIndex(_growths, growth =>
+            partition < growth.From && (offset < growth.Splits[partition] || growth.Splits[partition] < 0));
+        return At(generation < 0 ? _growths.Length : generation, partition);
+    }
+
+    /// <summary>The partition that takes new records with this hash key.</summary>
+    public int PartitionOf(UInt128 hashKey) => RangesOf(_growths.Length).PartitionOf(hashKey);
+
+    public (UInt128 First, UInt128 Last) RangeOf(Shard shard) => RangesOf(shard.Generation).RangeOf(shard.Partition);
+
+    public Shard? ParentOf(Shard shard) =>
+        shard.Generation > 0 && _growths[shard.Generation - 1] is var growth && shard.Partition < growth.To
+            ? At(shard.Generation - 1, shard.Partition % growth.From)
+            : null;
+
+    public IEnumerable<Shard> ChildrenOf(Shard shard)
+    {
+        if (shard.IsOpen)
         {
-            var key = UInt128.MaxValue - (uint)(shard - Original);
-            return (key, key);
+            yield break;
         }
 
-        var first = Width * (uint)shard;
-        return (first, shard == Original - 1 ? LastOriginalKey : first + Width - 1);
+        var growth = _growths[shard.Generation];
+        for (var partition = shard.Partition; partition < growth.To; partition += growth.From)
+        {
+            yield return At(shard.Generation + 1, partition);
+        }
     }
+
+    private Shard At(int generation, int partition)
+    {
+        var began = _growths.ElementAtOrDefault(generation - 1);
+        var start = partition < began?.From ? began.Splits[partition] : 0;
+        var end = generation < _growths.Length ? _growths[generation].Splits[partition] : long.MaxValue;
+        return new(FirstOf(generation) + partition, generation, partition, start, end);
+    }
+
+    private int FirstOf(int generation) => _growths.Take(generation).Sum(static growth => growth.From);
+
+    private HashRanges RangesOf(int generation) => new(
+        original, generation < _growths.Length ? _growths[generation].From : partitions, new(_growths, 0, generation));
 }

@@ -46,15 +46,51 @@ internal sealed class ShardReader(AwsCall call, DataStream stream, ShardPosition
     /// <summary>0 if the last read reached the end of the shard.</summary>
     public long MillisBehind { get; private set; }
 
+    /// <summary>The ChildShards, once a closed shard is read to its end.</summary>
+    public List<Reply>? Children { get; private set; }
+
     /// <summary>Reads the next records. The call's memory share counts them until it is disposed.</summary>
     /// <param name="mayWait">Whether to wait up to <see cref="WaitMax"/> at the end of the shard.</param>
     /// <exception cref="ClusterLogException">Also for a quota or a lack of memory, without waiting.</exception>
     public async Task<List<Reply>> ReadAsync(int recordsMax, int bytesMax, bool mayWait = false)
     {
-        var (count, bytes) = (0, 0L);
-        var partition = new TopicPartition(stream.Name, Position.Shard);
-        var page = new PartitionPage(call.Lease.Client, partition, Position.TopicId, Position.Offset)
+        var shards = stream.CurrentShards(call.Broker);
+        var shard = shards[Position.Shard];
+        if (!shard.IsSettled)
         {
+            await Task.Delay(ShardMap.SettlingPause, call.Broker.Clock, call.Aborted);
+            return [];
+        }
+
+        List<Reply> records = [];
+        if (Math.Max(Position.Offset, shard.Start) < shard.End)
+        {
+            var page = await ReadPageAsync(shard, recordsMax, bytesMax, mayWait);
+            if (stream.CurrentShards(call.Broker)[Position.Shard] != shard)
+            {
+                // It was closed meanwhile, so the page may have records of its child.
+                return [];
+            }
+
+            records = Finish(page, await FindIdsAsync(page, shard));
+        }
+
+        if (!shard.IsOpen && Math.Max(Position.Offset, shard.Start) >= shard.End)
+        {
+            Children = [.. shards.ChildrenOf(shard).Select(child => ShardActions.DescribeChild(shards, shard, child))];
+        }
+
+        return records;
+    }
+
+    private async Task<PartitionPage> ReadPageAsync(Shard shard, int recordsMax, int bytesMax, bool mayWait)
+    {
+        var (count, bytes) = (0, 0L);
+        var partition = new TopicPartition(stream.Name, shard.Partition);
+        var from = Math.Max(Position.Offset, shard.Start);
+        var page = new PartitionPage(call.Lease.Client, partition, Position.TopicId, from)
+        {
+            EndOffset = shard.End,
             NotBefore = Position.NotBefore > 0 ? Position.NotBefore : long.MinValue,
             Admit = size =>
             {
@@ -81,11 +117,11 @@ internal sealed class ShardReader(AwsCall call, DataStream stream, ShardPosition
             }
         }
 
-        return Finish(page, await FindIdsAsync(page));
+        return page;
     }
 
     /// <summary>The ids of the records, and then that of the last offset passed if the continuation needs it.</summary>
-    private async Task<IReadOnlyList<RecordId?>> FindIdsAsync(PartitionPage page)
+    private async Task<IReadOnlyList<RecordId?>> FindIdsAsync(PartitionPage page, Shard shard)
     {
         var offsets = page.Records.ConvertAll(static record => record.Offset);
         var last = page.NextOffset - 1;
@@ -94,7 +130,7 @@ internal sealed class ShardReader(AwsCall call, DataStream stream, ShardPosition
             offsets.Add(last);
         }
 
-        var log = call.Lease.Client.GetLog(stream.Name, Position.Shard, Position.TopicId);
+        var log = call.Lease.Client.GetLog(stream.Name, shard.Partition, Position.TopicId);
         var ids = offsets.Count == 0 ? [] : await log.GetIdsAsync(offsets, call.Aborted);
         return ids.Take(page.Records.Count).Contains(null)
             ? throw new ClusterLogException(ErrorCode.TooManyRequests, "Records were deleted while they were read.")

@@ -93,7 +93,7 @@ internal static class StreamActions
     {
         var stream = await DataStream.OfAsync(call);
         var (shards, hasMore) = ShardActions.PageOf(
-            stream, call.Input["ExclusiveStartShardId"].Text ?? "", call.Input["Limit"].PageSize(PageSizeMax));
+            stream.Shards.All, call.Input["ExclusiveStartShardId"].Text ?? "", call.Input["Limit"].PageSize(PageSizeMax));
         var description = Describe(call, stream);
         description["Shards"] = shards.ConvertAll(shard => ShardActions.Describe(stream, shard));
         description["HasMoreShards"] = hasMore;
@@ -104,7 +104,7 @@ internal static class StreamActions
     {
         var stream = await DataStream.OfAsync(call);
         var summary = Describe(call, stream);
-        summary["OpenShardCount"] = (long)stream.Shards.Count;
+        summary["OpenShardCount"] = (long)stream.Shards.OpenCount;
         summary["ConsumerCount"] = KinesisResource.Consumers(call.Catalog, stream.Name).LongCount();
         summary["MaxRecordSizeInKiB"] = (stream.RecordBytesMax + 1023L) / 1024;
         summary["WarmThroughput"] = StreamSettings.WarmThroughputOf(stream.Resource.Definition);
@@ -138,7 +138,7 @@ internal static class StreamActions
         return new()
         {
             ["ShardLimit"] = Math.Min(CountMax, replicasMax),
-            ["OpenShardCount"] = Math.Min(CountMax, streams[false].Sum(static stream => (long)stream.Shards.Count)),
+            ["OpenShardCount"] = Math.Min(CountMax, streams[false].Sum(static one => (long)one.Shards.OpenCount)),
             ["OnDemandStreamCount"] = Math.Min(CountMax, streams[true].LongCount()),
             ["OnDemandStreamCountLimit"] = Math.Min(CountMax, topicsMax),
         };
@@ -148,7 +148,7 @@ internal static class StreamActions
     {
         ["StreamName"] = stream.Name,
         ["StreamARN"] = stream.ArnFor(call),
-        ["StreamStatus"] = "ACTIVE",
+        ["StreamStatus"] = stream.Shards.IsUpdating ? "UPDATING" : "ACTIVE",
         ["StreamModeDetails"] = new Reply { ["StreamMode"] = stream.Mode },
         ["StreamCreationTimestamp"] = stream.Resource.Created,
     };

@@ -78,15 +78,23 @@ internal sealed class Subscribing
         long? sentAt = null;
         do
         {
-            if (records.Count > 0 || sentAt is null || _time.GetElapsedTime(sentAt.Value) >= _times.Heartbeat)
+            var hasEnded = reader.Children is not null;
+            if (records.Count > 0 || hasEnded || sentAt is null
+                || _time.GetElapsedTime(sentAt.Value) >= _times.Heartbeat)
             {
                 await call.Kinesis.WriteEventAsync("SubscribeToShardEvent", new()
                 {
                     ["Records"] = records,
-                    ["ContinuationSequenceNumber"] = reader.Continuation.ToString(),
+                    ["ContinuationSequenceNumber"] = hasEnded ? null : reader.Continuation.ToString(),
+                    ["ChildShards"] = reader.Children,
                     ["MillisBehindLatest"] = reader.MillisBehind,
                 });
                 sentAt = _time.GetTimestamp();
+            }
+
+            if (hasEnded)
+            {
+                return;
             }
 
             records.Clear();

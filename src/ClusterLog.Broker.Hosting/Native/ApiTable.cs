@@ -103,7 +103,7 @@ internal sealed class ApiTable
         ApiRoute.Async<GetRequest>(async (request, body) =>
         {
             var found = await keys.GetAsync(request, new(body.Topic, body.Partition, body.TopicId), body.Key.ToArray(), body.TimeoutMs);
-            request.Succeed(new GetResponse(found?.Offset ?? GetResponse.None, new(found?.Batch ?? [])));
+            request.Succeed(found?.ToResponse(body.Partition) ?? new(GetResponse.None, new([])));
         }),
     ];
 

@@ -101,6 +101,7 @@ internal sealed class ClientRequest : ServiceRequest
             Backlog = result.Backlog,
             Offsets = result.Offsets,
             IdTimes = result.IdTimes ?? [],
+            Partitions = result.Partitions ?? [],
         };
         SucceedWith(_produced);
     }

@@ -73,7 +73,7 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
 
     public RoutedWrites RoutedWrites => field ??= new();
 
-    /// <summary>Its batches that wait for schema validation; null until one has.</summary>
+    /// <summary>Its batches that wait for schema validation or for ancestors; null until one has.</summary>
     public ValidationQueue? Validations { get; set; }
 
     public NamedPolls Polls { get; } = new();

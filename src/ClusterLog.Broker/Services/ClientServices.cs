@@ -184,11 +184,13 @@ internal sealed class ClientServices
     public ParentProbe Parents =>
         field ?? LazyInitializer.EnsureInitialized(ref field, () => new(Shards, Metadata, LeaderPaths, Time));
 
+    public AncestorIds AncestorIds =>
+        field ?? LazyInitializer.EnsureInitialized(ref field, () => new(Shards, Metadata, LeaderPaths, Time));
+
     public StaleWrites StaleWrites => field ?? LazyInitializer.EnsureInitialized(ref field, () => new(Metrics, Time));
 
     /// <summary>Makes a probe for the current feature level.</summary>
-    public PartitionProbe NewProbe(bool keepsOrder = false) =>
-        new(Options.BrokerId, Shards, Leaders, Peers, Metadata.Snapshot.FeatureLevel) { KeepsOrder = keepsOrder };
+    public PartitionProbe NewProbe() => new(Options.BrokerId, Shards, Leaders, Peers, Metadata.Snapshot.FeatureLevel);
 
     /// <summary>The broker of a replica, if it is known and is not this one.</summary>
     public BrokerInfo? OtherBroker(ReplicaId replica) =>

@@ -102,9 +102,9 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
     public void Tell(long logStart, long? appendTime) =>
         _response = _response with { LogStart = logStart, AppendTime = appendTime };
 
-    public void Tell(IReadOnlyList<long> offsets)
+    public void Tell(IReadOnlyList<long> offsets, IReadOnlyList<int> partitions)
     {
-        _response = _response with { Offsets = offsets };
+        _response = _response with { Offsets = offsets, Partitions = partitions };
         Services.Metrics.DuplicateRecords(offsets.Count(static offset => offset < 0));
     }
 
@@ -141,8 +141,14 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
         long[] offsets = _response.Offsets.Count == 0
             ? [_response.BaseOffset]
             : [.. _response.Offsets.Select(MessageIdVerdict.OffsetOf)];
-        var times = Array.ConvertAll(
-            offsets, offset => partition.Ids?.BoundsAt(offset) is { IsExact: true } known ? known.Low : 0);
+        for (var i = 0; i < _response.Partitions?.Count; i++)
+        {
+            // The id of an original in an ancestor is not known here.
+            offsets[i] = _response.Partitions[i] == partition.Address.Partition ? offsets[i] : -1;
+        }
+
+        var times = Array.ConvertAll(offsets, offset =>
+            offset >= 0 && partition.Ids?.BoundsAt(offset) is { IsExact: true } known ? known.Low : 0);
         if (times.Contains(0))
         {
             // The request's place in its connection's window stands for the task.
@@ -198,6 +204,9 @@ internal sealed class ProduceReply(ServiceRequest request) : IProduceReply
 internal readonly record struct ProduceResult(
     long BaseOffset, bool Duplicate, ReportedBacklog? Backlog, IReadOnlyList<long> Offsets)
 {
+    /// <summary>As <see cref="ProduceResponse.Partitions"/>.</summary>
+    public IReadOnlyList<int>? Partitions { get; init; }
+
     /// <summary>The partition's first offset.</summary>
     public long LogStart { get; init; }
 

@@ -9,7 +9,8 @@ public sealed partial class Admin
 {
     /// <summary>
     /// Adds partitions while producers and consumers run. Groups and subscriptions with <c>order=key</c> still process
-    /// each key's records in order. Completes when all partitions accept records, usually after about a second.
+    /// each key's records in order, and lookups, compaction and message ids follow the key. Completes when all
+    /// partitions accept records, usually after about a second.
     /// </summary>
     /// <param name="name">The topic's name.</param>
     /// <param name="partitions">A multiple of the current count. The current count only waits for a growth.</param>
@@ -17,8 +18,6 @@ public sealed partial class Admin
     /// <param name="cancellationToken">Cancels the wait; a growth that has begun completes by itself.</param>
     /// <exception cref="ClusterLogException">
     /// <see cref="ErrorCode.InvalidPartitionCount"/>: the count is no multiple.
-    /// <see cref="ErrorCode.InvalidArgument"/>: the topic is compacted and has records, has message ids within its
-    /// window, or is used by Kinesis clients.
     /// </exception>
     public async Task GrowTopicAsync(
         string name,

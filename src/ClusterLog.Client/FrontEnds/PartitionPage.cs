@@ -28,6 +28,9 @@ internal sealed class PartitionPage(ClusterLogClient client, TopicPartition part
     /// <summary>Records with an earlier timestamp are skipped, until one is taken.</summary>
     public long NotBefore { get; init; } = long.MinValue;
 
+    /// <summary>The partition is read as if it ended here. <see cref="NextOffset"/> can pass it.</summary>
+    public long EndOffset { get; init; } = long.MaxValue;
+
     /// <summary>Decides whether to take another record, given the bytes of its key and value.</summary>
     public required Func<int, bool> Admit { get; init; }
 
@@ -38,12 +41,12 @@ internal sealed class PartitionPage(ClusterLogClient client, TopicPartition part
     public async Task FetchAsync(int bytesMax, TimeSpan wait, CancellationToken cancellationToken)
     {
         var fetched = await AskLeaderAsync(bytesMax, wait, cancellationToken).ConfigureAwait(false);
-        for (var i = 0; i < fetched.Batches.Count && RefusedTimestamp is null; i++)
+        for (var i = 0; i < fetched.Batches.Count && RefusedTimestamp is null && NextOffset < EndOffset; i++)
         {
             Take(fetched.Batches[i].First);
         }
 
-        IsAtEnd = NextOffset >= (fetched.OpenFrom ?? fetched.HighWatermark);
+        IsAtEnd = NextOffset >= Math.Min(EndOffset, fetched.OpenFrom ?? fetched.HighWatermark);
     }
 
     /// <summary>Reads one record with its headers, and retries transient errors. Null if it is deleted.</summary>
@@ -144,7 +147,7 @@ internal sealed class PartitionPage(ClusterLogClient client, TopicPartition part
         }
 
         var copies = new RecordCopies(reader.Records.Span);
-        while (reader.TryRead(out var record))
+        while (reader.TryRead(out var record) && record.Offset < EndOffset)
         {
             if (record.Offset < NextOffset || (Records.Count == 0 && record.Timestamp < NotBefore))
             {

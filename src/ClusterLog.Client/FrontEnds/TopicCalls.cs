@@ -81,6 +81,13 @@ internal static class TopicCalls
             ? client.Access.Metadata.RefreshAsync().WaitAsync(cancellationToken)
             : Task.CompletedTask;
 
+    /// <summary>Refreshes the metadata if the client knows fewer partitions than its host does.</summary>
+    public static Task RefreshIfGrownAsync(
+        this ClusterLogClient client, string topic, int partitions, CancellationToken cancellationToken) =>
+        client.Access.Metadata.Current.FindTopic(topic)?.Partitions.Count < partitions
+            ? client.Access.Metadata.RefreshAsync().WaitAsync(cancellationToken)
+            : Task.CompletedTask;
+
     /// <summary>Stops following a deleted topic.</summary>
     public static void ForgetTopic(this ClusterLogClient client, string topic) => client.Access.Metadata.Unwatch(topic);
 

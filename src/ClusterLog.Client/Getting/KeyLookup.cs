@@ -32,7 +32,12 @@ internal sealed class KeyLookup
                 id,
                 new GetRequest(topic, id.Partition, new ReadOnlySequence<byte>(key), _access.BrokerTimeoutMs) { TopicId = found.TopicId },
                 cancellationToken).ConfigureAwait(false);
-            return response.Offset == GetResponse.None ? null : Decode(id, response) with { TopicId = found.TopicId };
+            if (response.Offset == GetResponse.None)
+            {
+                return null;
+            }
+
+            return Decode(new(topic, response.Partition ?? id.Partition), response) with { TopicId = found.TopicId };
         }
         catch (ClusterLogException error) when (error.IsTransient)
         {

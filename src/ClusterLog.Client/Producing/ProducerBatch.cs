@@ -229,6 +229,7 @@ internal sealed class ProducerBatch(TimeProvider time)
         var now = time.GetTimestamp();
         var (baseOffset, offsets) = (answer?.BaseOffset ?? -1, answer?.Offsets ?? []);
         var idTimes = answer?.IdTimes ?? [];
+        var partitions = answer?.Partitions ?? [];
         var backlog = answer?.Backlog is { } told ? ToBacklog(told) : null;
         for (var i = 0; i < Count; i++)
         {
@@ -241,8 +242,9 @@ internal sealed class ProducerBatch(TimeProvider time)
             var offset = isKnown ? offsets.Count > i ? offsets[i] : baseOffset + i : -1;
             var isDuplicate = isKnown && offset < 0;
             var own = RecordErrors.Length == Count ? RecordErrors[i] : error;
+            var holder = partitions.Count > i ? new(partition.Topic, partitions[i]) : partition;
             var report = new DeliveryReport(
-                partition, new Offset(isDuplicate ? ~offset : offset), time.GetElapsedTime(_enqueuedAt[i], now), own)
+                holder, new Offset(isDuplicate ? ~offset : offset), time.GetElapsedTime(_enqueuedAt[i], now), own)
             {
                 Backlog = backlog,
                 IsDuplicate = isDuplicate,

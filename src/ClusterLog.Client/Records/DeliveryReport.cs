@@ -21,13 +21,13 @@ public readonly record struct DeliveryReport(
 
     /// <summary>
     /// Whether the record was dropped as a duplicate of one with the same <see cref="ProducerRecord.MessageId"/>. If
-    /// so, the offset is that of the original.
+    /// so, the partition and the offset are those of the original.
     /// </summary>
     public bool IsDuplicate { get; init; }
 
     /// <summary>
     /// The record's id, if it was delivered and <see cref="ProducerOptions.ReportIds"/> is set; otherwise null. It is
-    /// also null for a duplicate whose original was deleted some time ago.
+    /// also null for a duplicate whose original was deleted some time ago, or is in a parent partition.
     /// </summary>
     public RecordId? Id => IdTime > 0 ? new(IdTime, Offset.Value) : null;
 

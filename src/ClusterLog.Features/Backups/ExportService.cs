@@ -99,11 +99,17 @@ internal sealed class ExportService(ClientServices services)
 
     private Exported ReadEnd(Partition partition) => new(
         partition.HighWatermark,
-        partition.Tombstones.Horizon.Pending,
+        HorizonOf(partition),
         partition.DeliveriesFrom,
         partition.Transactions?.Ledger.Open.SelectMany(static open => open.Work.Ranges).Order()
             .SelectMany(static range => new[] { range.First, range.End }).ToArray(),
         DivergenceMark.Read(services.Metadata.Snapshot, partition.Address));
+
+    // An earlier backup of a parent may have a value whose tombstone has come and gone in a child.
+    private static long HorizonOf(Partition partition) =>
+        partition.Address is { HasChildren: true, Config.MayHaveCompacted: true }
+            ? long.MaxValue
+            : partition.Tombstones.Horizon.Pending;
 
     private static Exported ReadOffsets(GroupCoordinator coordinator) => new(Offsets: coordinator.ExportOffsets());
 

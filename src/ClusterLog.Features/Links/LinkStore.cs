@@ -54,7 +54,8 @@ internal sealed class LinkStore(ClientServices services)
         var topic = services.Metadata.Snapshot.Topics.GetValueOrDefault(name);
         if (topic is null || partitions > topic.Partitions.Length)
         {
-            await CommitAsync(new GrowMirrorCommand(link.Id, name, partitions, []), cancellationToken);
+            var grow = new GrowMirrorCommand(link.Id, name, partitions, []) { Splits = config?.Splits };
+            await CommitAsync(grow, cancellationToken);
         }
 
         if (config is not null && topic is not null && MirrorSettings.Merge(config, topic.Config) != topic.Config)

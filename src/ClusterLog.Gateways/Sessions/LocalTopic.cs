@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace ClusterLog.Gateways.Sessions;
 
 /// <summary>A topic as the hosting broker's metadata has it.</summary>
@@ -23,4 +25,14 @@ internal sealed record LocalTopic(string Name, Guid Id, int Partitions, int Reco
 
     /// <summary>Whether it has hidden.retention.time, as a Redis stream does from its creation on.</summary>
     public bool HasHiddenRetention { get; init; }
+
+    /// <summary>Its growths, oldest first.</summary>
+    public IReadOnlyList<LocalGrowth> Growths { get; init; } = [];
+}
+
+/// <summary>A growth to a multiple. Partition c, for From &lt;= c &lt; To, takes keys from c mod From.</summary>
+/// <param name="Splits">The split offset of each earlier partition; negative until it is known.</param>
+internal sealed record LocalGrowth(int To, ImmutableArray<long> Splits)
+{
+    public int From => Splits.Length;
 }

@@ -52,15 +52,7 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
     public int FetchExpansion { get; set; } = 1;
 
     /// <summary>Runs after the connection's last request has ended.</summary>
-    public Func<Task>? Cleanup
-    {
-        get;
-        set
-        {
-            field = value;
-            Refresh.IsSpared = true;
-        }
-    }
+    public Func<Task>? Cleanup { get; set; }
 
     // Not the client's disconnect: a producer with acks=0 leaves as soon as it has sent.
     protected override CancellationToken ReadCancellation => _closing.Token;

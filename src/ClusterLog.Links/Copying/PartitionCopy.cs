@@ -24,6 +24,9 @@ internal sealed class PartitionCopy(PartitionInfo info, MirrorInfo mirror)
     /// <summary>Whether it is a Redis stream, whose producers may trim it with every write.</summary>
     public bool IsStream { get; set; }
 
+    /// <summary>Whether a growth has added it to a mirror that may have had earlier values of its keys.</summary>
+    public bool FollowsParent { get; set; }
+
     public TopicPartition Key => new(Info.Topic, Info.Partition);
 
     /// <summary>The term in which this broker leads.</summary>

@@ -37,7 +37,7 @@ internal static class NativeSettings
         }
 
         var (link, services) = (context.Definition, context.Services);
-        if (config.Splits is not null && services.Metadata.Snapshot.FeatureLevel < FeatureLevel.OrderedGrowth)
+        if (config.Splits is not null && services.Metadata.Snapshot.FeatureLevel < FeatureLevel.KeyedGrowth)
         {
             Warn("It has grown, and its copy keeps key order only after this cluster's upgrade is finished.");
             config = config with { Splits = null };

@@ -118,25 +118,10 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
     public (int Topics, int ReplicasPerBroker) TopicLimits =>
         (Services.Options.Topics.TopicsMax, Services.Options.Topics.ReplicasPerBrokerMax);
 
-    public LocalTopic? DescribeTopic(string name)
-    {
-        if (Services.Metadata.Snapshot.Topics.GetValueOrDefault(name) is not { IsInternal: false } topic)
-        {
-            return null;
-        }
-
-        var (config, deletes) = (topic.Config, topic.Config.Cleanup.Has(CleanupPolicy.Delete));
-        return new(topic.Name, topic.Id, topic.Partitions.Length, config.RecordBytesMax(Services.Options.Limits))
-        {
-            Replicas = topic.ReplicaCount,
-            Subscriptions = topic.Subscriptions.Where(one => one.Topic == name).Select(static one => one.Name),
-            IsRestoring = config.IsRestoring,
-            HasHiddenRetention = config.HiddenRetentionMs != TopicConfig.Default.HiddenRetentionMs,
-            AppliesRetention = deletes,
-            HasAppendTime = config.TimestampType == TimestampType.Append,
-            RetentionMs = deletes && config.RetentionMs != TopicConfig.Unlimited ? config.RetentionMs : null,
-        };
-    }
+    public LocalTopic? DescribeTopic(string name) =>
+        Services.Metadata.Snapshot.Topics.GetValueOrDefault(name) is { IsInternal: false } topic
+            ? LocalTopics.Describe(topic, Services.Options.Limits)
+            : null;
 
     public void CountKinesisRequest(string action, string result) =>
         broker.Metrics.Kinesis.CountRequest(action, result);

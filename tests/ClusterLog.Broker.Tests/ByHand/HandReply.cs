@@ -31,7 +31,7 @@ internal sealed class HandReply : IProduceReply
 
     public void Hold() => IsHeld = true;
 
-    public void Tell(IReadOnlyList<long> offsets) => Offsets = offsets;
+    public void Tell(IReadOnlyList<long> offsets, IReadOnlyList<int> partitions) => Offsets = offsets;
 
     public void Fail(ErrorCode code, string message) => (Code, Answers) = (code, Answers + 1);
 

@@ -46,6 +46,21 @@ public sealed class ChurnTests : BackupTestBase
         Assert.Equal([null, new(0, new(1))], group.Partitions.Select(static one => one.Wait));
     }
 
+    [Theory]
+    [InlineData("compact", 2)]
+    [InlineData("delete", 1)]
+    public async Task Create_AfterAGrowth_CopiesACompactedParentAgain(string cleanup, int segments)
+    {
+        await Client.Admin.AlterTopicAsync("t", new Dictionary<string, string> { ["cleanup"] = cleanup }, Token);
+        await ProduceAsync(Record("a") with { Key = "k"u8.ToArray() });
+        await BackupAsync("create");
+        await Client.Admin.GrowTopicAsync("t", 2, cancellationToken: Token);
+
+        await BackupAsync("create");
+
+        Assert.Equal(segments, Files("*.segment").Length);
+    }
+
     [Fact]
     public async Task Create_WhileTopicsGrowAndAreRecreated_FinishesWithoutTheDeletedOne()
     {

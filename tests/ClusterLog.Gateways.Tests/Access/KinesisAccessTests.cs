@@ -49,6 +49,10 @@ public sealed class KinesisAccessTests(AccessCluster cluster) : IClassFixture<Ac
         Of("SplitShard", Stream, Find) with { Expected = "ValidationException" },
         Of("MergeShards", Stream, Find) with { Expected = "ValidationException" },
         Of("UpdateShardCount", Stream, Find) with { Expected = "ValidationException" },
+        Of("UpdateShardCount: more", Stream + ",'TargetShardCount':720720", Change) with
+        {
+            Expected = "LimitExceededException",
+        },
         Of("DecreaseStreamRetentionPeriod", Stream + ",'RetentionPeriodHours':24", Configure),
         Of("IncreaseStreamRetentionPeriod", Stream + ",'RetentionPeriodHours':8760", Configure),
         Of("UpdateMaxRecordSize", Stream + ",'MaxRecordSizeInKiB':2048", Configure),

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text;
 using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Client;
+using ClusterLog.Kafka.Data;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using ErrorCode = ClusterLog.Protocol.ErrorCode;
@@ -203,17 +204,61 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
     }
 
     [Fact]
-    public async Task Grow_ToNoMultipleOrOfACompactedTopic_IsRefused()
+    public async Task Grow_ToNoMultiple_IsRefused()
     {
         var name = await cluster.CreateTopicAsync(2);
-        await Admin.AlterTopicAsync(name, new Dictionary<string, string> { ["cleanup"] = "compact" }, Cancelled);
 
-        Assert.Equal(ErrorCode.InvalidPartitionCount, await RefusalAsync(3));
-        await ProduceAsync(name, 0, "a");
-        Assert.Equal(ErrorCode.InvalidArgument, await RefusalAsync(4));
+        var refusal = await Assert.ThrowsAsync<ClusterLogException>(
+            () => Admin.GrowTopicAsync(name, 3, cancellationToken: Cancelled));
 
-        async Task<ErrorCode> RefusalAsync(int partitions) => (await Assert.ThrowsAsync<ClusterLogException>(
-            () => Admin.GrowTopicAsync(name, partitions, cancellationToken: Cancelled))).Code;
+        Assert.Equal(ErrorCode.InvalidPartitionCount, refusal.Code);
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task NewGroup_ThatStartsAtTheEnd_GetsWhatReachesAChildWhileItWaits()
+    {
+        var name = await CreateGrownAsync();
+        using var consumer = Subscribe(name, "cooperative-sticky", "auto.offset.reset=latest");
+        await UntilAsync(async () =>
+        {
+            await ProduceAsync(name, 0, "live");
+            return consumer.Consume(20) is not null;
+        });
+
+        await ProduceAsync(name, 1, "meanwhile");
+
+        ConsumeResult<string?, string?>? next = null;
+        await UntilAsync(() => (next = consumer.Consume(50))?.Partition.Value == 1);
+        Assert.Equal("meanwhile", next!.Message.Value);
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Grow_OfATieredTopic_MakesANewGroupReadTheRemoteRecordsFirst()
+    {
+        var name = await cluster.CreateTopicAsync();
+        Dictionary<string, string> tiered = new() { ["remote.storage"] = "true", ["local.retention.bytes"] = "4KiB" };
+        await Admin.AlterTopicAsync(name, tiered, Cancelled);
+        var count = 0;
+        await FillUntilTieredAsync(0);
+        await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
+        await FillUntilTieredAsync(1);
+
+        await using var consumer = cluster.Native.JoinGroup(new() { Group = name, Topics = [name] });
+        var records = await consumer.ConsumeAsync(Cancelled).Take(count).ToArrayAsync(Cancelled);
+
+        var numbers = records.Select(one => int.Parse(one.Value!.Value.Span, null));
+        Assert.Equal(Enumerable.Range(0, count), numbers);
+
+        Task FillUntilTieredAsync(int partition) => UntilAsync(async () =>
+        {
+            await ProduceAsync(name, partition, $"{count++}".PadLeft(2_000, '0'));
+            const long FirstLocalOffset = -4;
+            var request = new ListOffsetsRequest(-1, 0, [new(name, [new(partition, -1, FirstLocalOffset)])]);
+            using var client = cluster.Connect();
+            return (await client.AskAsync<ListOffsetsResponse>(request)).Topics[0].Partitions[0].Offset > 0;
+        });
     }
 
     private async Task<string> CreateGrownAsync()
@@ -260,6 +305,9 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
         {
             broker.Topics.GrowthQuietTime = TimeSpan.FromMilliseconds(100);
             broker.Groups.ParentCommitTimeout = CommitTimeout;
+            broker.Storage.SegmentFlushBytes = 1;
+            broker.Storage.SegmentFlushInterval = TimeSpan.Zero;
+            broker.TieredStorage.Location = Path.Combine(Folder, "objects");
         }
     }
 }

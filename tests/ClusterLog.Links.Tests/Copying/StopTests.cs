@@ -1,5 +1,6 @@
 using System.Buffers;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Links.Copying;
 using ClusterLog.Links.Sources;
 using ClusterLog.Links.Status;
 using ClusterLog.Protocol.Links;
@@ -175,6 +176,23 @@ public sealed class StopTests(CopierSite site)
         Assert.Contains("from offset 18", await link.StoppedAsync(MirrorStopReason.TombstonesMissed));
         await link.ControlAsync(LinkAction.Resume, acceptsGap: true);
         await UntilAsync(() => link.Report()!.Position.EndOffset == 21);
+    }
+
+    [Theory]
+    [InlineData(true, 3, MirrorStopReason.TombstonesMissed)]
+    [InlineData(true, 0, null)]
+    [InlineData(false, 3, null)]
+    public void Check_FirstCopyOfAChild_StopsIfItsTombstonesMayHaveDeletedCopiedValues(
+        bool followsParent, long horizon, MirrorStopReason? expected)
+    {
+        var info = new PartitionInfo("t", 1, new(5), new(1), [], []) { Config = Compacted };
+        var copy = new PartitionCopy(info, new("t", default)) { FollowsParent = followsParent };
+        var fetched = new Links.Sources.FetchedPartition(FetchOutcome.Read, default, [], 3, 0)
+        {
+            TombstoneHorizon = horizon,
+        };
+
+        Assert.Equal(expected, StopRules.Check(copy, new(default), fetched, nowMs: 1)?.Reason);
     }
 
     [Theory]

@@ -85,6 +85,19 @@ public sealed class LinkAdminTests(LinkAdminTests.IdleSite site) : IClassFixture
     }
 
     [Fact]
+    public async Task UpdateMirrorAsync_OfAGrownTopic_AddsTheSplitsWithThePartitions()
+    {
+        var topic = await CreateMirrorAsync();
+        var splits = new TopicSplits([new(2, [7])]);
+        var refused = new TopicConfig { Cleanup = CleanupPolicy.Compact, Durability = Durability.Memory };
+
+        await Assert.ThrowsAsync<BrokerException>(
+            () => Store.UpdateMirrorAsync(Stored, topic, 2, refused with { Splits = splits }, Cancelled));
+
+        Assert.Equal(splits, site.Hosts[0].Metadata.Snapshot.Topics[topic].Partitions[1].Config.Splits);
+    }
+
+    [Fact]
     public async Task UpdateMirrorAsync_WithRefusedSettings_StillAddsPartitions()
     {
         var topic = await CreateMirrorAsync();

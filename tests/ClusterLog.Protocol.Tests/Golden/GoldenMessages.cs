@@ -79,6 +79,12 @@ internal static partial class GoldenMessages
         new GoldenRequest<GetRequest>("GetRequest", 13, new(Topic, 3, new("k1"u8.ToArray()), 30000)),
         Response(ApiKey.Get, 13, new GetResponse(41, Batch("Batch.Compacted"))),
         Response(ApiKey.Get, 14, new GetResponse(-1, ReadOnlySequence<byte>.Empty), "GetResponse.None"),
+        Response(ApiKey.Get, 14, new GetResponse(7, new([9])) { Partition = 2 }, "GetResponse.None.Partition"),
+        Response(
+            ApiKey.Produce,
+            7,
+            new ProduceResponse(3, true) { Offsets = [~3], Partitions = [1] },
+            "ProduceResponse.Duplicate.Backlog.Offsets.Others.RecordIds.Partitions"),
         new GoldenRequest<AlterTopicRequest>(
             "AlterTopicRequest", 15, new(Topic, 30000, [new("retention.time", "1d"), new("cleanup", "default")])),
         Response(ApiKey.AlterTopic, 15, new AlterTopicResponse([new("cleanup", "delete"), new("retention.time", "1d")])),

@@ -412,6 +412,9 @@ FRAMES["AwaitRecordsResponse"] = [233, 0, 5]
 FRAMES["ProduceRequest.Backlog.Ids.Transaction.RecordIds"] = [
     5, 1, 1, TOPIC, 3, 2, 5, ONE, False, bytes(16), False, True]
 FRAMES["ProduceResponse.Duplicate.Backlog.Offsets.Others.RecordIds"] = [7, 0, 42, False, None, [], [], [9]]
+FRAMES["ProduceResponse.Duplicate.Backlog.Offsets.Others.RecordIds.Partitions"] = [
+    7, 0, 3, True, None, [-4], [], [], [1]]
+FRAMES["GetResponse.None.Partition"] = [14, 0, 7, b"\x09", 2]
 FRAMES["ReceivePendingRequest"] = [222, 1, 222, "s", [["t", [2]]], "c", 7, 8, 9, 10, True]
 FRAMES["ReceivePendingResponse"] = [222, 0, "t", 2, 0, [], [[7, 8, 9, 1, 0]], bytes(16), True]
 FRAMES["ReadPendingRequest"] = [223, 1, 223, ["s", "t", 2], [7, 8], 9]

@@ -49,6 +49,15 @@ test('create, produce to, search, tail, configure and delete a topic', async ({ 
 
   await page.getByRole('main').getByRole('link', { name: 'partitions', exact: true }).click();
   await expect(row(page, 'Broker')).toContainText('72');
+  await submit(page, {}, 'Add partitions');
+  await submit(dialog, { Partitions: '3' }, 'Grow');
+  await expect(page.getByRole('group', { name: 'Partitions' })).toContainText('3');
+  await expect(dialog).toBeHidden();
+  await submit(page, {}, 'Add partitions');
+  await submit(dialog, { Partitions: '4' }, 'Grow');
+  await expect(dialog.getByRole('alert')).toContainText('only to a multiple of its 3 partitions');
+  await submit(dialog, {}, 'Cancel');
+
   await page.getByRole('link', { name: 'settings', exact: true }).click();
   await submit(page, {}, 'Edit settings');
   await submit(dialog, { 'retention.time': '3d' }, 'Save');

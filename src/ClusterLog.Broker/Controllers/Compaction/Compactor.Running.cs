@@ -6,7 +6,7 @@ using ClusterLog.Storage.Compaction;
 
 namespace ClusterLog.Broker.Controllers.Compaction;
 
-/// <content>One run over the partition that was chosen.</content>
+/// <content>The runs: over the partition that was chosen, and over parents.</content>
 internal sealed partial class Compactor
 {
     private async Task CompactAsync(
@@ -46,6 +46,52 @@ internal sealed partial class Compactor
             outcome.Superseded,
             outcome.Tombstones,
             _time.GetElapsedTime(started).TotalSeconds);
+    }
+
+    private async Task CompactParentsAsync(CancellationToken cancellationToken)
+    {
+        var snapshot = _metadata();
+        var parents = snapshot.ByGroup.Values.Where(one => one.HasChildren && IsCompacted(one) && MayRewrite(one));
+        foreach (var parent in parents.Where(one => !_putOff.Contains(one.Group)))
+        {
+            if (_storage.CompactionOf(parent.Group, _pace) is not { } log)
+            {
+                continue;
+            }
+
+            var progress = ProgressOf(parent.Group, log);
+            var started = Now();
+            if (started < progress.ParentRunAt)
+            {
+                continue;
+            }
+
+            var run = new ParentCompactor(snapshot.Topics[parent.Topic], parent, log, EmptyMap)
+            {
+                Shards = _shards,
+                Time = _time,
+                Clean = _clean,
+                ReadKeysAsync = ReadKeysAsync,
+                IsWanted = () => IsStillWanted(parent),
+            };
+            await TryRewriteAsync(parent, async () =>
+            {
+                var before = log.SealedBytes(0).All;
+                var removed = await run.RunAsync(progress.Latest.CleanTo, cancellationToken);
+                progress.NoteParentRun(removed, run.HasMore ? TimeSpan.Zero : Now() - started, Now(), parent.Config);
+                if (removed > 0)
+                {
+                    Counters.RunEnded(removed, 0, before, log.SealedBytes(0).All);
+                }
+            });
+        }
+    }
+
+    private OffsetMap EmptyMap()
+    {
+        _map ??= new OffsetMap(_options.MapBytesMax);
+        _map.Clear();
+        return _map;
     }
 
     /// <summary>Null if the partition cannot be compacted now; it is put off then.</summary>

@@ -68,7 +68,7 @@ internal sealed partial class Compactor : IAsyncDisposable
         (_options, _broker, _metadata, _storage) = (options, broker, metadata, storage);
         (_shards, _clean, _horizons, _time, _logger) = (shards, clean, horizons, time, logger);
         _pace = new Pace(options.BytesPerSecond, time);
-        TryCatchUpAsync = () => MetadataRead.TryCatchUpAsync(shards, time);
+        TryCatchUpAsync = () => ReplicaRead.TryCatchUpAsync(shards, GroupId.Metadata, time);
 
         // Whatever ends it, the logs are whole: partitions only grow until the broker is started again.
         var pause = options.Interval < CheckInterval ? options.Interval : CheckInterval;
@@ -82,8 +82,12 @@ internal sealed partial class Compactor : IAsyncDisposable
     /// <summary>Tells which tenants need their space back soon; null if none does.</summary>
     public TenantBytesTable? Tenants { get; init; }
 
-    /// <summary>Brings the metadata up to date, as <see cref="MetadataRead.TryCatchUpAsync"/> does.</summary>
+    /// <summary>Brings the metadata up to date, as <see cref="ReplicaRead.TryCatchUpAsync"/> does.</summary>
     public Func<Task<bool>> TryCatchUpAsync { get; init; }
+
+    /// <summary>See <see cref="ParentCompactor.ReadKeysAsync"/>.</summary>
+    public Func<GroupId, long, CancellationToken, Task<KeyPage>> ReadKeysAsync { get; init; } =
+        static (_, _, _) => throw new InvalidOperationException("This compactor cannot reach other partitions.");
 
     public void Start() => _rounds.Start();
 
@@ -96,6 +100,8 @@ internal sealed partial class Compactor : IAsyncDisposable
         while (await CompactOneAsync(cancellationToken))
         {
         }
+
+        await CompactParentsAsync(cancellationToken);
 
         // Its memory is needed again only after a while.
         _map = null;

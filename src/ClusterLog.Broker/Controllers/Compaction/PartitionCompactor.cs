@@ -44,7 +44,8 @@ internal sealed class PartitionCompactor(OffsetMap map, long stableOffset = long
     {
         map.Clear();
         var until = Math.Min(log.SealedOffset, stableOffset);
-        await log.ReadAsync(from, entry => entry.NextOffset <= stableOffset && Note(entry, ref until), cancellationToken);
+        await log.ReadAsync(
+            from, entry => entry.NextOffset <= stableOffset && Note(entry, from, ref until), cancellationToken);
         Begin(until, Math.Min(horizon, until));
         return await log.RewriteAsync(until, Compact, concerns: null, cancellationToken) && !_isStopped
             ? new(until, Math.Min(until, _understoodTo), _superseded, _tombstones, _remaining)
@@ -74,6 +75,15 @@ internal sealed class PartitionCompactor(OffsetMap map, long stableOffset = long
         };
     }
 
+    /// <summary>Removes the records that the map, as the caller has filled it, supersedes.</summary>
+    /// <returns>How many; null if the run was cut short.</returns>
+    public async Task<long?> DropMappedAsync(LogCompaction log, long until, CancellationToken cancellationToken)
+    {
+        Begin(until, horizon: 0);
+        var isDone = await log.RewriteAsync(until, Compact, concerns: null, cancellationToken);
+        return isDone && !_isStopped && _understoodTo >= until ? _superseded : null;
+    }
+
     private void Begin(long until, long horizon)
     {
         (_remaining, _horizon, _understoodTo) = (new TombstoneMap(until), horizon, long.MaxValue);
@@ -81,7 +91,7 @@ internal sealed class PartitionCompactor(OffsetMap map, long stableOffset = long
     }
 
     // False when the map is full: what comes later is for the next run, and until has moved back to there.
-    private bool Note(LogEntry entry, ref long until)
+    private bool Note(LogEntry entry, long from, ref long until)
     {
         using var memory = new RecordMemory();
         if (entry.Kind != EntryKind.Data || !RecordBatchReader.TryOpen(aborted.Hide(entry), memory, out var reader).IsValid)
@@ -91,7 +101,8 @@ internal sealed class PartitionCompactor(OffsetMap map, long stableOffset = long
 
         while (reader.TryRead(out var record))
         {
-            if (record.Key is { } key && !map.TryAdd(KeyDigest.Of(key.Span), record.Offset))
+            // A batch can have more keys than the map, so a run may begin inside one.
+            if (record.Offset >= from && record.Key is { } key && !map.TryAdd(KeyDigest.Of(key.Span), record.Offset))
             {
                 until = Math.Min(until, record.Offset);
                 return false;

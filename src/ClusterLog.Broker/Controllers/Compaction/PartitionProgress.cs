@@ -11,6 +11,8 @@ internal sealed class PartitionProgress
     /// <summary>A segment that has so much is ended before it is full, where that makes a run worth it.</summary>
     public const long EarlyBytes = 1 << 20;
 
+    private const int ParentPauseFactor = 10;
+
     private TimeSpan? _dirtySince;
     private TimeSpan? _waitingSince;
     private long _waitingBehind;
@@ -28,6 +30,23 @@ internal sealed class PartitionProgress
 
     /// <summary>What the latest run has come to.</summary>
     public CompactionOutcome Latest { get; private set; } = new(0, 0, 0, 0, new TombstoneMap(0));
+
+    /// <summary>When the next run of a <see cref="ParentCompactor"/> may begin.</summary>
+    public TimeSpan ParentRunAt { get; private set; }
+
+    /// <summary>Such a run has ended. It reads all below the split, so a pause follows that is much longer.</summary>
+    /// <param name="duration">Zero if the next run must follow at once.</param>
+    public void NoteParentRun(long removed, TimeSpan duration, TimeSpan now, TopicConfig config)
+    {
+        _needsErasure |= removed > 0;
+        var pauseMs = ParentPauseFactor * duration.TotalMilliseconds;
+        if (config.CompactionLagMaxMs != TopicConfig.Unlimited)
+        {
+            pauseMs = Math.Min(pauseMs, (double)config.CompactionLagMaxMs / (2 * CompactionLags.ReserveDivisor));
+        }
+
+        ParentRunAt = now + TimeSpan.FromMilliseconds(pauseMs);
+    }
 
     /// <summary>A run has ended.</summary>
     public void Note(CompactionOutcome outcome, CompactionStep step)

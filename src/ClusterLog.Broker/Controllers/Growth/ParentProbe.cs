@@ -19,22 +19,25 @@ internal sealed class ParentProbe(IShards shards, IMetadataGroup metadata, Leade
 
     public StartLookups Lookups { get; } = new(time);
 
-    public async Task<ParentState[]> AskAsync(IReadOnlyList<ParentQuestion> questions, TimeSpan pause)
+    public async Task<ParentAnswer[]> AskAsync(IReadOnlyList<ParentQuestion> questions, TimeSpan pause)
     {
         await Task.Delay(pause, time);
         return await paths.For(Call, AnswerAsync, Timeout).AskEachAsync(
             questions,
             question => Find(question)?.Group ?? GroupId.Metadata,
             static led => led.Chunk(QuestionsPerRequest).Select(some => (new ParentQuestions(some), some.Length)),
-            static response => [.. response.States.Select(static state => (ParentState)state)],
-            ParentState.Unknown,
+            static response => response.ToAnswers(),
+            ParentAnswer.Unknown,
             CancellationToken.None);
     }
 
     public async Task<ParentAnswers> AnswerAsync(ParentQuestions request)
     {
-        var states = await Task.WhenAll(request.Questions.Select(AnswerAsync));
-        return new(Array.ConvertAll(states, static state => (int)state));
+        var answers = await Task.WhenAll(request.Questions.Select(AnswerAsync));
+        return new(Array.ConvertAll(answers, static answer => (int)answer.State))
+        {
+            Ends = Array.ConvertAll(answers, static answer => answer.End),
+        };
     }
 
     /// <summary>On the shard of a leader that serves.</summary>
@@ -70,20 +73,22 @@ internal sealed class ParentProbe(IShards shards, IMetadataGroup metadata, Leade
         return question.Committed < parent.FirstOffset ? ParentState.NotStarted : ParentState.Unfinished;
     }
 
-    private async Task<ParentState> AnswerAsync(ParentQuestion question)
+    private async Task<ParentAnswer> AnswerAsync(ParentQuestion question)
     {
-        if (Find(question)?.Group is not { } group)
+        // A deposed leader may lack records below the split, or a seek.
+        if (Find(question)?.Group is not { } group
+            || !await ReplicaRead.TryCatchUpAsync(shards, group, time, (long)Timeout.TotalMilliseconds))
         {
-            return ParentState.Unknown;
+            return ParentAnswer.Unknown;
         }
 
-        var state = await shards.AskAsync(group, shard =>
+        var answer = await shards.AskAsync(group, shard =>
             shard.Find(group) is { IsReadyToServe: true, Machine: Partition parent }
-                ? Judge(parent, question)
-                : ParentState.Unknown);
-        var isSkipped = state == ParentState.NotStarted
+                ? new(Judge(parent, question), LatestOffsetWork.EndOf(parent, isUncommitted: false))
+                : ParentAnswer.Unknown);
+        var isSkipped = answer.State == ParentState.NotStarted
             && Lookups.StartsAtEnd(group, question.Member, question.AssignedMs);
-        return isSkipped ? ParentState.Skipped : state;
+        return isSkipped ? answer with { State = ParentState.Skipped } : answer;
     }
 
     private PartitionInfo? Find(ParentQuestion question) =>
@@ -95,4 +100,11 @@ internal sealed partial record ParentQuestions(IReadOnlyList<ParentQuestion> Que
 
 /// <summary>A <see cref="ParentState"/> for each question.</summary>
 [WireRecord]
-internal sealed partial record ParentAnswers(IReadOnlyList<int> States) : IPeerMessage<ParentAnswers>;
+internal sealed partial record ParentAnswers(IReadOnlyList<int> States) : IPeerMessage<ParentAnswers>
+{
+    [WireOptional]
+    public IReadOnlyList<long> Ends { get; init; } = [];
+
+    public ParentAnswer[] ToAnswers() =>
+        [.. States.Select((state, i) => new ParentAnswer((ParentState)state, i < Ends.Count ? Ends[i] : -1))];
+}

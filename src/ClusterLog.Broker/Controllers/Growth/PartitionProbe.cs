@@ -12,7 +12,7 @@ namespace ClusterLog.Broker.Controllers.Growth;
 /// <summary>
 /// Asks partition leaders for <see cref="PartitionFacts"/>. Answers are in the order of the request. Thread safe.
 /// <code>
-/// request   [11, [group ...], keepsOrder]
+/// request   [11, [group ...]]
 /// response  [[firstOffset ...], [endOffset ...], [resizeObstacle ...], [diskBytes ...]]
 /// </code>
 /// </summary>
@@ -24,9 +24,6 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
 
     // A heartbeat's answer may wait for it.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
-
-    /// <summary>Whether to leave out the obstacles that a growth in key order does not have.</summary>
-    public bool KeepsOrder { get; init; }
 
     /// <summary>Asks each leader once; below feature level 14, only this broker. Partitions whose leader does not answer are left out.</summary>
     public async Task<Dictionary<TopicPartition, PartitionFacts>> AskLeadersAsync(IEnumerable<PartitionInfo> partitions, CancellationToken cancellationToken)
@@ -42,10 +39,7 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
     {
         var facts = await Task.WhenAll(request.Groups.Select(group => shards.AskAsync(group, shard =>
             shard.Find(group) is { IsReadyToServe: true, Machine: Partition partition }
-                ? new PartitionFacts(
-                    partition.FirstOffset,
-                    partition.HighWatermark,
-                    ResizeRules.FindObstacle(partition, request.KeepsOrder) ?? string.Empty)
+                ? new PartitionFacts(partition.FirstOffset, partition.HighWatermark, ResizeRules.FindObstacle(partition) ?? string.Empty)
                 {
                     DiskBytes = partition.Replica.Log.DiskBytes,
                 }
@@ -62,7 +56,7 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
     private async Task<PartitionFacts[]> AskAsync(ReplicaId leader, PartitionInfo[] partitions, CancellationToken cancellationToken)
     {
         var call = new LeaderPaths(brokerId, leaders, peers).For(Call, one => AnswerAsync(shards, one), Timeout);
-        var request = new ProbeRequest([.. partitions.Select(static one => one.Group)]) { KeepsOrder = KeepsOrder };
+        var request = new ProbeRequest([.. partitions.Select(static one => one.Group)]);
         if (await call.TryAskAsync(leader, request, cancellationToken) is not { } response)
         {
             return [];
@@ -76,11 +70,7 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
 }
 
 [WireRecord]
-internal sealed partial record ProbeRequest(IReadOnlyList<GroupId> Groups) : IPeerMessage<ProbeRequest>
-{
-    [WireOptional]
-    public bool KeepsOrder { get; init; }
-}
+internal sealed partial record ProbeRequest(IReadOnlyList<GroupId> Groups) : IPeerMessage<ProbeRequest>;
 
 [WireRecord]
 internal sealed partial record ProbeResponse(

@@ -28,6 +28,13 @@ internal static class ResizeRules
             return add;
         }
 
+        if (add.KeepsOrder)
+        {
+            // What is kept per key follows it, so a growth strands no key that an earlier resize has not.
+            var wasNeverResized = topic.Partitions[0].CreatedAt == topic.Partitions[^1].CreatedAt;
+            return add with { WasEmpty = wasNeverResized || topic.WasEmptyAtResize };
+        }
+
         var facts = await probe.AskLeadersAsync(topic.Partitions, cancellationToken);
         var refused = $"Topic '{topic.Name}' cannot get more partitions now";
         if (CatalogKinds.FindObstacle(snapshot.Catalog, topic.Name, ResourceOperation.AddPartitions) is { } reason)
@@ -40,10 +47,10 @@ internal static class ResizeRules
         if (isChecked
             && facts.Values.FirstOrDefault(static one => one.ResizeObstacle.Length > 0).ResizeObstacle is { } obstacle)
         {
-            var force = add.KeepsOrder ? "topic alter --force" : "--force";
             throw new BrokerException(
                 ErrorCode.InvalidArgument,
-                $"{refused}: {obstacle}, or accept this with {force} (Admin.ForceResizeTopicAsync).");
+                $"{refused}: {obstacle}, or accept this with --force (Admin.ForceResizeTopicAsync). "
+                + "`clusterlog topic grow` adds a multiple of the partitions safely.");
         }
 
         if (isChecked && (IsCompacted(topic.Config) || topic.Subscriptions.Any(static one => one.Settings.IsByKey)))
@@ -83,7 +90,7 @@ internal static class ResizeRules
     }
 
     /// <summary>What in this partition prevents adding partitions; null for nothing. Runs on the partition's shard.</summary>
-    public static string? FindObstacle(Partition partition, bool keepsOrder)
+    public static string? FindObstacle(Partition partition)
     {
         if (IsCompacted(partition.Address.Config) && partition.HighWatermark > partition.FirstOffset)
         {
@@ -91,8 +98,7 @@ internal static class ResizeRules
                 + "delete them. Copy the records to a new topic with more partitions";
         }
 
-        var subscriptions = keepsOrder ? [] : partition.Address.ServedSubscriptions;
-        if (subscriptions.FirstOrDefault(one => one.Settings.IsByKey && HasUnfinished(partition, one)) is { } ordered)
+        if (partition.Address.ServedSubscriptions.FirstOrDefault(one => one.Settings.IsByKey && HasUnfinished(partition, one)) is { } ordered)
         {
             return $"subscription '{ordered.Name}' has order=key and unfinished records in {partition.Address}, which later records of the "
                 + "same keys would overtake. Pause the producers until its workers have finished";

@@ -29,7 +29,7 @@ internal sealed class GrowthService(ClientServices services)
 
         request.AuditChange($"topic:{name}", $"grow the topic to {partitions} partitions");
         services.RequireCaughtUp();
-        FeatureGate.Require(FeatureLevel.OrderedGrowth, GrowthRules.Feature, services.Metadata);
+        FeatureGate.Require(FeatureLevel.KeyedGrowth, GrowthRules.Feature, services.Metadata);
         var add = new AddPartitionsCommand(name, partitions, placement ?? [])
         {
             Guard = TopicGuard.Of(name, topicId),
@@ -37,7 +37,7 @@ internal sealed class GrowthService(ClientServices services)
             KeepsOrder = true,
         };
         var (timeout, closed) = (services.AdminTimeout(timeoutMs), request.Caller.Closed);
-        var probe = services.NewProbe(keepsOrder: true);
+        var probe = services.NewProbe();
         add = await ResizeRules.CheckAsync(add, services.Metadata.Snapshot, probe, mayMoveKeys: false, closed);
         await services.MetadataService.ChangeAsync(add, $"Topic '{name}' has {partitions} partitions", timeout, closed);
         await services.MetadataService.WaitForLeadersAsync(name, timeout, closed);

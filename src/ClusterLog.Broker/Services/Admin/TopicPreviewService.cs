@@ -75,8 +75,7 @@ internal sealed class TopicPreviewService(ClientServices services)
             KeepsOrder = keepsOrder,
         };
         services.MetadataService.Preview(add);
-        var probe = services.NewProbe(keepsOrder);
         return ResizeRules.CheckAsync(
-            add, services.Metadata.Snapshot, probe, request.Caller.MayMoveKeys, request.Caller.Closed);
+            add, services.Metadata.Snapshot, services.NewProbe(), request.Caller.MayMoveKeys, request.Caller.Closed);
     }
 }

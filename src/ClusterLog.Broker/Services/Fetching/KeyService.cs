@@ -1,64 +1,81 @@
-using ClusterLog.Broker.Controllers.Compaction.Keys;
-using ClusterLog.Broker.State.Keys;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Security;
-using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Services.Fetching;
 
-/// <summary>
-/// Answers the latest record of a key: asks a majority how far the log counts by now, waits until the index of keys has
-/// come there, and reads the record that it names from the log. The index only says where to look: that the record is there
-/// and of the key is seen in the log.
-/// </summary>
+/// <summary>Finds a key's latest record. In a grown topic, it asks every partition that has had the key.</summary>
 internal sealed class KeyService(ClientServices services)
 {
     private const int RetryMs = 50;
 
-    public async Task<(long Offset, byte[] Batch)?> GetAsync(
-        ServiceRequest request, PartitionKey target, byte[] key, int timeoutMs)
+    private readonly KeyReader _reader = new(services);
+    private readonly KeyProbe _probe = new(services);
+
+    /// <summary>Null if the key has no record, or is deleted.</summary>
+    public async Task<LatestRecord?> GetAsync(ServiceRequest request, PartitionKey target, byte[] key, int timeoutMs)
     {
         request.Access.Topic(target.Topic, AclOperation.Read);
-        var partition = Find(target);
+        var asked = Find(target);
         var deadline = services.Time.GetMilliseconds() + Timeout(timeoutMs);
-        var missing = -1L;
-        while (true)
+        var bytesMax = request.BatchBytesMax(0);
+        foreach (var partition in SearchOrder(asked, key))
         {
-            var replacements = services.Storage.ReplacementsOf(partition.Group);
-            var offset = await FindOffsetAsync(partition, key, deadline);
-            if (offset is null || (offset == missing && replacements == services.Storage.ReplacementsOf(partition.Group)))
+            var found = partition.Group == asked.Group
+                ? await _reader.FindAsync(asked, key, bytesMax, deadline)
+                : await _probe.AskAsync(partition, key, bytesMax, deadline, request.Caller.Closed);
+            if (found is not null)
             {
-                return null;
+                return Deliver(request, partition, found);
             }
-
-            var (batch, isTrimmed) = await ReadAsync(partition, key, offset.Value, request.BatchBytesMax(0));
-            request.RequireDeliverable(partition, batch?.Length ?? 0);
-            if (batch is not null && request.TryHold(batch.Length))
-            {
-                request.Caller.Quota.ChargeFetch(batch.Length);
-                return (offset.Value, batch);
-            }
-
-            if (batch is not null)
-            {
-                throw new BrokerException(
-                    ErrorCode.TooManyRequests, "The broker's buffers are full of unread responses.", RetryMs);
-            }
-
-            if (isTrimmed)
-            {
-                return null;
-            }
-
-            // Either a later record has taken its place, and the index will know it; or the key is deleted, and the record
-            // that says so is gone as well, before the index has come to it. While nothing is compacted these two are told
-            // apart: the index then has what was the key's latest record when it was asked again, if there was any.
-            missing = offset.Value;
         }
+
+        return null;
+    }
+
+    private static LatestRecord? Deliver(ServiceRequest request, PartitionInfo partition, LatestRecord found)
+    {
+        if (found.IsDeleted)
+        {
+            return null;
+        }
+
+        request.RequireDeliverable(partition, found.Batch.Length);
+        if (!request.TryHold(found.Batch.Length))
+        {
+            throw new BrokerException(
+                ErrorCode.TooManyRequests, "The broker's buffers are full of unread responses.", RetryMs);
+        }
+
+        request.Caller.Quota.ChargeFetch(found.Batch.Length);
+        return found;
+    }
+
+    /// <summary>
+    /// From the key's present partition to its first, and back, because an ancestor may have dropped its record for one
+    /// that was written during the search.
+    /// </summary>
+    private PartitionInfo[] SearchOrder(PartitionInfo asked, byte[] key)
+    {
+        if (asked.Config.Splits is null
+            || services.Metadata.Snapshot.Topics.GetValueOrDefault(asked.Topic) is not { } topic
+            || topic.Partitions.ElementAtOrDefault(asked.Partition)?.Group != asked.Group)
+        {
+            return [asked];
+        }
+
+        // The client may have chosen the partition by an earlier count, or by another hash.
+        var path = PathFrom(KeyHash.PartitionOf(key, topic.Partitions.Length));
+        if (!path.Contains(asked.Partition))
+        {
+            path = PathFrom(asked.Partition);
+        }
+
+        return [.. path.Concat(Enumerable.Reverse(path).Skip(1)).Select(number => topic.Partitions[number])];
+
+        int[] PathFrom(int partition) =>
+            [partition, .. topic.Config.Splits?.AncestorsOf(partition).Select(static split => split.Parent) ?? []];
     }
 
     private PartitionInfo Find(PartitionKey target)
@@ -74,91 +91,5 @@ internal sealed class KeyService(ClientServices services)
     {
         var most = (long)services.Options.Limits.ProduceTimeoutMax.TotalMilliseconds;
         return asked <= 0 ? most : Math.Min(asked, most);
-    }
-
-    private async Task<long?> FindOffsetAsync(PartitionInfo partition, byte[] key, long deadline)
-    {
-        var work = new AppliedIndexWork(partition) { DeadlineMilliseconds = deadline };
-        if (!services.Shards.Post(partition.Group, work))
-        {
-            work.Abandon();
-        }
-
-        var applied = await work.Answer;
-        var left = TimeSpan.FromMilliseconds(Math.Max(1, deadline - services.Time.GetMilliseconds()));
-        return await services.Keys.FindAsync(partition.Group, KeyDigest.Of(key), applied, left);
-    }
-
-    /// <summary>The batch that holds the record, compacted to it; null when the record is not there any more.</summary>
-    private async Task<(byte[]? Batch, bool IsTrimmed)> ReadAsync(
-        PartitionInfo partition, byte[] key, long offset, int bytesMax)
-    {
-        var work = new FetchWork(partition, offset, bytesMax: 1);
-        if (!services.Shards.Post(partition.Group, work))
-        {
-            work.Abandon();
-        }
-
-        var read = await work.Read;
-
-        // To open a batch may take long, and this may be a thread that others wait for.
-        await Task.Yield();
-        using var held = read.Held;
-        if (read.Code == ErrorCode.OffsetOutOfRange && offset < read.FirstOffset)
-        {
-            return (null, true);
-        }
-
-        if (read.Code == ErrorCode.OffsetOutOfRange)
-        {
-            throw Distrusted(partition, offset, "past the end of the log");
-        }
-
-        if (read.Code != ErrorCode.None)
-        {
-            throw new BrokerException(read.Code, read.Message);
-        }
-
-        var entries = read.Cold is { } cold
-            ? await services.ColdFetches.ReadAsync(partition, () => cold.ReadFromOffset(offset, read.UpTo, 1))
-            : read.Entries;
-        var entry = entries.FirstOrDefault(item => item.Kind == EntryKind.Data && item.NextOffset > offset);
-        return (entry is null ? null : Extract(partition, entry.Payload, key, offset, bytesMax), false);
-    }
-
-    private BrokerException Distrusted(PartitionInfo partition, long offset, string found)
-    {
-        services.Keys.Distrust($"It points to offset {offset} of {partition}, which is {found}.");
-        return new BrokerException(ErrorCode.RequestTimedOut, "The key index is being rebuilt.", RetryMs);
-    }
-
-    private byte[]? Extract(PartitionInfo partition, ReadOnlyMemory<byte> batch, byte[] key, long offset, int bytesMax)
-    {
-        using var memory = new RecordMemory();
-        if (!RecordBatchReader.TryOpen(batch, memory, out var reader).IsValid)
-        {
-            throw new BrokerException(ErrorCode.StorageFailed, $"The batch of {partition} at offset {offset} cannot be read.");
-        }
-
-        while (reader.TryRead(out var record))
-        {
-            if (record.Offset == offset)
-            {
-                if (record.Key is { } found && found.Span.SequenceEqual(key))
-                {
-                    // A record that is too large for the client stays compressed.
-                    var plain = CompactedBatch.TryExtract(batch, offset, offset + 1);
-                    var cut = plain?.Length > bytesMax
-                        ? CompactedBatch.TryCompact(batch, one => one.Offset == offset)
-                        : plain;
-                    cut ??= KafkaBatch.Is(batch.Span) ? KafkaBatch.ToNative(batch, compress: true) : null;
-                    return cut ?? batch.ToArray();
-                }
-
-                throw Distrusted(partition, offset, "a record with another key");
-            }
-        }
-
-        return null;
     }
 }

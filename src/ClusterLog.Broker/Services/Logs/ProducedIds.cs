@@ -27,14 +27,14 @@ internal static class ProducedIds
         }
     }
 
-    /// <summary>The time of each offset's id; 0 if it was deleted too long ago.</summary>
+    /// <summary>The time of each offset's id; 0 if it is negative, or was deleted too long ago.</summary>
     private static async Task<long[]> FindAsync(ClientServices services, PartitionInfo address, long[] offsets)
     {
         await LogView.TrackAsync(services, address);
         var (search, times) = (new IdSearch(services, address), new long[offsets.Length]);
         for (var i = 0; i < offsets.Length; i++)
         {
-            times[i] = await search.FindTimeAsync(offsets[i]);
+            times[i] = offsets[i] < 0 ? 0 : await search.FindTimeAsync(offsets[i]);
         }
 
         return times;

@@ -103,14 +103,27 @@ internal sealed class ProduceService(ClientServices services)
         if (work.Address.Config.Splits is { } splits)
         {
             services.StaleWrites.Observe(work.Address, splits.Last, work.Batch, isFromKafka);
+            AskAncestors(request, work);
         }
 
-        // Earlier batches may still be waiting after validation was turned off.
+        // Earlier batches may be waiting for ancestors, or for a validation that was turned off since.
         var mayWait = work.Address.Config.ValidatesSchemas || request.Caller.Validations is not null;
         if (!mayWait || !services.Validator.TryDefer(request, work, Post))
         {
             Post(work, request.ProduceReply);
         }
+    }
+
+    /// <summary>Makes this batch, and the caller's later ones for the partition, wait for the answer.</summary>
+    private void AskAncestors(ServiceRequest request, ProduceWork work)
+    {
+        if (work.MessageIds is not { } ids || !services.AncestorIds.MustBeAskedFor(work.Address))
+        {
+            return;
+        }
+
+        var finding = services.AncestorIds.FindAsync(work.Address, ids, work.Header.ProducerId);
+        (request.Caller.Validations ??= new()).Add(work.Address.Group, async () => work.Inherited = await finding);
     }
 
     private void FailAsBusy(ServiceRequest request) => request.Fail(

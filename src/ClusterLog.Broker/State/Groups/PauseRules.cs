@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using ClusterLog.Broker.State.Groups.Growth;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Protocol;
 
@@ -11,6 +13,9 @@ internal static class PauseRules
 {
     /// <summary>Members that use these give up all partitions before they join.</summary>
     private static readonly string[] EagerAssignors = ["range", "roundrobin", "sticky"];
+
+    /// <summary>A group on a grown topic asks about every member at each change.</summary>
+    private static readonly ConditionalWeakTable<ClassicProtocol, object> Verdicts = [];
 
     /// <summary>Version 0 of the consumer protocol's assignment, without topics or user data.</summary>
     public static ClassicAssignment EmptyAssignment { get; } = new([0, 0, 0, 0, 0, 0, 0, 0, 0, 0], []);
@@ -33,9 +38,7 @@ internal static class PauseRules
         }
 
         // The pause takes effect even if a limit refuses these offsets.
-        var starts = command.Starts.Where(start =>
-            group.FindPartition(start.Topic, start.Partition) is null or { Offset: GroupPartition.NoOffset });
-        table.Store(new(group.Name, string.Empty, command.At, command.Limits, [.. starts]), group, member: null);
+        new StartOffsetsCommand(group.Name, command.At, command.Limits, command.Starts).ApplyTo(table);
         (group.IsPaused, group.UsedAt) = (command.IsPaused, command.At);
         group.Advance(index);
         group.Classic?.Reassign(index);
@@ -83,6 +86,7 @@ internal static class PauseRules
         || (classic.ProtocolType == ClassicGroup.ConsumerType && classic.Protocols.All(IsStandard));
 
     private static bool IsStandard(ClassicProtocol protocol) =>
-        ClassicMetadata.ReadSubscription(protocol.Metadata) is { } subscription
-        && (!subscription.HasUserData || GroupMigration.StandardAssignors.Contains(protocol.Name));
+        (bool)Verdicts.GetOrAdd(protocol, static one =>
+            ClassicMetadata.ReadSubscription(one.Metadata) is { } subscription
+            && (!subscription.HasUserData || GroupMigration.StandardAssignors.Contains(one.Name)));
 }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.State.Keys;
 
@@ -7,7 +8,8 @@ namespace ClusterLog.Broker.State.Keys;
 /// What stands for a key in maps and indexes: the first 128 bits of its SHA-256. Of a cryptographic hash, so that nobody
 /// can choose two keys of which one would take the other's place.
 /// </summary>
-internal readonly record struct KeyDigest(ulong High, ulong Low)
+[WireRecord]
+internal readonly partial record struct KeyDigest(ulong High, ulong Low)
 {
     public static KeyDigest Of(ReadOnlySpan<byte> key)
     {

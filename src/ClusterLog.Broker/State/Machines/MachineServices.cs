@@ -64,7 +64,7 @@ internal sealed class MachineServices : ShardServices
     public int MessageIdsInMemoryMax { get; init; } = 100_000;
 
     /// <summary>Asks the leaders of parent partitions, after a pause.</summary>
-    public Func<IReadOnlyList<ParentQuestion>, TimeSpan, Task<ParentState[]>> AskParents { get; init; } =
+    public Func<IReadOnlyList<ParentQuestion>, TimeSpan, Task<ParentAnswer[]>> AskParents { get; init; } =
         static (_, _) => throw new InvalidOperationException("This broker has no probe for parent partitions.");
 
     public override void CountElection() => Metrics.Campaigned();

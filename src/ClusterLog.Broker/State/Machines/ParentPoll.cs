@@ -15,10 +15,10 @@ internal sealed class ParentPoll(Replica replica)
     public bool IsAsking => _asking is not null;
 
     /// <param name="take">Gets an answer to each question on the shard, unless the replica has stopped.</param>
-    public void Ask(IReadOnlyList<ParentQuestion> questions, Action<ParentState[]> take) =>
+    public void Ask(IReadOnlyList<ParentQuestion> questions, Action<ParentAnswer[]> take) =>
         _asking = AskAsync(questions, take);
 
-    private async Task AskAsync(IReadOnlyList<ParentQuestion> questions, Action<ParentState[]> take)
+    private async Task AskAsync(IReadOnlyList<ParentQuestion> questions, Action<ParentAnswer[]> take)
     {
         var pause = TimeSpan.FromMilliseconds(Math.Clamp(_nextAt - replica.NowMilliseconds, 1, PauseMs));
         var answers = await replica.Host().AskParents(questions, pause);

@@ -27,7 +27,14 @@ internal sealed partial record ParentQuestion(string Topic, int Parent, long Spl
     public static string NameOf(string clientName, string host) => $"{clientName}@{host}";
 }
 
-/// <summary>The answer to a <see cref="ParentQuestion"/>. The numbers are on the wire.</summary>
+/// <summary>The answer to a <see cref="ParentQuestion"/>.</summary>
+/// <param name="End">The partition's last stable offset; negative if it is unknown.</param>
+internal readonly record struct ParentAnswer(ParentState State, long End)
+{
+    public static ParentAnswer Unknown => new(ParentState.Unknown, -1);
+}
+
+/// <summary>How far the reader is. The numbers are on the wire.</summary>
 internal enum ParentState
 {
     /// <summary>The leader did not answer.</summary>

@@ -46,7 +46,12 @@ internal sealed partial class MessageIdIndex : IPartitionFeature
     /// <param name="ids">One for each record; the default for none.</param>
     /// <param name="archived">Where those are that memory does not have; empty where it has all.</param>
     /// <param name="baseOffset">The offset that the first record that is stored gets.</param>
-    public MessageIdVerdict Judge(ReadOnlySpan<KeyDigest> ids, ReadOnlySpan<MessageIdPlace?> archived, long baseOffset)
+    /// <param name="inherited">The originals in ancestors, which count first.</param>
+    public MessageIdVerdict Judge(
+        ReadOnlySpan<KeyDigest> ids,
+        ReadOnlySpan<MessageIdPlace?> archived,
+        long baseOffset,
+        InheritedIds? inherited = null)
     {
         if (WindowMs == 0)
         {
@@ -57,6 +62,11 @@ internal sealed partial class MessageIdIndex : IPartitionFeature
         for (var i = 0; i < ids.Length; i++)
         {
             var first = ids[i] == default ? null : Find(ids[i], archived.Length > i ? archived[i] : null);
+            if (inherited?.Find(i) is { } original)
+            {
+                first = original.Offset;
+            }
+
             if (first is not null && offsets.Length == 0)
             {
                 offsets = StandBehindEachOther(baseOffset, i, ids.Length);
@@ -75,6 +85,21 @@ internal sealed partial class MessageIdIndex : IPartitionFeature
         }
 
         return new((int)(next - baseOffset), offsets);
+    }
+
+    /// <summary>The offset of the record that has used up an id, committed or not; null if there is none.</summary>
+    public long? Find(KeyDigest id, MessageIdPlace? archived)
+    {
+        if (_appending.TryGetValue(id, out var offset))
+        {
+            return offset;
+        }
+
+        // What is applied again after a start seems to be new here. The span knows better.
+        var place = _table.Find(id) ?? archived;
+        return place?.AgeAt(Replica.NowMilliseconds) < WindowMs && Span.Covers(place.Value.Offset) && !IsAborted(place.Value.Offset)
+            ? place.Value.Offset
+            : null;
     }
 
     /// <summary>A batch that was judged is not appended after all.</summary>
@@ -103,7 +128,13 @@ internal sealed partial class MessageIdIndex : IPartitionFeature
     /// <param name="archived">As for <see cref="Judge"/>.</param>
     /// <param name="baseOffset">The offset that the batch had, or would have had, the first time.</param>
     /// <param name="skippedCount">How many of its records were not stored then.</param>
-    public long[]? Recall(ReadOnlySpan<KeyDigest> ids, ReadOnlySpan<MessageIdPlace?> archived, long baseOffset, int skippedCount)
+    /// <param name="inherited">As for <see cref="Judge"/>.</param>
+    public long[]? Recall(
+        ReadOnlySpan<KeyDigest> ids,
+        ReadOnlySpan<MessageIdPlace?> archived,
+        long baseOffset,
+        int skippedCount,
+        InheritedIds? inherited = null)
     {
         if (WindowMs == 0)
         {
@@ -115,6 +146,12 @@ internal sealed partial class MessageIdIndex : IPartitionFeature
         var (next, offsets) = (baseOffset, new long[ids.Length]);
         for (var i = 0; i < ids.Length; i++)
         {
+            if (skippedCount > 0 && inherited?.Find(i) is { } original)
+            {
+                offsets[i] = ~original.Offset;
+                continue;
+            }
+
             var known = ids[i] == default ? next : (_table.Find(ids[i]) ?? (archived.Length > i ? archived[i] : null))?.Offset;
             if (known is not { } offset || offset > next)
             {
@@ -166,20 +203,6 @@ internal sealed partial class MessageIdIndex : IPartitionFeature
         }
 
         return offsets;
-    }
-
-    private long? Find(KeyDigest id, MessageIdPlace? archived)
-    {
-        if (_appending.TryGetValue(id, out var offset))
-        {
-            return offset;
-        }
-
-        // What is applied again after a start seems to be new here. The span knows better.
-        var place = _table.Find(id) ?? archived;
-        return place?.AgeAt(Replica.NowMilliseconds) < WindowMs && Span.Covers(place.Value.Offset) && !IsAborted(place.Value.Offset)
-            ? place.Value.Offset
-            : null;
     }
 
     private void Add(ReadOnlySpan<KeyDigest> ids, long baseOffset, long storedAt)

@@ -96,6 +96,12 @@ internal sealed record PartitionInfo(
     /// <summary>Whether it refuses records, because producers may still write its keys to its parent.</summary>
     public bool IsClosed => Config.Splits?.ParentOf(Partition) is { IsPending: true };
 
+    /// <summary>Whether a growth has added it.</summary>
+    public bool HasParent => Config.Splits?.ParentOf(Partition) is not null;
+
+    /// <summary>Whether a growth has moved some of its keys to other partitions.</summary>
+    public bool HasChildren => Partition < Config.Splits?.Last.From;
+
     /// <summary>The latest entry that placed one of the replicas.</summary>
     public LogIndex LastPlacedAt => Replicas.Aggregate(CreatedAt, (last, replica) => LogIndex.Max(last, PlacedAt(replica)));
 

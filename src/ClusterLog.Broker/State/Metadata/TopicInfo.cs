@@ -22,7 +22,7 @@ internal sealed record TopicInfo(
     /// <summary>Whether the last change of the replica count lowered it. The brokers then do not raise it on their own.</summary>
     public bool WasReplicaCountLowered { get; init; }
 
-    /// <summary>Whether it held no records when partitions were last added, so that no key has changed its partition.</summary>
+    /// <summary>Whether no resize has stranded a key: it held no records at the last one, or has only grown.</summary>
     public bool WasEmptyAtResize { get; init; }
 
     /// <summary>The subscriptions to it, by name; every partition has them.</summary>

@@ -52,7 +52,7 @@ internal sealed class BatchAppender : IPartitionFeature
         }
 
         var usesMessageIds = work.MessageIds is not null || _partition.ExistingMessageIds is not null;
-        if (!_partition.AdmitsRecords(work) || (usesMessageIds && !IsReadyFor(work)))
+        if (!_partition.AdmitsRecords(work) || (usesMessageIds && !MessageIdSteps.IsReadyFor(_partition, work)))
         {
             return;
         }
@@ -78,7 +78,7 @@ internal sealed class BatchAppender : IPartitionFeature
             work.IsDuplicate = true;
             if (work.MessageIds is { } ids)
             {
-                Recall(work, ids, check.SkippedCount);
+                MessageIdSteps.Recall(MessageIds, work, ids, check.SkippedCount);
             }
 
             work.Complete();
@@ -125,51 +125,12 @@ internal sealed class BatchAppender : IPartitionFeature
             ?? (work.IsTransactional ? TransactionResult.NotOpen(producer) : default);
     }
 
-    /// <summary>A record is not reported as a duplicate of one that may still be aborted.</summary>
-    private bool RepeatsUndecided(long[] offsets, long baseOffset, long producerId) => Array.Exists(offsets, offset =>
-        offset < 0 && ~offset < baseOffset && _partition.Transactions!.IsUndecided(~offset, producerId, _partition.HighWatermark));
-
     private void ParkOrRedirect(ProduceWork work)
     {
         if (!_parked.TryPark(Replica, work))
         {
             var leader = Replica.Leader;
             work.Redirect(LeaderText.Describe($"{Address}", leader, Replica.Term), leader, Replica.Term);
-        }
-    }
-
-    /// <summary>Whether a batch can be judged: all ids are known, and what of them is in files.</summary>
-    private bool IsReadyFor(ProduceWork work)
-    {
-        if (!MessageIds.IsLookedUp(work))
-        {
-            return false;
-        }
-
-        if (work.MessageIds is not null && !MessageIds.IsWhole)
-        {
-            work.Fail(ErrorCode.LeaderNotAvailable, $"The leader of {Address} is still loading the message ids.");
-        }
-        else if (work.MessageIds is not null && !MessageIds.HasRoom)
-        {
-            work.Fail(
-                ErrorCode.TooManyRequests,
-                "This broker has reached its limit of message ids for deduplication (Limits.MessageIdsMax).");
-        }
-
-        return !work.IsAnswered;
-    }
-
-    /// <summary>A batch comes again, whose records are perhaps not where they would be without the ids of others.</summary>
-    private void Recall(ProduceWork work, KeyDigest[] ids, int skippedCount)
-    {
-        if (work.BaseOffset >= 0 && MessageIds.Recall(ids, work.Archived, work.BaseOffset, skippedCount) is { } offsets)
-        {
-            work.Offsets = offsets;
-        }
-        else
-        {
-            work.BaseOffset = -1;
         }
     }
 
@@ -232,8 +193,8 @@ internal sealed class BatchAppender : IPartitionFeature
     private void AppendDistinct(ProduceWork work, KeyDigest[] ids)
     {
         var baseOffset = Replica.Log.NextOffset;
-        var verdict = MessageIds.Judge(ids, work.Archived, baseOffset);
-        if (_partition.Transactions is not null && RepeatsUndecided(verdict.Offsets, baseOffset, work.Header.ProducerId))
+        var verdict = MessageIds.Judge(ids, work.Archived, baseOffset, work.Inherited);
+        if (MessageIdSteps.RepeatsUndecided(_partition, work, verdict.Offsets, baseOffset))
         {
             MessageIds.TakeBack(ids, baseOffset);
             work.Fail(ErrorCode.TooManyRequests, $"An open transaction in {Address} has a record with the same message id.");

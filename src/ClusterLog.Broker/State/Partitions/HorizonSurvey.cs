@@ -34,6 +34,9 @@ internal sealed class HorizonSurvey
     /// <summary>Up to where all members are clean; null until all have answered.</summary>
     public long? CleanTo => _missing.Count == 0 ? _least : null;
 
+    /// <summary>The horizon must not pass this offset, whatever the members say.</summary>
+    public void Limit(long offset) => _least = Math.Min(_least, offset);
+
     /// <summary>
     /// Takes an answer. That of another incarnation, or of a replica that is no member, says nothing: it is passed over.
     /// </summary>

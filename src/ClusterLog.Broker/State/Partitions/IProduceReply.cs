@@ -25,7 +25,8 @@ internal interface IProduceReply
     /// Where each record is, as in <see cref="ProduceResponse.Offsets"/>, of a batch of which some were there before. <see cref="Succeed"/>
     /// follows.
     /// </summary>
-    void Tell(IReadOnlyList<long> offsets)
+    /// <param name="partitions">As <see cref="ProduceResponse.Partitions"/>.</param>
+    void Tell(IReadOnlyList<long> offsets, IReadOnlyList<int> partitions)
     {
     }
 

@@ -69,6 +69,9 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
     /// <summary>What the archive has found last; null where it was not asked.</summary>
     public MessageIdLookup? Lookup { get; set; }
 
+    /// <summary>The originals in ancestors; null if they need not be asked.</summary>
+    public InheritedIds? Inherited { get; set; }
+
     /// <summary>See <see cref="MessageIdVerdict.Offsets"/>.</summary>
     public long[] Offsets { get; set; } = [];
 
@@ -215,7 +218,7 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
 
         if (Offsets.Length > 0 && Acks != Acks.None)
         {
-            reply.Tell(Offsets);
+            reply.Tell(Offsets, Inherited?.PartitionsOf(Offsets, Address.Partition) ?? []);
         }
 
         if (_partition is not null)
@@ -259,7 +262,7 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
         (_home, _partition, _leader, NextOfProducer) = (null, null, default, null);
         (Batch, Refusal, TellsBacklog, BaseOffset, IsDuplicate) = (default, null, false, -1, false);
         (MessageIds, Archived, Lookup, Offsets, IsTransactional) = (null, [], null, [], false);
-        (Tenant, FreesSpace) = (null, false);
+        (Tenant, FreesSpace, Inherited) = (null, false, null);
         home?.Add(this);
     }
 

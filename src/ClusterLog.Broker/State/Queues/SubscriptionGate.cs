@@ -55,7 +55,7 @@ internal sealed class SubscriptionGate(IQueueHost partition, Action onAnswered)
         _poll.Ask(questions, answers =>
         {
             var finished = questions.Zip(answers)
-                .GroupBy(static pair => pair.First.Subscription, static pair => pair.Second)
+                .GroupBy(static pair => pair.First.Subscription, static pair => pair.Second.State)
                 .Where(static states => states.All(static state => state == ParentState.Finished));
             released.RemoveWhere(id => partition.Address.FindSubscription(id) is null);
             released.UnionWith(finished.Select(static states => states.Key));

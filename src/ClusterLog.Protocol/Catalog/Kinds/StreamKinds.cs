@@ -44,6 +44,6 @@ internal static class StreamKinds
         operation == ResourceOperation.AddPartitions
             ? "Kinesis clients use it, and they do not notice new shards while they run. Kinesis producers would keep "
                 + "to the present shards. Accept this with --force (Admin.ForceResizeTopicAsync), and restart the "
-                + "Kinesis readers."
+                + "Kinesis readers. Or use `clusterlog topic grow`, which they follow."
             : null;
 }

@@ -22,4 +22,8 @@ internal sealed partial record GetResponse(long Offset, [WireField(ZeroCopy = tr
 {
     /// <summary>The offset that means that there is no record.</summary>
     public const long None = -1;
+
+    /// <summary>The partition that has the record, if the topic has grown and it is not the requested one.</summary>
+    [WireOptional]
+    public int? Partition { get; init; }
 }

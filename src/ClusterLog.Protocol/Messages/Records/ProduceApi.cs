@@ -66,4 +66,10 @@ internal readonly partial record struct ProduceResponse(long BaseOffset, bool Du
     /// </summary>
     [WireOptional]
     public IReadOnlyList<long> IdTimes { get; init; } = [];
+
+    /// <summary>
+    /// The partition of each element of <c>offsets</c>, only if some originals were stored before the topic grew.
+    /// </summary>
+    [WireOptional]
+    public IReadOnlyList<int> Partitions { get; init; } = [];
 }

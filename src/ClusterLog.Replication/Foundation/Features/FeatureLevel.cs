@@ -54,6 +54,7 @@ namespace ClusterLog.Replication.Foundation.Features;
 /// 33     remote.log.copy.disable=true on a tiered topic. Peer questions 110 to 112 go to any broker that supports it
 /// 34     idle producers are evicted when a broker remembers too many (partition command 116)
 /// 35     growing a topic in key order (metadata command 231, group command 64, peer question 113)
+/// 36     keys, message ids and mirrors follow a growth (splits in metadata command 181; peer questions 114 to 116)
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -176,6 +177,9 @@ internal static class FeatureLevel
     /// <summary>Enables adding partitions that wait for their parents.</summary>
     public const int OrderedGrowth = 35;
 
+    /// <summary>Enables lookups, compaction and message ids across a growth. No growth begins below it.</summary>
+    public const int KeyedGrowth = 36;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, OrderedGrowth);
+    public static FeatureLevels Spoken { get; } = new(First, KeyedGrowth);
 }

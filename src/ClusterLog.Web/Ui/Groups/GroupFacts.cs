@@ -22,4 +22,8 @@ internal static class GroupFacts
         GroupState.Empty => "badge",
         _ => "badge warn",
     };
+
+    public static string Describe(ParentWait wait) => wait.Offset is { } offset
+        ? $"Waits for offset {offset} of partition {wait.Parent}"
+        : $"Waits for partition {wait.Parent}";
 }

@@ -203,13 +203,15 @@ public sealed class KeyStoreTests : IDisposable
 
     private static KeyDigest Key(int i) => KeyDigest.Of(BitConverter.GetBytes(i));
 
-    private static long? Expected(int i, int version) => (i + version) % 7 == 0 ? null : (version * 1_000_000L) + i;
+    private static long? Expected(int i, int version) =>
+        (i + version) % 7 == 0 ? KeyStore.Deleted : (version * 1_000_000L) + i;
 
     private static void Put(KeyStore store, int count, int version)
     {
         for (var i = 0; i < count; i++)
         {
-            store.Put(new GroupId(1), Key(i), (version * 1_000_000L) + i, isDeletion: Expected(i, version) is null);
+            var isDeletion = Expected(i, version) == KeyStore.Deleted;
+            store.Put(new GroupId(1), Key(i), (version * 1_000_000L) + i, isDeletion);
         }
 
         store.SetPosition(new GroupId(1), new LogIndex(1), new Term(1));

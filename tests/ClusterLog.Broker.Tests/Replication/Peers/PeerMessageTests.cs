@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Controllers.Accounts;
 using ClusterLog.Broker.Controllers.Balancing;
 using ClusterLog.Broker.Controllers.Clocks;
+using ClusterLog.Broker.Controllers.Compaction;
 using ClusterLog.Broker.Controllers.Growth;
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Repair;
@@ -9,6 +10,7 @@ using ClusterLog.Broker.Controllers.Surveys;
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Controllers.Transactions;
 using ClusterLog.Broker.Hosting.Joining;
+using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
@@ -29,6 +31,12 @@ public sealed class PeerMessageTests
         AssertBytes("930805C40101", new LetterRequest(new(5), new([1])), LetterQuestion.Call.Kind);
         AssertBytes("920B920506", new ProbeRequest([new(5), new(6)]), PartitionProbe.Call.Kind);
         AssertBytes("92719193A1740105", new ParentQuestions([new("t", 1, 5)]), ParentProbe.Call.Kind);
+        AssertBytes(
+            "9772A174C410" + new string('0', 32) + "01C401020304",
+            new KeyRequest("t", default, 1, [2], 3, 4),
+            KeyProbe.Call.Kind);
+        AssertBytes("957305060791920102", new IdRequest(new(5), 6, 7, [new(1, 2)]), AncestorIds.Call.Kind);
+        AssertBytes("93740506", new KeyPageRequest(new(5), 6), CompactedKeys.Call.Kind);
         AssertBytes("961C0501020304", new UploadRequest(new(5), new(1, 2), 3, 4), UploadQuorum.Call.Kind);
         AssertBytes(
             "9318009193050201", new SyncReport(default, [new(new(5), 2, (ReplicaHealth)1)]), SyncReport.Call.Kind);

@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using System.Text;
+using ClusterLog.Broker.Controllers.Compaction.Horizons;
 using ClusterLog.Broker.Controllers.Growth;
 using ClusterLog.Broker.State.Groups.Growth;
 using ClusterLog.Broker.State.Groups.Kafka;
@@ -24,6 +25,45 @@ public sealed class GrowthRulesTests
         Assert.Empty(splits.AncestorsOf(1));
         Assert.Empty(splits.AncestorsOf(16));
         Assert.Equal(3, splits.Last.ClosedCount);
+    }
+
+    [Fact]
+    public void DescendantsOf_EveryPartition_IsTheInverseOfAncestorsOf()
+    {
+        // Partition 4 is from a plain resize.
+        var splits = new TopicSplits([new(4, [10, 11]), new(15, [20, 21, 22, 23, 24])]);
+        var all = Enumerable.Range(0, 16).ToArray();
+
+        Assert.All(all, parent => Assert.Equal(
+            from child in all
+            from split in splits.AncestorsOf(child)
+            where split.Parent == parent
+            select (child, split.Offset),
+            splits.DescendantsOf(parent).Order()));
+    }
+
+    [Fact]
+    public void AncestorRound_LimitsAHorizon_ByEveryReplicaThatTheParentHasOrMayStillHave()
+    {
+        var config = TopicConfig.Default with { Splits = new([new(2, [10])]) };
+        var parent = new PartitionInfo("t", 0, new(5), new(1), [], [new(1), new(2)]) { Config = config };
+        var child = parent with { Partition = 1, Group = new(6) };
+        var round = new AncestorRound();
+        round.Take([new(parent.Group, new(1), 10) { Descendants = [(1, 7)] }]);
+        Assert.Equal(0, LimitWith(parent));
+
+        round.Take([new(parent.Group, new(2), 10) { Descendants = [(1, 4)] }]);
+
+        Assert.Equal(4, LimitWith(parent));
+        Assert.Equal(0, LimitWith(parent with { Replicas = [new(1), new(2, 9)] }));
+        Assert.Equal(0, LimitWith(parent with { MovesFrom = [1, 3] }));
+        Assert.Equal(0, LimitWith(parent with { Leaving = [new(3)] }));
+
+        long LimitWith(PartitionInfo current) => round.LimitOf(child, MetadataSnapshot.Empty with
+        {
+            Topics = MetadataSnapshot.Empty.Topics.Add("t", new("t", 2, [current, child], new(1), 0)),
+            ByGroup = MetadataSnapshot.Empty.ByGroup.Add(child.Group, child),
+        });
     }
 
     [Fact]

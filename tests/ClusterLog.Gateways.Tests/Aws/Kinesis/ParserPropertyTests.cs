@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using ClusterLog.Aws.Kinesis;
 using ClusterLog.Aws.Wire;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Gateways.Tests.Aws.Kinesis;
@@ -17,6 +18,7 @@ public sealed class ParserPropertyTests
         ["iterator"] = CheckIterator,
         ["sequence number"] = CheckSequenceNumber,
         ["shard map"] = CheckShardMap,
+        ["shard filter"] = CheckShardFilter,
     };
 
     [Theory]
@@ -88,16 +90,44 @@ public sealed class ParserPropertyTests
 
     private static void CheckShardMap(Random random)
     {
-        var original = 1 + (random.Next(10_000) >> random.Next(14));
-        var map = new ShardMap(original, original + random.Next(3));
-        var shard = random.Next(map.Count);
+        var original = 1 + (random.Next(1_000) >> random.Next(11));
+        var count = original + random.Next(2);
+        List<LocalGrowth> growths = [];
+        for (var left = random.Next(3); left > 0; left--)
+        {
+            growths.Add(new(count * random.Next(2, 4), [.. Enumerable.Repeat(10L * (growths.Count + 1), count)]));
+            count = growths[^1].To + (random.Next(4) / 3);
+        }
+
+        var map = new ShardMap(original, count, growths);
+        var shard = map[map.Count - 1 - random.Next(count)];
         var (first, last) = map.RangeOf(shard);
 
-        Assert.Equal((shard, shard, shard), (map.ShardOf(first), map.ShardOf(last), map.Find(ShardMap.IdOf(shard))));
-        Assert.True(last == UInt128.MaxValue || map.RangeOf(map.ShardOf(last + 1)).First == last + 1);
-        Assert.Equal(UInt128.Zero, map.RangeOf(0).First);
-        var damaged = Damage(ShardMap.IdOf(shard), random);
-        Assert.True(map.Find(damaged) is not { } found || (ShardMap.IdOf(found) == damaged && found < map.Count));
+        Assert.Equal((shard.Partition, shard.Partition), (map.PartitionOf(first), map.PartitionOf(last)));
+        Assert.Equal((true, shard), (shard.IsOpen, map.Find(shard.Id)));
+        Assert.Equal(shard, map.Holding(shard.Partition, shard.Start));
+        Assert.True(last == UInt128.MaxValue || map.RangeOf(OpenAt(last + 1)).First == last + 1);
+        Assert.Equal(UInt128.Zero, map.RangeOf(OpenAt(0)).First);
+        if (map.ParentOf(shard) is { } parent)
+        {
+            Assert.Contains(shard, map.ChildrenOf(parent));
+            Assert.Equal(parent, map.Holding(parent.Partition, parent.End - 1));
+            Assert.True(first == last || (map.RangeOf(parent).First <= first && last <= map.RangeOf(parent).Last));
+        }
+
+        var damaged = Damage(shard.Id, random);
+        Assert.True(map.Find(damaged) is not { } found || (found.Id == damaged && found.Number < map.Count));
+
+        Shard OpenAt(UInt128 key) => map.Holding(map.PartitionOf(key), long.MaxValue - 1);
+    }
+
+    private static void CheckShardFilter(Random random)
+    {
+        var filter = new ShardQuery(ShardMap.IdOf(random.Next()), "AT_TIMESTAMP", random.NextInt64(1L << 42));
+
+        Assert.Equal(filter, ShardQuery.Parse(filter.ToString()));
+        var damaged = ShardQuery.Parse(Damage(filter.ToString(), random));
+        Assert.InRange(damaged?.Time ?? 0, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());
     }
 
     private static string Damage(string text, Random random) =>

@@ -77,8 +77,8 @@ public sealed class StreamTests(AwsCluster cluster)
         Assert.Null(rest.NextToken);
         Assert.Equal(["shardId-000000000001", "shardId-000000000002"], after.Shards.Select(static one => one.ShardId));
         var split = await Assert.ThrowsAsync<ValidationException>(() => Kinesis.UpdateShardCountAsync(
-            new() { StreamName = stream.Name, TargetShardCount = 6, ScalingType = "UNIFORM_SCALING" }, Token));
-        Assert.Contains("does not reshard", split.Message, StringComparison.Ordinal);
+            new() { StreamName = stream.Name, TargetShardCount = 4, ScalingType = "UNIFORM_SCALING" }, Token));
+        Assert.Contains("a multiple of 3", split.Message, StringComparison.Ordinal);
         var same = await Kinesis.UpdateShardCountAsync(
             new() { StreamName = stream.Name, TargetShardCount = 3, ScalingType = "UNIFORM_SCALING" }, Token);
         Assert.Equal((3, 3, stream.Arn), (same.CurrentShardCount, same.TargetShardCount, same.StreamARN));

@@ -63,13 +63,13 @@ internal sealed record TestStream(AmazonKinesisClient Client, string Name)
         return (await Client.RegisterStreamConsumerAsync(request, Token)).Consumer.ConsumerARN;
     }
 
-    /// <summary>Subscribes to the first shard. The result ends with the response.</summary>
+    /// <summary>The result ends with the response.</summary>
     public async Task<IAsyncEnumerator<SubscribeToShardEvent>> SubscribeAsync(
-        string consumer, string type = "TRIM_HORIZON", string? number = null)
+        string consumer, string type = "TRIM_HORIZON", string? number = null, string shard = FirstShard)
     {
         var from = new StartingPosition { Type = type, SequenceNumber = number };
         var response = await Client.SubscribeToShardAsync(
-            new() { ConsumerARN = consumer, ShardId = FirstShard, StartingPosition = from }, Token);
+            new() { ConsumerARN = consumer, ShardId = shard, StartingPosition = from }, Token);
         return EventsAsync().GetAsyncEnumerator(Token);
 
         async IAsyncEnumerable<SubscribeToShardEvent> EventsAsync()

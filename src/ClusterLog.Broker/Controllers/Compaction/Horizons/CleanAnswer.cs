@@ -7,4 +7,9 @@ namespace ClusterLog.Broker.Controllers.Compaction.Horizons;
 /// <param name="Replica">Which one says so: of another incarnation it says nothing.</param>
 [WireRecord]
 internal readonly partial record struct CleanAnswer(
-    GroupId Group, [WireField(Inline = true)] ReplicaId Replica, long CleanTo);
+    GroupId Group, [WireField(Inline = true)] ReplicaId Replica, long CleanTo)
+{
+    /// <summary>For each descendant, the offset below which its records supersede none that this replica has.</summary>
+    [WireOptional]
+    public IReadOnlyList<(int Partition, long CleanTo)>? Descendants { get; init; }
+}

@@ -9,7 +9,7 @@ namespace ClusterLog.Broker.Controllers.Compaction.Horizons;
 /// does not know; groups of which the other holds no replica are missing in its answer.
 /// <code>
 /// request   [4, [group ...]]
-/// response  [[[group, brokerId, incarnation, cleanTo] ...]]
+/// response  [[[group, brokerId, incarnation, cleanTo, [[descendant, cleanTo] ...]?] ...]]
 /// </code>
 /// </summary>
 internal static class CleanQuestion

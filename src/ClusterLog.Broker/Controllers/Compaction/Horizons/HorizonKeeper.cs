@@ -52,8 +52,7 @@ internal sealed class HorizonKeeper : IAsyncDisposable
     /// <summary>Answers a peer that leads some groups. Any thread.</summary>
     public async Task<CleanResponse> AnswerAsync(CleanRequest request)
     {
-        var answers = await Task.WhenAll(request.Groups.Select(group => LookAsync<CleanAnswer?>(
-            group, partition => new CleanAnswer(group, partition.Replica.Identity, partition.Tombstones.CleanTo))));
+        var answers = await Task.WhenAll(request.Groups.Select(group => LookAsync(group, Describe)));
         return new(answers.OfType<CleanAnswer>().ToArray());
     }
 
@@ -68,6 +67,7 @@ internal sealed class HorizonKeeper : IAsyncDisposable
             round.Take(await AskAsync(broker, groups, cancellationToken));
         }
 
+        await LimitByAncestorsAsync([.. round.Complete().Where(one => one.Partition.HasParent)], cancellationToken);
         foreach (var survey in round.Complete())
         {
             if (await LookAsync(survey.Partition.Group, partition => partition.Tombstones.EndSurvey(survey, UnixNow())))
@@ -78,6 +78,56 @@ internal sealed class HorizonKeeper : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _rounds.DisposeAsync();
+
+    private CleanAnswer? Describe(Partition partition)
+    {
+        var (address, cleanTo) = (partition.Address, partition.Tombstones.CleanTo);
+        var answer = new CleanAnswer(address.Group, partition.Replica.Identity, cleanTo);
+        if (!address.HasChildren)
+        {
+            return answer;
+        }
+
+        var applied = _clean.DescendantsOf(address.Group, partition.Replica.Log.Life);
+        List<(int, long)> descendants = [];
+        foreach (var (descendant, split) in address.Config.Splits!.DescendantsOf(address.Partition))
+        {
+            if (split != ParentSplit.Pending && partition.StartOffset >= split)
+            {
+                descendants.Add((descendant, long.MaxValue));
+            }
+            else if (cleanTo >= split)
+            {
+                // Memory has nothing below the split either.
+                descendants.Add((descendant, applied.GetValueOrDefault(descendant)));
+            }
+        }
+
+        return answer with { Descendants = descendants };
+    }
+
+    private async Task LimitByAncestorsAsync(HorizonSurvey[] children, CancellationToken cancellationToken)
+    {
+        if (children.Length == 0)
+        {
+            return;
+        }
+
+        var round = new AncestorRound();
+        foreach (var (broker, groups) in AncestorRound.Questions(_metadata(), children.Select(one => one.Partition)))
+        {
+            round.Take(broker.Value == _broker
+                ? (await AnswerAsync(new(groups))).Answers
+                : await AskAsync(broker, groups, cancellationToken));
+        }
+
+        var catchingUp = ReplicaRead.TryCatchUpAsync(_shards, GroupId.Metadata, _time);
+        var isConfirmed = await catchingUp.WaitAsync(cancellationToken);
+        foreach (var survey in children)
+        {
+            survey.Limit(isConfirmed ? round.LimitOf(survey.Partition, _metadata()) : 0);
+        }
+    }
 
     private long UnixNow() => ClusterClock.Of(_time).ConfirmedMs;
 

@@ -77,7 +77,7 @@ internal sealed partial class KeyIndex : IAppliedObserver, IAsyncDisposable
 
     /// <summary>
     /// The offset of a key's latest record, as of an entry of its group that this broker has applied, or a later one; null
-    /// when there is none, or when it deletes the key.
+    /// when there is none, and <see cref="KeyStore.Deleted"/> when it deletes the key.
     /// </summary>
     /// <exception cref="BrokerException">
     /// Too many wait, the time is up, or the broker stops.

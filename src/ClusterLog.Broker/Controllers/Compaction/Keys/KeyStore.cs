@@ -12,6 +12,9 @@ namespace ClusterLog.Broker.Controllers.Compaction.Keys;
 /// </summary>
 internal sealed class KeyStore : IDisposable
 {
+    /// <summary>Stands for the offset of a record that deletes its key.</summary>
+    public const long Deleted = -1;
+
     // Under this size the log is not worth cleaning.
     private const long LogBytesMin = 16L << 20;
 
@@ -111,9 +114,12 @@ internal sealed class KeyStore : IDisposable
     public void Put(GroupId group, KeyDigest key, long offset, bool isDeletion) =>
         Write(IndexKey.Of(group, key), (offset << 1) | (isDeletion ? 1L : 0));
 
-    /// <summary>The latest record of a key; null when there is none, or when it deletes the key.</summary>
-    public long? Find(GroupId group, KeyDigest key) =>
-        _session.Find(IndexKey.Of(group, key)) is { } value && (value & 1) == 0 ? value >> 1 : null;
+    /// <summary>The offset of a key's latest record, or <see cref="Deleted"/>; null if there is none.</summary>
+    public long? Find(GroupId group, KeyDigest key)
+    {
+        var value = _session.Find(IndexKey.Of(group, key));
+        return (value & 1) == 1 ? Deleted : value >> 1;
+    }
 
     /// <summary>Makes all that was written so far what the next <see cref="Open"/> finds.</summary>
     /// <exception cref="IOException">It could not be written; the store counts as damaged from then on.</exception>

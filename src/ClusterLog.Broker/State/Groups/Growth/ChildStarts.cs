@@ -3,11 +3,11 @@ using System.Collections.Immutable;
 namespace ClusterLog.Broker.State.Groups.Growth;
 
 /// <summary>
-/// Makes a Kafka group read the partitions that were added after it began from their start. Its consumers would
-/// otherwise follow auto.offset.reset, and skip what was written while they waited. Owned by the shard.
+/// Tells a Kafka group where to start in added partitions. Its consumers would otherwise follow auto.offset.reset, and
+/// skip what was written while they waited. Owned by the shard.
 /// </summary>
 /// <param name="firstAdded">Children from this number on are newer than the group.</param>
-internal sealed class ChildStarts(int firstAdded)
+internal sealed class ChildStarts(int firstAdded, TopicWaits waits)
 {
     /// <summary>Enough for a released partition to be assigned, and its offset to be fetched.</summary>
     private const long UnstoredMs = 60_000;
@@ -16,7 +16,7 @@ internal sealed class ChildStarts(int firstAdded)
     private long _waitedAt;
     private long _storeAt;
 
-    /// <summary>Offset 0 for each such partition without an offset.</summary>
+    /// <summary>The start of each added partition that has no offset, if it is known.</summary>
     public IEnumerable<CommittedOffset> Of(GroupProgress progress, long now)
     {
         // A group that never commits must not read them from the start after every rebalance.
@@ -26,9 +26,11 @@ internal sealed class ChildStarts(int firstAdded)
         }
 
         var createdAt = (long)progress.Topic.CreatedAt.Value;
-        return progress.Children
-            .Where(child => child >= firstAdded && progress.CommittedIn(child) == GroupPartition.NoOffset)
-            .Select(child => new CommittedOffset(progress.Topic.Name, createdAt, child, Epoch: 0, Offset: 0, ""));
+        return from child in progress.Children
+               where progress.CommittedIn(child) == GroupPartition.NoOffset
+               let start = child >= firstAdded ? 0 : waits.SkippedTo(child)
+               where start is not null
+               select new CommittedOffset(progress.Topic.Name, createdAt, child, Epoch: 0, start.Value, "");
     }
 
     /// <summary>Partitions are waiting, or have just been released.</summary>

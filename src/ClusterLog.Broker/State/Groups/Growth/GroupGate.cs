@@ -173,7 +173,7 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
         if (!topics.TryGetValue(topic.Name, out var tracked) || tracked.Topic.Id != topic.Id)
         {
             var predated = progress.Splits.Steps.FirstOrDefault(progress.Predates)?.From ?? topic.Partitions.Length;
-            topics[topic.Name] = tracked = new(topic, new(Math.Min(predated, firstAdded ?? int.MaxValue)));
+            topics[topic.Name] = tracked = new(topic, Math.Min(predated, firstAdded ?? int.MaxValue));
         }
 
         tracked.Topic = topic;
@@ -253,10 +253,10 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
 
         Poll.Ask([.. asked.Select(static one => one.Question)], answers =>
         {
-            foreach (var (one, state) in asked.Zip(answers).Where(pair => _groups.ContainsKey(pair.First.Group)))
+            foreach (var (one, answer) in asked.Zip(answers).Where(pair => _groups.ContainsKey(pair.First.Group)))
             {
                 _due.Add(one.Group);
-                if (one.Waits.Take(one.Question, one.Wait, state, services.Options.ParentCommitTimeout))
+                if (one.Waits.Take(one.Question, one.Wait, answer, services.Options.ParentCommitTimeout))
                 {
                     coordinator.Replica.Host().Metrics.GrowthUnordered("no_commit");
                 }
@@ -267,13 +267,13 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
     }
 
     /// <summary>One group's state in one grown topic.</summary>
-    private sealed class Tracked(TopicInfo topic, ChildStarts starts)
+    private sealed class Tracked(TopicInfo topic, int firstAdded)
     {
         public TopicInfo Topic { get; set; } = topic;
 
         public TopicWaits Waits { get; } = new();
 
-        public ChildStarts Starts => starts;
+        public ChildStarts Starts => field ??= new(firstAdded, Waits);
 
         public int RebalancesLeft { get; set; } = RebalancesMax;
 

@@ -8,6 +8,10 @@ internal sealed class TopicWaits
 {
     private readonly Dictionary<(int Parent, int PartitionCount), ParentWait> _parents = [];
 
+    /// <summary>Where each withheld partition ended when a group without offsets began to wait.</summary>
+    private readonly Dictionary<int, long> _ends = [];
+
+    /// <summary>The partition count after the last growth that is complete.</summary>
     private int _partitionCount;
 
     /// <summary>The partition count when a member was seen to start at the end, as then all members do.</summary>
@@ -16,8 +20,11 @@ internal sealed class TopicWaits
     /// <summary>The partitions that wait for their parents.</summary>
     public HashSet<int> Withheld { get; private set; } = [];
 
-    /// <summary>What to ask the parents' leaders, and the wait that each answer is for.</summary>
-    public List<(ParentQuestion Question, ParentWait Wait)> Questions { get; } = [];
+    /// <summary>What to ask the parents' leaders, and the wait that each answer is for; none for an end.</summary>
+    public List<(ParentQuestion Question, ParentWait? Wait)> Questions { get; } = [];
+
+    /// <summary>Where a group that starts at the end would have started in a child, had it not waited.</summary>
+    public long? SkippedTo(int child) => child < _skippedCount && _ends.TryGetValue(child, out var end) ? end : null;
 
     /// <summary>For a new leader: what the group is reading was released by an earlier one.</summary>
     public void ReleaseAssigned(GroupProgress progress)
@@ -39,7 +46,8 @@ internal sealed class TopicWaits
     {
         HashSet<int> withheld = [];
         Questions.Clear();
-        _partitionCount = progress.Topic.Partitions.Length;
+        var last = progress.Splits.Last;
+        _partitionCount = last.IsPending ? last.From : last.To;
         foreach (var step in progress.Splits.Steps)
         {
             for (var parent = 0; parent < step.From; parent++)
@@ -52,14 +60,30 @@ internal sealed class TopicWaits
             }
         }
 
+        foreach (var child in progress.HasOffsets ? [] : withheld.Where(child => !_ends.ContainsKey(child)))
+        {
+            Questions.Add((new(progress.Topic.Name, child, SplitOffset: 0), null));
+        }
+
         var hasChanged = !withheld.SetEquals(Withheld);
         Withheld = withheld;
         return hasChanged;
     }
 
     /// <returns>Whether the wait was given up, because the group commits nothing.</returns>
-    public bool Take(ParentQuestion question, ParentWait wait, ParentState state, TimeSpan commitTimeout)
+    public bool Take(ParentQuestion question, ParentWait? wait, ParentAnswer answer, TimeSpan commitTimeout)
     {
+        var (state, end) = answer;
+        if (wait is null)
+        {
+            if (end >= 0)
+            {
+                _ends[question.Parent] = end;
+            }
+
+            return false;
+        }
+
         if (state == ParentState.Skipped)
         {
             _skippedCount = _partitionCount;
@@ -78,6 +102,7 @@ internal sealed class TopicWaits
     public void Forget()
     {
         _parents.Clear();
+        _ends.Clear();
         _skippedCount = 0;
     }
 

@@ -188,7 +188,7 @@ internal sealed partial record CancelMoveCommand(GroupId Group) : MetadataComman
 internal sealed partial record AddPartitionsCommand(
     string Name, int PartitionCount, ImmutableArray<ImmutableArray<int>> Placement) : MetadataCommand
 {
-    /// <summary>Whether the proposer found the topic without records. Set from feature level 14 on.</summary>
+    /// <summary>See <see cref="TopicInfo.WasEmptyAtResize"/>. Set from feature level 14 on.</summary>
     [WireIgnore]
     public bool WasEmpty { get; init; }
 

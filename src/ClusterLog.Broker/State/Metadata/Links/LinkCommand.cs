@@ -107,10 +107,17 @@ internal sealed partial record AdoptTopicCommand(
 internal sealed partial record GrowMirrorCommand(
     long LinkId, string Topic, int PartitionCount, ImmutableArray<ImmutableArray<int>> Placement) : LinkCommand
 {
+    /// <summary>The source's growths. They must not arrive later, because a failover may come in between.</summary>
+    [WireOptional]
+    public TopicSplits? Splits { get; init; }
+
     public AddPartitionsCommand ToAddPartitions() => new(Topic, PartitionCount, Placement);
 
+    public override (int Level, string What) NeededByValues() =>
+        Splits is null ? FeatureGate.None : (FeatureLevel.KeyedGrowth, GrowthRules.Feature);
+
     protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) =>
-        MirrorRules.RefuseUnlessOpen(before, link, Topic) ?? TopicRules.Grow(before, ToAddPartitions());
+        MirrorRules.RefuseUnlessOpen(before, link, Topic) ?? GrowthRules.Follow(before, this);
 }
 
 /// <summary>Gives a mirror the source's settings. It keeps its local ones.</summary>

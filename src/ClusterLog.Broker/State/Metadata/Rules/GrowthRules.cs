@@ -11,10 +11,9 @@ internal static class GrowthRules
 
     /// <summary>Whether a request for more partitions that names no method is served in key order.</summary>
     public static bool IsPreferred(MetadataSnapshot snapshot, string name, int partitionCount) =>
-        snapshot.FeatureLevel >= FeatureLevel.OrderedGrowth
+        snapshot.FeatureLevel >= FeatureLevel.KeyedGrowth
         && snapshot.Topics.TryGetValue(name, out var topic)
-        && IsMultiple(topic, partitionCount)
-        && !topic.Config.Cleanup.Has(CleanupPolicy.Compact);
+        && IsMultiple(topic, partitionCount);
 
     /// <summary>Adds closed partitions.</summary>
     public static Applied Begin(MetadataSnapshot before, AddPartitionsCommand command)
@@ -66,6 +65,18 @@ internal static class GrowthRules
 
         var step = splits.Last with { Offsets = [.. offsets] };
         return WithSplits(before, command.Topic, new(splits.Steps.SetItem(splits.Steps.Length - 1, step)));
+    }
+
+    /// <summary>Adds a mirror's partitions, and in the same step its source's growths.</summary>
+    public static Applied Follow(MetadataSnapshot before, GrowMirrorCommand command)
+    {
+        var added = TopicRules.Grow(before, command.ToAddPartitions());
+        if (!added.Result.IsOk || command.Splits is not { } splits || splits.Last.To > command.PartitionCount)
+        {
+            return added;
+        }
+
+        return WithSplits(added.Snapshot, command.Topic, splits);
     }
 
     /// <summary>Whether each added partition would take its keys from exactly one parent.</summary>

@@ -1,5 +1,4 @@
 using ClusterLog.Protocol.Links;
-using ClusterLog.Protocol.Serialization;
 using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -8,7 +7,10 @@ namespace ClusterLog.Broker.State.Metadata;
 internal static class CopyDescriptors
 {
     public static readonly Setting<TopicConfig, TopicLineage?> Lineage = new(
-        "lineage", new LineageType(), config => config.Lineage, (config, value) => config with { Lineage = value })
+        "lineage",
+        new RecordType<TopicLineage>(TopicLineage.Read, TopicLineage.Write, lineage => $"{lineage.TopicId}"),
+        config => config.Lineage,
+        (config, value) => config with { Lineage = value })
     {
         Level = FeatureLevel.Failover,
         IsReadOnly = true,
@@ -25,31 +27,4 @@ internal static class CopyDescriptors
         IsReadOnly = true,
         IsListed = _ => false,
     };
-
-    private sealed class LineageType : SettingType<TopicLineage?>
-    {
-        public override string? Parse(string name, string text, out TopicLineage? value)
-        {
-            value = null;
-            return $"{name} cannot be set";
-        }
-
-        public override string Format(TopicLineage? value) => $"{value?.TopicId}";
-
-        public override string? Refuse(string name, TopicLineage? value) => null;
-
-        public override void Write(ref WireWriter writer, TopicLineage? value)
-        {
-            if (value is null)
-            {
-                writer.WriteNil();
-                return;
-            }
-
-            TopicLineage.Write(ref writer, value);
-        }
-
-        public override TopicLineage? Read(ref WireReader reader) =>
-            reader.TryReadNil() ? null : TopicLineage.Read(ref reader);
-    }
 }

@@ -34,6 +34,23 @@ internal sealed partial record TopicSplits(ImmutableArray<GrowthStep> Steps)
         }
     }
 
+    /// <summary>All partitions that have taken keys from this one, directly or not, each with its split here.</summary>
+    public List<(int Partition, long SplitOffset)> DescendantsOf(int partition)
+    {
+        List<(int Partition, long SplitOffset)> found = [];
+        foreach (var step in Steps.Where(step => partition < step.From))
+        {
+            foreach (var (descendant, split) in found.ToArray())
+            {
+                found.AddRange(step.ChildrenOf(descendant).Select(child => (child, split)));
+            }
+
+            found.AddRange(step.ChildrenOf(partition).Select(child => (child, step.Offsets[partition])));
+        }
+
+        return found;
+    }
+
     public bool Equals(TopicSplits? other) => other is not null && Steps.SequenceEqual(other.Steps);
 
     public override int GetHashCode() => Steps.Length;

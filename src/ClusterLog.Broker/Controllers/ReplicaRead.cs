@@ -3,20 +3,18 @@ using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Shards;
 
-namespace ClusterLog.Broker.Controllers.Compaction;
+namespace ClusterLog.Broker.Controllers;
 
-/// <summary>Waits until this broker has applied every change of the metadata that was committed before.</summary>
-internal sealed class MetadataRead : PendingRead, IShardWork
+/// <summary>Waits until this broker's replica of a group has applied everything that was committed before.</summary>
+internal sealed class ReplicaRead(GroupId group) : PendingRead, IShardWork
 {
-    private const long TimeoutMs = 5_000;
-
     private readonly TaskCompletionSource<bool> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>False if the metadata has no leader that a majority confirms.</summary>
-    public static Task<bool> TryCatchUpAsync(IShards shards, TimeProvider time)
+    /// <summary>False if the group has no leader that a majority confirms.</summary>
+    public static Task<bool> TryCatchUpAsync(IShards shards, GroupId group, TimeProvider time, long timeoutMs = 5_000)
     {
-        var read = new MetadataRead { DeadlineMilliseconds = time.GetMilliseconds() + TimeoutMs };
-        if (!shards.Post(GroupId.Metadata, read))
+        var read = new ReplicaRead(group) { DeadlineMilliseconds = time.GetMilliseconds() + timeoutMs };
+        if (!shards.Post(group, read))
         {
             read.Abandon();
         }
@@ -26,7 +24,7 @@ internal sealed class MetadataRead : PendingRead, IShardWork
 
     public void Run(Shard shard)
     {
-        if (shard.Find(GroupId.Metadata) is { } replica)
+        if (shard.Find(group) is { } replica)
         {
             replica.RequestRead(this);
         }

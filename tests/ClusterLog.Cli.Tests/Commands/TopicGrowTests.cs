@@ -1,0 +1,60 @@
+using System.Text;
+using ClusterLog.Cli.Terminal;
+using ClusterLog.Cli.Tests.Backups;
+using ClusterLog.Client.Metadata;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+
+namespace ClusterLog.Cli.Tests.Commands;
+
+public sealed class TopicGrowTests : BackupTestBase
+{
+    [Theory]
+    [InlineData("grow")]
+    [InlineData("apply")]
+    public async Task Growth_OfACompactedTopic_KeepsItsKeys(string command)
+    {
+        await Client.Admin.AlterTopicAsync("t", new Dictionary<string, string> { ["cleanup"] = "compact" }, Token);
+        string[] keys = ["a", "b", "c", "d", "e", "f"];
+        await ProduceAsync([.. keys.Select(key => Record(key) with { Key = Encoding.UTF8.GetBytes(key) })]);
+        var file = Path.Combine(Folder, "topics.yaml");
+        await File.WriteAllTextAsync(file, "topics: [{name: t, partitions: 4}]", Token);
+
+        await RunAsync(0, command == "grow" ? ["topic", "grow", "t", "--partitions", "4"] : ["apply", "-f", file]);
+
+        Assert.Equal(4, (await Client.Admin.DescribeTopicAsync("t", Token)).Partitions.Count);
+        foreach (var key in keys)
+        {
+            Assert.Equal(key + "\n", await RunAsync(0, ["get", "t", key]));
+        }
+
+        Assert.Contains("such as 8", await RunAsync(1, ["topic", "grow", "t", "--partitions", "6"]));
+    }
+
+    [Fact]
+    public async Task Get_ByAClientThatKnowsOnlyTheParent_FindsTheRecordInTheChild()
+    {
+        await Client.Admin.AlterTopicAsync("t", new Dictionary<string, string> { ["cleanup"] = "compact" }, Token);
+        var key = "key"u8.ToArray();
+        await ProduceAsync(Record("old") with { Key = key });
+        await Client.Admin.GrowTopicAsync("t", 4, cancellationToken: Token);
+        await ProduceAsync(Record("new") with { Key = key });
+
+        var found = await Client.Access.AskLeaderAsync<GetRequest, GetResponse>(
+            new("t", 0), new("t", 0, new(key), 0), Token);
+
+        Assert.Equal((0, KeyHash.PartitionOf(key, 4)), (found.Offset, found.Partition));
+    }
+
+    /// <summary>Returns the output, or the errors of a command that fails.</summary>
+    private async Task<string> RunAsync(int exitCode, string[] arguments)
+    {
+        using var output = new MemoryStream();
+        using var error = new StringWriter();
+        var console = new CliConsole { Input = Stream.Null, Output = output, Error = error };
+        var line = new CommandLine(new CliHost { Console = console });
+        var code = await line.RunAsync([.. arguments, "--bootstrap", Cluster.Bootstrap[0]], Token);
+        Assert.True(code == exitCode, $"Exit code {code}: {error}");
+        return code == 0 ? Encoding.UTF8.GetString(output.ToArray()) : error.ToString();
+    }
+}

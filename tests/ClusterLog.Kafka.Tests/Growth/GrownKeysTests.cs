@@ -1,0 +1,165 @@
+using System.Text;
+using ClusterLog.Broker.Controllers.Growth;
+using ClusterLog.Broker.State.Machines;
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using Confluent.Kafka.Admin;
+
+namespace ClusterLog.Kafka.Tests.Growth;
+
+/// <summary>Lookups, compaction and tombstones in topics that have grown.</summary>
+public sealed class GrownKeysTests(GrowingCluster cluster) : IClassFixture<GrowingCluster>
+{
+    private readonly Dictionary<string, string?> _table = [];
+
+    [Fact]
+    public async Task Get_AfterTwoGrowths_FindsEachKeysLatestRecordWhereItIs()
+    {
+        var name = await cluster.CreateAsync("cleanup=compact", "compaction.lag.min=1h");
+        var reports = await WriteInThreeGenerationsAsync(name, keys: 60);
+
+        foreach (var (key, value) in _table)
+        {
+            var found = await cluster.Native.GetAsync(name, Bytes(key), Cancelled);
+            Assert.Equal(value, Text(found?.Value));
+            if (found is { } record)
+            {
+                Assert.Equal((reports[key].Partition, reports[key].Offset), (record.Partition, record.Offset));
+            }
+        }
+
+        Assert.Null(await cluster.Native.GetAsync(name, Bytes("never written"), Cancelled));
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Compaction_AfterTwoGrowths_LeavesOneRecordOfEachLiveKey()
+    {
+        var name = await cluster.CreateAsync("cleanup=compact", "tombstone.grace=0");
+        await WriteInThreeGenerationsAsync(name, keys: 900);
+
+        var live = _table.Where(one => one.Value is not null).Select(one => $"{one.Key}={one.Value}").Order().ToArray();
+        await UntilAsync(async () => (await ReadAsync(cluster, name)).Length <= live.Length);
+
+        Assert.Equal(live, await ReadAsync(cluster, name));
+        foreach (var (key, value) in _table.Take(60))
+        {
+            Assert.Equal(value, Text((await cluster.Native.GetAsync(name, Bytes(key), Cancelled))?.Value));
+        }
+
+        Assert.Empty(cluster.Faults);
+    }
+
+    [Fact]
+    public async Task Compaction_OfATopicThatHasOnlyGrown_CanBeTurnedOn()
+    {
+        var name = await cluster.CreateAsync();
+        await WriteAsync(cluster, name, 20, _ => true, "old");
+        await cluster.GrowAsync(name, 2);
+
+        await cluster.Native.Admin.AlterTopicAsync(
+            name, new Dictionary<string, string> { ["cleanup"] = "compact" }, Cancelled);
+
+        await cluster.SettleAsync();
+        foreach (var key in _table.Keys)
+        {
+            Assert.Equal("old", Text((await cluster.Native.GetAsync(name, Bytes(key), Cancelled))?.Value));
+        }
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Tombstone_InAChild_StaysWhileAReplicaOfTheParentIsAway()
+    {
+        await using var own = new GrowingCluster { KeepsLeaders = false };
+        await own.InitializeAsync();
+        var (name, control) = (NewName(), NewName());
+        using var admin = own.Admin();
+        await admin.CreateTopicsAsync([CompactedOn(name, broker: 1), CompactedOn(control, broker: 2)]);
+        await WriteAsync(own, name, 40, HasMoved, "old");
+        await admin.CreatePartitionsAsync([new() { Topic = name, IncreaseTo = 2, ReplicaAssignments = [[2]] }]);
+        await own.GrowAsync(name, 2);
+        await own.KillAsync(1);
+
+        // Each round of the control topic is one in which the child's tombstones would have gone too.
+        await WriteAsync(own, name, 40, HasMoved, value: null);
+        for (var round = 0; round < 3; round++)
+        {
+            await WriteAsync(own, control, 40, HasMoved, value: null);
+            await UntilAsync(async () => (await ReadAsync(own, control)).Length == 0);
+        }
+
+        var options = new ConsumeOptions { Topic = name, Partitions = [1], UntilEnd = true };
+        Assert.Equal(_table.Count, await own.Native.ConsumeAsync(options, Cancelled).CountAsync(Cancelled));
+        await own.StartAsync(1);
+        await UntilAsync(async () => (await ReadAsync(own, name)).Length == 0);
+
+        static bool HasMoved(int key) => KeyHash.PartitionOf(Bytes($"k{key}"), 2) == 1;
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Parent_WhoseLeaderHasNoMajority_DoesNotReportThatItIsFinished()
+    {
+        await using var own = new GrowingCluster();
+        await own.InitializeAsync();
+        var name = await own.CreateAsync();
+        await WriteAsync(own, name, 1, _ => true, "only");
+        var group = own.Hosts[0].Metadata.Snapshot.Topics[name].Partitions[0].Group;
+        var leader = own.Services.Keys.Single(id => own.Services[id].Leaders.LeaderOf(group).Leader.Value == id);
+        Assert.Equal(ParentState.Finished, await AskAsync());
+
+        await Task.WhenAll(own.Services.Keys.Where(id => id != leader).Select(own.KillAsync));
+
+        Assert.Equal(ParentState.Unknown, await AskAsync());
+
+        // A successor could have records up to this split.
+        async Task<ParentState> AskAsync()
+        {
+            var questions = new ParentQuestions([new(name, 0, SplitOffset: 5) { Committed = 1 }]);
+            return (await own.Services[leader].Parents.AnswerAsync(questions)).ToAnswers()[0].State;
+        }
+    }
+
+    private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
+
+    private static string? Text(ReadOnlyMemory<byte>? bytes) =>
+        bytes is { } present ? Encoding.UTF8.GetString(present.Span) : null;
+
+    private static TopicSpecification CompactedOn(string name, int broker) => new()
+    {
+        Name = name,
+        NumPartitions = 1,
+        ReplicationFactor = -1,
+        ReplicasAssignments = new() { [0] = [broker] },
+        Configs = new() { ["cleanup.policy"] = "compact", ["delete.retention.ms"] = "0" },
+    };
+
+    private static async Task<string[]> ReadAsync(GrowingCluster brokers, string name) =>
+        [.. (await brokers.ReadNativeAsync(name)).Select(one => $"{Text(one.Key)}={Text(one.Value)}").Order()];
+
+    /// <summary>Keys are overwritten, deleted, written again or left alone after each growth.</summary>
+    private async Task<Dictionary<string, DeliveryReport>> WriteInThreeGenerationsAsync(string name, int keys)
+    {
+        var reports = await WriteAsync(cluster, name, keys, _ => true, "first");
+        await cluster.GrowAsync(name, 2);
+        reports.AddRange(await WriteAsync(cluster, name, keys, key => key % 3 == 0, "second"));
+        reports.AddRange(await WriteAsync(cluster, name, keys, key => key % 4 == 0, value: null));
+        await cluster.GrowAsync(name, 6);
+        reports.AddRange(await WriteAsync(cluster, name, keys, key => key % 5 == 0, "third"));
+        reports.AddRange(await WriteAsync(cluster, name, keys, key => key % 7 == 0, value: null));
+        return reports.GroupBy(one => one.Key).ToDictionary(same => same.Key, same => same.Last().Report);
+    }
+
+    private async Task<List<(string Key, DeliveryReport Report)>> WriteAsync(
+        GrowingCluster brokers, string name, int count, Func<int, bool> isChosen, string? value)
+    {
+        await using var producer = brokers.Native.CreateProducer();
+        var keys = Enumerable.Range(0, count).Where(isChosen).Select(key => $"k{key}").ToList();
+        keys.ForEach(key => _table[key] = value);
+        var records = keys.Select(key =>
+            value is null ? ProducerRecord.Deletion(name, Bytes(key)) : new(name, Bytes(value)) { Key = Bytes(key) });
+        var reports = await Task.WhenAll(records.Select(async one => await producer.ProduceAsync(one, Cancelled)));
+        return [.. keys.Zip(reports)];
+    }
+}
