@@ -4,8 +4,8 @@ using ClusterLog.Raft;
 namespace ClusterLog.Broker.Services;
 
 /// <summary>
-/// Keeps the order of one connection's batches for each partition while they are validated on the thread pool. The
-/// connection's window bounds them. Thread safe.
+/// Keeps the order of one connection's batches for each partition while they are validated on the thread pool, or wait
+/// for ancestors. The connection's window bounds them. Thread safe.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore's wait handle is never used.")]
 internal sealed class ValidationQueue
@@ -36,7 +36,8 @@ internal sealed class ValidationQueue
 
     private async Task RunAsync(Task previous, GroupId partition, Func<Task> step)
     {
-        await previous.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await previous.ConfigureAwait(
+            ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await step();
         lock (_gate)
         {

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Controllers.Compaction;
 using ClusterLog.Broker.Controllers.Compaction.Horizons;
+using ClusterLog.Broker.Controllers.Growth;
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
@@ -17,6 +18,9 @@ internal sealed partial class BrokerLife
     private readonly HorizonTable _horizons = new();
     private HolderRecord? _holder;
 
+    private CompactedKeys CompactedKeys =>
+        field ??= new(this, Metadata, _clean, Services.Shared.ColdFetches, Services.Shared.LeaderPaths);
+
     private Compactor NewCompactor(SimulatedLoggers loggers) => new(
         _world.Settings.Compaction,
         _broker.Id,
@@ -26,7 +30,10 @@ internal sealed partial class BrokerLife
         _clean,
         _horizons,
         Clock,
-        loggers.CreateLogger<Compactor>());
+        loggers.CreateLogger<Compactor>())
+    {
+        ReadKeysAsync = CompactedKeys.AskAsync,
+    };
 
     private HorizonKeeper NewHorizonKeeper(SimulatedLoggers loggers) => new(
         _world.Settings.Compaction.Interval,

@@ -23,6 +23,8 @@ internal sealed partial class BrokerLife
             .Add(SilenceVote.Call, (_, request) => Sessions.Keeper.Vote.Answer(request))
             .Add(PartitionProbe.Call, request => PartitionProbe.AnswerAsync(this, request))
             .Add(ParentProbe.Call, Services.Shared.Parents.AnswerAsync)
+            .Add(AncestorIds.Call, Services.Shared.AncestorIds.AnswerAsync)
+            .Add(CompactedKeys.Call, CompactedKeys.AnswerAsync)
             .Add(CleanQuestion.Call, horizons.AnswerAsync)
             .Add(LetterQuestion.Call, letters.AnswerAsync)
             .Add(CatalogPeers.Call, (_, request, token) => Sessions.Peers.AnswerAsync(request, token))

@@ -41,6 +41,7 @@ internal static class WorldTable
         new(SitesWorld.Name, 7, 3, SitesWorld.Run),
         new(IncidentWorkload.Name, 7, 4, IncidentWorkload.Run),
         new(GrowthWorkload.Name, 7, 5, GrowthWorkload.Run),
+        new(GrowthWorkload.TableName, 7, 6, GrowthWorkload.RunTable),
         new(TieredWorld.Name, 11, 0, static (seed, text) => Cluster.RunTiered(seed, text).Result),
         new("accounts", 11, 2, Long(static world => new AccountsWorkload(world))),
         new("classic-groups", 11, 4, Long(static world => new ClassicGroupWorkload(world))),

@@ -23,11 +23,14 @@ internal sealed class GrowthClients(GrowthWorkload workload)
         for (var number = 0; number < RecordsMax && !IsStopping; number++)
         {
             count = number % 4 == 0 ? Math.Max(count, workload.Described?.Partitions.Length ?? 0) : count;
-            var key = $"k{number % 8}";
-            var partition = KeyHash.PartitionOf(Encoding.UTF8.GetBytes(key), count);
-            while (!await TryProduceAsync(key, partition))
+            while (!await TryProduceAsync(number, count))
             {
                 await workload.PauseAsync(200);
+            }
+
+            if (number % 3 == 0)
+            {
+                await TryProduceAsync(number / 3, count);
             }
 
             await workload.PauseAsync(150);
@@ -44,16 +47,20 @@ internal sealed class GrowthClients(GrowthWorkload workload)
         }
     }
 
-    private async Task<bool> TryProduceAsync(string key, int partition)
+    private async Task<bool> TryProduceAsync(int number, int count)
     {
+        var key = $"k{number % 8}";
+        var partition = KeyHash.PartitionOf(Encoding.UTF8.GetBytes(key), count);
         using var builder = new RecordBatchBuilder();
-        builder.Append(timestamp: 1, Encoding.UTF8.GetBytes(key), new byte[8]);
+        var delivery = new DeliveryAttributes { MessageId = $"{number}" };
+        builder.Append(timestamp: 1, Encoding.UTF8.GetBytes(key), new byte[8], delivery: delivery);
         var batch = builder.Build(-1, -1, -1).ToArray();
-        var (error, offset) = await workload.CallsTo(partition)
-            .SendAsync(Topic, at => at.ProduceAsync(batch, isTransactional: false));
+        var (error, result) = await workload.CallsTo(partition).SendAsync(Topic, at =>
+            new SimulatedRequest(at.Life).ProduceAsync(new(Topic, partition), batch, Acks.All, timeoutMs: 3_000));
         if (error == ErrorCode.None)
         {
-            workload.History.OnStored(key, partition, offset!.Value);
+            var holder = result.Partitions is [var ancestor] ? ancestor : partition;
+            workload.History.OnStored(number, key, holder, result.BaseOffset);
         }
 
         return error == ErrorCode.None;

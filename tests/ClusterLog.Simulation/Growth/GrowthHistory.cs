@@ -13,6 +13,7 @@ internal sealed class GrowthHistory
     private readonly List<Stored> _stored = [];
     private readonly HashSet<(string Reader, int Partition, long Offset)> _processed = [];
     private readonly Dictionary<int, ParentSplit> _splits = [];
+    private readonly Dictionary<int, Stored> _originals = [];
     private TopicSplits? _seen;
 
     /// <summary>A stored record that a reader lacks, in words; null if there is none.</summary>
@@ -40,10 +41,17 @@ internal sealed class GrowthHistory
         }
     }
 
-    public void OnStored(string key, int partition, long offset)
+    public void OnStored(int id, string key, int partition, long offset)
     {
         Require(partition == 0 || _splits.ContainsKey(partition), $"partition {partition} opened before its split");
-        _stored.Add(new(key, partition, offset));
+        var stored = new Stored(key, partition, offset);
+        if (!_originals.TryAdd(id, stored) && _originals[id] != stored)
+        {
+            TransactionHistory.Require(
+                IsLate(_originals[id], partition), Invariant.IdsSurviveGrowth, $"{stored} repeats {_originals[id]}");
+        }
+
+        _stored.Add(stored);
     }
 
     /// <summary>A reader has been given a record, and is about to process it.</summary>
@@ -60,6 +68,10 @@ internal sealed class GrowthHistory
     }
 
     public void OnProcessed(string reader, int partition, long offset) => _processed.Add((reader, partition, offset));
+
+    /// <summary>Whether the record reached an ancestor of the partition behind the split.</summary>
+    private bool IsLate(Stored record, int partition) => _splits.TryGetValue(partition, out var split)
+        && (split.Parent == record.Partition ? record.Offset >= split.Offset : IsLate(record, split.Parent));
 
     private static void Require(bool holds, string problem) =>
         TransactionHistory.Require(holds, Invariant.KeyOrderSurvivesGrowth, problem);

@@ -12,11 +12,13 @@ namespace ClusterLog.Simulation.Growth;
 
 /// <summary>
 /// A topic grows from 1 to 2 to 4 partitions under a producer, a slow group and a slow worker with key order. Checks
-/// <see cref="Invariant.KeyOrderSurvivesGrowth"/>.
+/// <see cref="Invariant.KeyOrderSurvivesGrowth"/> and <see cref="Invariant.IdsSurviveGrowth"/>.
 /// </summary>
-internal sealed class GrowthWorkload(World world) : IWorkload
+/// <param name="table">Replaces those clients, and makes the topic compacted.</param>
+internal sealed class GrowthWorkload(World world, GrownTable? table = null) : IWorkload
 {
     public const string Name = "growth";
+    public const string TableName = "grown-table";
     public const string Topic = "t";
     public const int PartitionsMax = 4;
 
@@ -34,6 +36,9 @@ internal sealed class GrowthWorkload(World world) : IWorkload
     public static SimulationResult Run(ulong seed, TextWriter? text) =>
         TransactionWorkload.RunShortWorld(seed, text, Name, static world => new GrowthWorkload(world));
 
+    public static SimulationResult RunTable(ulong seed, TextWriter? text) => TransactionWorkload.RunShortWorld(
+        seed, text, TableName, static world => new GrowthWorkload(world, new(world)), adjust: GrownTable.Hurry);
+
     public TransactionCalls CallsTo(int partition) => new(world, _random, partition);
 
     public Task PauseAsync(int millisecondsMax) => CallsTo(0).PauseAsync(millisecondsMax);
@@ -46,9 +51,13 @@ internal sealed class GrowthWorkload(World world) : IWorkload
         }
 
         var clients = new GrowthClients(this);
-        var producing = clients.ProduceAsync();
-        clients.Consume(isClassic: world.Seed % 2 == 0);
-        clients.Work();
+        var producing = table?.WriteAsync(this) ?? clients.ProduceAsync();
+        if (table is null)
+        {
+            clients.Consume(isClassic: world.Seed % 2 == 0);
+            clients.Work();
+        }
+
         for (var count = 2; count <= PartitionsMax; count *= 2)
         {
             _missing = $"the topic has not grown to {count} partitions";
@@ -74,13 +83,16 @@ internal sealed class GrowthWorkload(World world) : IWorkload
             Drive(life);
         }
 
-        History.Follow(broker.Life?.Metadata.Snapshot.Topics.GetValueOrDefault(Topic)?.Config.Splits);
+        var topic = broker.Life?.Metadata.Snapshot.Topics.GetValueOrDefault(Topic);
+        History.Follow(topic?.Config.Splits);
+        table?.Follow(topic);
     }
 
-    public string? MissingForLiveness(World world) => _missing ?? History.Unprocessed;
+    public string? MissingForLiveness(World world) => _missing ?? History.Unprocessed ?? table?.Unfinished;
 
     private static async void Drive(BrokerLife life)
     {
+        life.Services.Shared.Validator = new OrderingValidator();
         var stale = life.Services.Shared.StaleWrites;
         var driver = new SplitDriver(life.Metadata, life.MetadataService, life, stale, life.Time, NullLogger.Instance)
         {
@@ -96,11 +108,14 @@ internal sealed class GrowthWorkload(World world) : IWorkload
         }
     }
 
-    private static async Task CreateAsync(BrokerLife life)
+    private async Task CreateAsync(BrokerLife life)
     {
         var settings = new SubscriptionSettings { IsByKey = true, FailuresMax = 0 };
         var service = life.MetadataService;
-        var create = new CreateQueueCommand(new(Topic, 1, 3, 1, []), new(Topic, Topic, 1, [], settings), []);
+        var topic = new CreateTopicCommand(Topic, 1, 3, 1, []) { Config = new() { DeduplicationMs = 3_600_000 } };
+        MetadataCommand create = table is null
+            ? new CreateQueueCommand(topic, new(Topic, Topic, 1, [], settings), [])
+            : topic with { Config = new() { Cleanup = CleanupPolicy.Compact, TombstoneGraceMs = 0 } };
         await service.ProposeAsync(create, default);
         await service.MakeInternalTopicAsync(InternalTopics.Groups, 1, TimeSpan.FromSeconds(2), default);
     }

@@ -267,4 +267,7 @@ internal enum Invariant
     /// processed every earlier record of its key, unless a producer wrote that one behind the split.
     /// </summary>
     KeyOrderSurvivesGrowth,
+
+    /// <summary>A record that is sent again to a child is a duplicate of its original below the split.</summary>
+    IdsSurviveGrowth,
 }

@@ -19,6 +19,9 @@ internal sealed class KeyedRecords
     /// <summary>While compaction is off, the log's end when that was acknowledged.</summary>
     public long? OffFrom { get; set; }
 
+    /// <summary>Gives the split offset below which a descendant's record supersedes a key's records, or 0.</summary>
+    public Func<string, long> MovedBelow { get; set; } = static _ => 0;
+
     /// <summary>The latest committed record of each key.</summary>
     public IReadOnlyDictionary<string, (long Offset, bool IsTombstone)> Latest => _latest;
 
@@ -90,5 +93,6 @@ internal sealed class KeyedRecords
     private bool MayBeGone(in BatchRecord record) =>
         record.Offset < StartOffset
         || (_latest.TryGetValue(KeyOf(record), out var latest) && latest.Offset > record.Offset)
+        || record.Offset < MovedBelow(KeyOf(record))
         || (record.Value is null && record.Offset < Horizon);
 }

@@ -36,18 +36,46 @@ internal sealed class KeyedScan(World world, InvariantChecker checker) : ISchedu
             return;
         }
 
-        foreach (var partition in ((MetadataGroup)metadata.Machine).Snapshot.ByGroup.Values)
+        var snapshot = ((MetadataGroup)metadata.Machine).Snapshot;
+        foreach (var partition in snapshot.ByGroup.Values)
         {
-            if (checker.GroupOf(partition.Group).Keyed is { } keyed && Leaders.Find(world, partition.Group) is { } leader)
+            if (checker.GroupOf(partition.Group).Keyed is { } keyed)
             {
-                Look(leader, keyed);
+                Look(snapshot, partition, keyed);
             }
         }
     }
 
-    private void Look(Replica leader, KeyedRecords keyed)
+    private void Look(MetadataSnapshot snapshot, PartitionInfo partition, KeyedRecords keyed)
+    {
+        var found = ReadMembers(partition.Group);
+        found.ForEach(holding => CheckOff(partition.Group, keyed, holding));
+        var ancestors = (partition.Config.Splits?.AncestorsOf(partition.Partition) ?? [])
+            .Select(split => (split.Offset, ReadMembers(snapshot.FindPartition(partition.Topic, split.Parent)!.Group)))
+            .ToList();
+        foreach (var (key, latest) in keyed.Latest)
+        {
+            // Where its key has moved on, the descendant's record deletes the earlier ones.
+            if (latest.IsTombstone && latest.Offset >= Math.Max(keyed.StartOffset, keyed.MovedBelow(key))
+                && found.Find(holding => holding.Lacks(latest.Offset)) is { } without)
+            {
+                CheckDeleted(partition.Group, key, latest.Offset, without, found);
+                foreach (var (split, members) in ancestors)
+                {
+                    CheckDeleted(partition.Group, key, split, without, members);
+                }
+            }
+        }
+    }
+
+    private List<Holding> ReadMembers(GroupId group)
     {
         var found = new List<Holding>();
+        if (Leaders.Find(world, group) is not { } leader)
+        {
+            return found;
+        }
+
         foreach (var broker in world.Brokers)
         {
             // What is damaged is no copy, and may not be readable.
@@ -57,17 +85,10 @@ internal sealed class KeyedScan(World world, InvariantChecker checker) : ISchedu
                 && Read(replica) is { } holding)
             {
                 found.Add(holding);
-                CheckOff(leader.Group, keyed, holding);
             }
         }
 
-        foreach (var (key, latest) in keyed.Latest)
-        {
-            if (latest.IsTombstone && latest.Offset >= keyed.StartOffset && found.Find(holding => holding.Lacks(latest.Offset)) is { } without)
-            {
-                CheckDeleted(leader.Group, key, latest.Offset, without, found);
-            }
-        }
+        return found;
     }
 
     private static void CheckOff(GroupId group, KeyedRecords keyed, Holding holding)

@@ -58,7 +58,12 @@ internal sealed class TransactionWorkload : IWorkload
     /// <summary>Runs a workload for 30 seconds under the seed's faults, sped up.</summary>
     /// <param name="levelMin">The lowest feature level at which the world may start; null for the current one.</param>
     public static SimulationResult RunShortWorld(
-        ulong seed, TextWriter? text, string name, Func<World, IWorkload> workloadOf, int? levelMin = null)
+        ulong seed,
+        TextWriter? text,
+        string name,
+        Func<World, IWorkload> workloadOf,
+        int? levelMin = null,
+        Action<WorldSettings>? adjust = null)
     {
         const long Duration = 30 * WorldSettings.Second;
         var settings = new WorldSettings(SimulatedRandom.For(seed, (ulong)RandomStream.Settings))
@@ -66,6 +71,7 @@ internal sealed class TransactionWorkload : IWorkload
             SafetyTime = Duration,
             StartLevel = Releases.DrawStartLevel(seed, levelMin ?? Releases.Current),
         };
+        adjust?.Invoke(settings);
         var scenario = Scenario.Of(seed);
         var plan = new FaultPlan([.. scenario.FaultsOf([.. scenario.All]).Faults
             .Select(static fault => fault with { Time = (3 * WorldSettings.Second) + (fault.Time / FaultSpeedUp), Duration = fault.Duration / FaultSpeedUp })

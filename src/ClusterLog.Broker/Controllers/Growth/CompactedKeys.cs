@@ -51,7 +51,10 @@ internal sealed class CompactedKeys(
             work.Abandon();
         }
 
-        var read = await work.Read.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        var read = await work.Read;
+
+        // Leaves the shard's thread.
+        await Task.Yield();
         using var held = read.Held;
         if (read.Code != ErrorCode.None)
         {

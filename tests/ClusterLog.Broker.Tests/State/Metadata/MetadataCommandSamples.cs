@@ -27,6 +27,7 @@ internal static class MetadataCommandSamples
         .With(static s => SubscriptionSettingsText.Parse("s", Some(s, QueueSettings)))
         .With(static s => SubscriptionSettingsText.ParseChange("s", Some(s, QueueSettings)))
         .With(Accounts)
+        .With(static s => new TopicSplits([new(4, [s.Next<uint>(), ParentSplit.Pending])]))
         .With(static s => new CatalogChange(s.Next<CatalogAction>(), s.Next<CatalogEntry>(), s.Next<long>()))
         .With<CreateQueueCommand>("Topic", static s => Plain(s.Next<CreateTopicCommand>()))
         .With<CreateQueueCommand>("Subscription", static s => Plain(s.Next<CreateSubscriptionCommand>()))
