@@ -12,10 +12,8 @@ namespace ClusterLog.Aws.Kinesis;
 /// </summary>
 internal readonly struct HashRanges(int original, int count, ArraySegment<LocalGrowth> growths)
 {
-    private IEnumerable<int> Added => Enumerable.Range(original, count - original).Where(IsAdded);
-
     /// <summary>The highest key that is not the single key of an added partition.</summary>
-    private UInt128 LastSharedKey
+    public UInt128 LastSharedKey
     {
         get
         {
@@ -23,6 +21,8 @@ internal readonly struct HashRanges(int original, int count, ArraySegment<LocalG
             return UInt128.MaxValue - (uint)(count - sharing);
         }
     }
+
+    private IEnumerable<int> Added => Enumerable.Range(original, count - original).Where(IsAdded);
 
     [SuppressMessage("Security", "CA5351", Justification = "Kinesis places records by MD5; it protects nothing.")]
     public static UInt128 HashOf(ReadOnlySpan<byte> partitionKey) =>
@@ -47,11 +47,12 @@ internal readonly struct HashRanges(int original, int count, ArraySegment<LocalG
         return partition;
     }
 
-    public (UInt128 First, UInt128 Last) RangeOf(int partition)
+    /// <param name="lastShared">That of the latest generation, so that children cover their parent's range.</param>
+    public (UInt128 First, UInt128 Last) RangeOf(int partition, UInt128 lastShared)
     {
         if (Find(partition, growths.Count) is { } range)
         {
-            return (range.First, UInt128.Min(range.Last, LastSharedKey));
+            return (range.First, UInt128.Min(range.Last, lastShared));
         }
 
         var key = UInt128.MaxValue - (uint)Added.Count(other => other < partition);

@@ -26,7 +26,8 @@ internal static class Putting
         var stream = await DataStream.OfAsync(call, AclOperation.Write);
         var record = Read(stream, call.Input, "");
         await PrepareAsync(call, stream, [record]);
-        var reply = await StoreAsync(call, stream, record);
+        var stored = await call.Lease.StreamProducer.ProduceAsync(record, call.Aborted);
+        var reply = Describe(stream, await SettleAsync(call, stream, [stored]), stored);
         reply["EncryptionType"] = stream.Encryption;
         return reply;
     }
@@ -45,17 +46,19 @@ internal static class Putting
         await PrepareAsync(call, stream, records);
 
         // The producer keeps the order of these calls within each shard.
-        var results = await Task.WhenAll(records.ConvertAll(record => TryStoreAsync(call, stream, record)));
+        var results = await Task.WhenAll(records.ConvertAll(record => TryStoreAsync(call, record)));
         var errors = results.Select(static result => result.Error).OfType<AwsException>().ToList();
         if (errors.Count == records.Count && errors.TrueForAll(static error => !IsRetryable(error)))
         {
             throw errors[0];
         }
 
+        var shards = await SettleAsync(call, stream, [.. results.Select(one => one.Stored).OfType<DeliveryReport>()]);
         return new()
         {
             ["FailedRecordCount"] = (long)errors.Count,
-            ["Records"] = Array.ConvertAll(results, static result => result.Stored ?? Describe(result.Error!)),
+            ["Records"] = Array.ConvertAll(
+                results, one => one.Stored is { } stored ? Describe(stream, shards, stored) : Describe(one.Error!)),
             ["EncryptionType"] = stream.Encryption,
         };
     }
@@ -107,39 +110,43 @@ internal static class Putting
         call.Connection?.Record(ResourceUse.Producer(stream.Name));
     }
 
-    private static async Task<Reply> StoreAsync(AwsCall call, DataStream stream, ProducerRecord record)
+    /// <summary>While the stream grows, waits for the split offsets. Without them, parents are named.</summary>
+    private static async Task<ShardMap> SettleAsync(AwsCall call, DataStream stream, DeliveryReport[] stored)
     {
-        var stored = await call.Lease.StreamProducer.ProduceAsync(record, call.Aborted);
-        var shard = await FindShardAsync(call, stream, record.Partition!.Value, stored.Offset.Value);
+        var shards = stream.CurrentShards(call.Broker);
+        for (var pauses = 0; pauses < SettlingPausesMax && shards.IsUpdating; pauses++)
+        {
+            if (Array.TrueForAll(stored, one => shards.Holding(one.Partition.Partition, one.Offset.Value).IsSettled))
+            {
+                break;
+            }
+
+            await Task.Delay(ShardMap.SettlingPause, call.Broker.Clock, call.Aborted);
+            shards = stream.CurrentShards(call.Broker);
+        }
+
+        return shards;
+    }
+
+    private static Reply Describe(DataStream stream, ShardMap shards, DeliveryReport stored)
+    {
+        var shard = shards.Holding(stored.Partition.Partition, stored.Offset.Value);
 
         // The id is unknown only if the record has been deleted already.
         var id = stored.Id ?? new(0, stored.Offset.Value);
         return new()
         {
-            ["ShardId"] = ShardMap.IdOf(shard),
-            ["SequenceNumber"] = SequenceNumber.StartOf(stream.Name, shard).Of(id).ToString(),
+            ["ShardId"] = shard.Id,
+            ["SequenceNumber"] = SequenceNumber.StartOf(stream.Name, shard.Number).Of(id).ToString(),
         };
     }
 
-    /// <summary>While the stream grows, this waits for the split offset. Without it, the parent is named.</summary>
-    private static async Task<int> FindShardAsync(AwsCall call, DataStream stream, int partition, long offset)
-    {
-        var shard = stream.CurrentShards(call.Broker).Holding(partition, offset);
-        for (var pauses = 0; !shard.IsSettled && pauses < SettlingPausesMax; pauses++)
-        {
-            await Task.Delay(ShardMap.SettlingPause, call.Broker.Clock, call.Aborted);
-            shard = stream.CurrentShards(call.Broker).Holding(partition, offset);
-        }
-
-        return shard.Number;
-    }
-
-    private static async Task<(Reply? Stored, AwsException? Error)> TryStoreAsync(
-        AwsCall call, DataStream stream, ProducerRecord record)
+    private static async Task<(DeliveryReport? Stored, AwsException? Error)> TryStoreAsync(
+        AwsCall call, ProducerRecord record)
     {
         try
         {
-            return (await StoreAsync(call, stream, record), null);
+            return (await call.Lease.StreamProducer.ProduceAsync(record, call.Aborted), null);
         }
         catch (ClusterLogException error)
         {

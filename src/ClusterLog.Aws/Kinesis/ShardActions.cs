@@ -114,6 +114,12 @@ internal static class ShardActions
 
         // Records the present shards, which become the parents.
         await stream.OpenAsync(call);
+        if (!await call.Broker.TrySyncAsync() || call.Catalog.Find(ShardMap.KeyOf(stream.Name)) is null)
+        {
+            throw KinesisErrors.OverLimit(
+                $"The shards of stream {stream.Name} cannot be recorded now. Retry, or make room in the catalog.");
+        }
+
         await call.Admin.BeginGrowthAsync(stream.Name, target, call.Aborted);
     }
 

@@ -75,7 +75,8 @@ internal sealed class ShardMap(int original, int partitions, IEnumerable<LocalGr
     /// <summary>The partition that takes new records with this hash key.</summary>
     public int PartitionOf(UInt128 hashKey) => RangesOf(_growths.Length).PartitionOf(hashKey);
 
-    public (UInt128 First, UInt128 Last) RangeOf(Shard shard) => RangesOf(shard.Generation).RangeOf(shard.Partition);
+    public (UInt128 First, UInt128 Last) RangeOf(Shard shard) =>
+        RangesOf(shard.Generation).RangeOf(shard.Partition, RangesOf(_growths.Length).LastSharedKey);
 
     public Shard? ParentOf(Shard shard) =>
         shard.Generation > 0 && _growths[shard.Generation - 1] is var growth && shard.Partition < growth.To

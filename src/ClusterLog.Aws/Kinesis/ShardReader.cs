@@ -46,6 +46,9 @@ internal sealed class ShardReader(AwsCall call, DataStream stream, ShardPosition
     /// <summary>0 if the last read reached the end of the shard.</summary>
     public long MillisBehind { get; private set; }
 
+    /// <summary>False until a read has got past a growth that is under way, and so has set the continuation.</summary>
+    public bool HasRead { get; private set; }
+
     /// <summary>The ChildShards, once a closed shard is read to its end.</summary>
     public List<Reply>? Children { get; private set; }
 
@@ -75,6 +78,7 @@ internal sealed class ShardReader(AwsCall call, DataStream stream, ShardPosition
             records = Finish(page, await FindIdsAsync(page, shard));
         }
 
+        HasRead = true;
         if (!shard.IsOpen && Math.Max(Position.Offset, shard.Start) >= shard.End)
         {
             Children = [.. shards.ChildrenOf(shard).Select(child => ShardActions.DescribeChild(shards, shard, child))];

@@ -41,6 +41,11 @@ internal sealed class Subscribing
         // The first read comes before the response starts, so that its error is an ordinary one.
         var reader = new ShardReader(call, stream, start) { TracksContinuation = true };
         var records = await ReadAsync(call, reader, mayWait: false);
+        while (!reader.HasRead)
+        {
+            records = await ReadAsync(call, reader, mayWait: false);
+        }
+
         using var claim = _registry.Open(start.TopicId, consumer.Key.Name, start.Shard, _times.Exclusive);
         await TakeOverElsewhereAsync(call, new(start.TopicId, consumer.Key.Name, start.Shard));
         call.Connection?.Hold(call.Response!, ResourceUse.Consumer(stream.Name));

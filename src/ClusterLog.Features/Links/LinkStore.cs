@@ -48,13 +48,18 @@ internal sealed class LinkStore(ClientServices services)
     /// proposes nothing if nothing differs, so it can be called in every round.
     /// </summary>
     /// <param name="config">The source's settings; null to leave the mirror's alone.</param>
+    /// <param name="link">As of before the topic's adoption, if it has just been adopted.</param>
     public async Task UpdateMirrorAsync(
         LinkInfo link, string name, int partitions, TopicConfig? config, CancellationToken cancellationToken = default)
     {
         var topic = services.Metadata.Snapshot.Topics.GetValueOrDefault(name);
         if (topic is null || partitions > topic.Partitions.Length)
         {
-            var grow = new GrowMirrorCommand(link.Id, name, partitions, []) { Splits = config?.Splits };
+            var grow = new GrowMirrorCommand(link.Id, name, partitions, [])
+            {
+                Splits = config?.Splits,
+                HasCopied = config?.Splits is not null && link.Mirrors.ContainsKey(name),
+            };
             await CommitAsync(grow, cancellationToken);
         }
 

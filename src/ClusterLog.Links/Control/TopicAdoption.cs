@@ -44,6 +44,12 @@ internal sealed class TopicAdoption(ClientServices services, SourceTopic source,
     {
         await CheckAsync(cancellationToken);
         var config = source.Config ?? TopicConfig.Default;
+        if (config.Splits?.Last.To > local.Partitions.Length)
+        {
+            // They come with the partitions that they name.
+            config = config with { Splits = null };
+        }
+
         TopicDescriptors.Table.ThrowIfInvalid(config.Refuse());
         TopicConfigText.RequireSupported(config with { RemoteStorage = false }, services.Options);
         var command = new AdoptTopicCommand(

@@ -90,7 +90,6 @@ internal sealed class LedPartitions(LinkInfo link, ClientServices services)
         }
 
         copy.IsStream = _streams.Contains(info.Topic);
-        copy.FollowsParent = info.HasParent && info.CreatedAt != _snapshot!.Topics[info.Topic].CreatedAt;
         var isCopying = !Link.IsPaused && mirror.State is MirrorState.Copying or MirrorState.Promoting;
 
         // Another leader may have appended between two terms of this one.

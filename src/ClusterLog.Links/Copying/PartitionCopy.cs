@@ -25,7 +25,7 @@ internal sealed class PartitionCopy(PartitionInfo info, MirrorInfo mirror)
     public bool IsStream { get; set; }
 
     /// <summary>Whether a growth has added it to a mirror that may have had earlier values of its keys.</summary>
-    public bool FollowsParent { get; set; }
+    public bool FollowsParent => Mirror.FirstLateChild > 0 && Info.Partition >= Mirror.FirstLateChild && Info.HasParent;
 
     public TopicPartition Key => new(Info.Topic, Info.Partition);
 

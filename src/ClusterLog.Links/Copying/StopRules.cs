@@ -32,7 +32,7 @@ internal static class StopRules
         var maySkip = mayHaveGap || progress.CaughtUpAtMs == 0 || copy.IsStream || DeletesFinishedWork(partition);
         var missesTombstones = progress.IsFresh
             ? copy.FollowsParent && fetched.TombstoneHorizon > 0
-            : MissesTombstones(partition.Config, progress, fetched, nowMs);
+            : !copy.AcceptsGap && MissesTombstones(partition.Config, progress, fetched, nowMs);
         return fetched.Outcome switch
         {
             FetchOutcome.Truncated => Truncated(partition, next, fetched.Message),
@@ -41,7 +41,7 @@ internal static class StopRules
                 MirrorStopReason.RecordsDeleted,
                 $"The source deleted offsets {next} to {fetched.Range.Start - 1} of {partition} before they were "
                 + $"copied. To continue without them, run {AcceptGap(partition)}."),
-            FetchOutcome.Read when missesTombstones && !copy.AcceptsGap => new(
+            FetchOutcome.Read when missesTombstones => new(
                 MirrorStopReason.TombstonesMissed,
                 $"The source compacted {partition} from offset {next} on before it was copied, and may have removed "
                 + "tombstones. Delete the mirror topic to copy it again, or accept that deleted keys may remain with "

@@ -59,6 +59,19 @@ public sealed class GrownIdsTests(GrowingCluster cluster) : IClassFixture<Growin
     }
 
     [Fact]
+    public async Task Id_ThatTheParentGotAfterTheSplit_IsNewInTheChild()
+    {
+        var name = await cluster.CreateAsync();
+        await using var producer = cluster.Native.CreateProducer();
+        await SendAsync(producer, name, 1);
+        await cluster.GrowAsync(name, 2);
+        var record = new ProducerRecord(name, "value"u8.ToArray()) { MessageId = "to each partition" };
+        await producer.ProduceAsync(record with { Partition = 0 }, Cancelled);
+
+        Assert.False((await producer.ProduceAsync(record with { Partition = 1 }, Cancelled)).IsDuplicate);
+    }
+
+    [Fact]
     [Trait("Category", "Sweep")]
     public async Task Ancestors_OnceTheirIdsHaveExpired_AreNoLongerAsked()
     {

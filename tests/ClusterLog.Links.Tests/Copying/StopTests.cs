@@ -185,8 +185,14 @@ public sealed class StopTests(CopierSite site)
     public void Check_FirstCopyOfAChild_StopsIfItsTombstonesMayHaveDeletedCopiedValues(
         bool followsParent, long horizon, MirrorStopReason? expected)
     {
-        var info = new PartitionInfo("t", 1, new(5), new(1), [], []) { Config = Compacted };
-        var copy = new PartitionCopy(info, new("t", default)) { FollowsParent = followsParent };
+        var info = new PartitionInfo("t", 1, new(5), new(1), [], [])
+        {
+            Config = Compacted with { Splits = new([new(2, [7])]) },
+        };
+
+        // A gap that was accepted before the growth does not cover the child.
+        var mirror = new MirrorInfo("t", default) { FirstLateChild = followsParent ? 1 : 0, GapAcceptedAtMs = 1 };
+        var copy = new PartitionCopy(info, mirror);
         var fetched = new Links.Sources.FetchedPartition(FetchOutcome.Read, default, [], 3, 0)
         {
             TombstoneHorizon = horizon,

@@ -95,6 +95,7 @@ public sealed class LinkAdminTests(LinkAdminTests.IdleSite site) : IClassFixture
             () => Store.UpdateMirrorAsync(Stored, topic, 2, refused with { Splits = splits }, Cancelled));
 
         Assert.Equal(splits, site.Hosts[0].Metadata.Snapshot.Topics[topic].Partitions[1].Config.Splits);
+        Assert.Equal(1, Stored.Mirrors[topic].FirstLateChild);
     }
 
     [Fact]

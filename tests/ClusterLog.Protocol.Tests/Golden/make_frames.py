@@ -134,6 +134,8 @@ FRAMES = {
     "GetRequest": [10, 1, 13, TOPIC, 3, b"k1", 30000],
     "GetResponse": [13, 0, 41, COMPACTED],
     "GetResponse.None": [14, 0, -1, b""],
+    "GetResponse.None.Partition": [14, 0, 7, b"\x09", 2],
+    "ProduceResponse.Duplicate.Backlog.Offsets.Others.RecordIds.Partitions": [7, 0, 3, True, None, [-4], [], [], [1]],
     "AlterTopicRequest": [11, 1, 15, TOPIC, 30000, {"retention.time": "1d", "cleanup": "default"}],
     "AlterTopicResponse": [15, 0, {"cleanup": "delete", "retention.time": "1d"}],
     "MovePartitionRequest": [15, 1, 16, TOPIC, 3, [1, 4, 5], 30000],
@@ -412,9 +414,6 @@ FRAMES["AwaitRecordsResponse"] = [233, 0, 5]
 FRAMES["ProduceRequest.Backlog.Ids.Transaction.RecordIds"] = [
     5, 1, 1, TOPIC, 3, 2, 5, ONE, False, bytes(16), False, True]
 FRAMES["ProduceResponse.Duplicate.Backlog.Offsets.Others.RecordIds"] = [7, 0, 42, False, None, [], [], [9]]
-FRAMES["ProduceResponse.Duplicate.Backlog.Offsets.Others.RecordIds.Partitions"] = [
-    7, 0, 3, True, None, [-4], [], [], [1]]
-FRAMES["GetResponse.None.Partition"] = [14, 0, 7, b"\x09", 2]
 FRAMES["ReceivePendingRequest"] = [222, 1, 222, "s", [["t", [2]]], "c", 7, 8, 9, 10, True]
 FRAMES["ReceivePendingResponse"] = [222, 0, "t", 2, 0, [], [[7, 8, 9, 1, 0]], bytes(16), True]
 FRAMES["ReadPendingRequest"] = [223, 1, 223, ["s", "t", 2], [7, 8], 9]

@@ -68,9 +68,9 @@ internal sealed class CompactedKeys(
                 : read.Entries;
             return Collect(entries, read.Aborted, from, end);
         }
-        catch (BrokerException)
+        catch (Exception error) when (error is BrokerException or IOException)
         {
-            // The read has reported the damage, and another replica will lead.
+            // The fault is this replica's, and must not end the ancestor's compaction.
             return new([], from);
         }
     }

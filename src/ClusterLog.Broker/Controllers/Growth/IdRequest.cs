@@ -65,13 +65,14 @@ internal sealed class IdRequestWork(IdRequest request) : IMessageIdWork
         List<OriginalRecord> originals = [];
         for (var i = 0; i < MessageIds.Length; i++)
         {
-            if (MessageIds[i] == default || index.Find(MessageIds[i], Archived.ElementAtOrDefault(i)) is not { } offset)
+            // Behind the split, the parent is a partition like any other.
+            var found = MessageIds[i] == default ? null : index.Find(MessageIds[i], Archived.ElementAtOrDefault(i));
+            if (found is not { } offset || offset >= request.SplitOffset)
             {
                 continue;
             }
 
-            var end = parent.HighWatermark;
-            if (offset >= end || parent.Transactions?.IsUndecided(offset, request.ProducerId, end) == true)
+            if (parent.Transactions?.IsUndecided(offset, request.ProducerId, parent.HighWatermark) == true)
             {
                 return IdResponse.Unknown;
             }

@@ -9,20 +9,20 @@ namespace ClusterLog.Broker.Controllers.Growth;
 internal static class MovedKeys
 {
     /// <summary>
-    /// Whether a known hash puts all keys in the partition by the earlier count, and none does by the new one.
+    /// The newest count by which a known hash puts all keys in the partition.
     /// </summary>
     /// <param name="mayUseCrc">Whether the producer may be librdkafka, whose default hash is CRC-32.</param>
-    public static bool AreIn(ReadOnlyMemory<byte> batch, int partition, GrowthStep step, bool mayUseCrc)
+    public static KeyFit Judge(ReadOnlyMemory<byte> batch, int partition, GrowthStep step, bool mayUseCrc)
     {
         using var memory = new RecordMemory();
         if (!RecordBatchReader.TryOpen(batch, memory, out var reader).IsValid)
         {
-            return false;
+            return KeyFit.Current;
         }
 
-        var murmur = Fit.Current;
-        var crc = mayUseCrc ? Fit.Current : Fit.None;
-        while ((murmur != Fit.None || crc != Fit.None) && reader.TryRead(out var record))
+        var murmur = KeyFit.Current;
+        var crc = mayUseCrc ? KeyFit.Current : KeyFit.None;
+        while ((murmur != KeyFit.None || crc != KeyFit.None) && reader.TryRead(out var record))
         {
             if (record.Key is { IsEmpty: false } key)
             {
@@ -31,24 +31,24 @@ internal static class MovedKeys
             }
         }
 
-        return murmur != Fit.Current && crc != Fit.Current && (murmur == Fit.Earlier || crc == Fit.Earlier);
+        return murmur < crc ? murmur : crc;
     }
 
-    private static Fit Narrow(Fit fit, int target, int partition, GrowthStep step)
+    private static KeyFit Narrow(KeyFit fit, int target, int partition, GrowthStep step)
     {
-        if (target == partition || fit == Fit.None)
+        if (target == partition || fit == KeyFit.None)
         {
             return fit;
         }
 
-        return target % step.From == partition ? Fit.Earlier : Fit.None;
+        return target % step.From == partition ? KeyFit.Earlier : KeyFit.None;
     }
+}
 
-    /// <summary>The partition count by which a hash explains all keys so far.</summary>
-    private enum Fit
-    {
-        Current,
-        Earlier,
-        None,
-    }
+/// <summary>The partition count by which a hash explains a batch's keys.</summary>
+internal enum KeyFit
+{
+    Current,
+    Earlier,
+    None,
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
@@ -46,7 +47,9 @@ internal sealed class StaleWrites(BrokerMetrics metrics, TimeProvider time)
     }
 
     /// <summary>Looks at a valid batch for a topic that has grown.</summary>
-    public void Observe(PartitionInfo partition, GrowthStep step, ReadOnlyMemory<byte> batch, bool isFromKafka)
+    /// <param name="sender">Stands for the connection.</param>
+    public void Observe(
+        PartitionInfo partition, GrowthStep step, ReadOnlyMemory<byte> batch, object sender, bool isFromKafka)
     {
         if (partition.Partition >= step.From || !_parents.TryGetValue(partition.Group, out var watch))
         {
@@ -54,7 +57,18 @@ internal sealed class StaleWrites(BrokerMetrics metrics, TimeProvider time)
         }
 
         var now = time.GetMilliseconds();
-        if (now - watch.BeganAt > WatchMs || !MovedKeys.AreIn(batch, partition.Partition, step, isFromKafka))
+        if (now - watch.BeganAt > WatchMs || watch.OtherRules.TryGetValue(sender, out _))
+        {
+            return;
+        }
+
+        var fit = MovedKeys.Judge(batch, partition.Partition, step, isFromKafka);
+        if (fit == KeyFit.None)
+        {
+            watch.OtherRules.TryAdd(sender, sender);
+        }
+
+        if (fit != KeyFit.Earlier)
         {
             return;
         }
@@ -80,5 +94,8 @@ internal sealed class StaleWrites(BrokerMetrics metrics, TimeProvider time)
         public long StaleAt = beganAt;
 
         public long BeganAt { get; } = beganAt;
+
+        /// <summary>The senders that use no known hash. Some of their batches would look stale by chance.</summary>
+        public ConditionalWeakTable<object, object> OtherRules { get; } = [];
     }
 }

@@ -20,27 +20,29 @@ internal sealed class KeyService(ClientServices services)
         var asked = Find(target);
         var deadline = services.Time.GetMilliseconds() + Timeout(timeoutMs);
         var bytesMax = request.BatchBytesMax(0);
-        foreach (var partition in SearchOrder(asked, key))
+        var path = PathOf(asked, key);
+        var depth = 0;
+        var found = await FindAsync(path[0]);
+        while (found is null && depth < path.Length - 1)
         {
-            var found = partition.Group == asked.Group
-                ? await _reader.FindAsync(asked, key, bytesMax, deadline)
-                : await _probe.AskAsync(partition, key, bytesMax, deadline, request.Caller.Closed);
-            if (found is not null)
-            {
-                return Deliver(request, partition, found);
-            }
+            found = await FindAsync(path[++depth]);
         }
 
-        return null;
+        // An ancestor may have dropped its record for one that a descendant got during the search.
+        while (depth > 0)
+        {
+            found = await FindAsync(path[--depth]) ?? found;
+        }
+
+        return found is null or { IsDeleted: true } ? null : Deliver(request, asked, found);
+
+        Task<LatestRecord?> FindAsync(PartitionInfo partition) => partition.Group == asked.Group
+            ? _reader.FindAsync(asked, key, bytesMax, deadline)
+            : _probe.AskAsync(partition, key, bytesMax, deadline, request.Caller.Closed);
     }
 
-    private static LatestRecord? Deliver(ServiceRequest request, PartitionInfo partition, LatestRecord found)
+    private static LatestRecord Deliver(ServiceRequest request, PartitionInfo partition, LatestRecord found)
     {
-        if (found.IsDeleted)
-        {
-            return null;
-        }
-
         request.RequireDeliverable(partition, found.Batch.Length);
         if (!request.TryHold(found.Batch.Length))
         {
@@ -52,11 +54,8 @@ internal sealed class KeyService(ClientServices services)
         return found;
     }
 
-    /// <summary>
-    /// From the key's present partition to its first, and back, because an ancestor may have dropped its record for one
-    /// that was written during the search.
-    /// </summary>
-    private PartitionInfo[] SearchOrder(PartitionInfo asked, byte[] key)
+    /// <summary>The key's present partition, and then its ancestors.</summary>
+    private PartitionInfo[] PathOf(PartitionInfo asked, byte[] key)
     {
         if (asked.Config.Splits is null
             || services.Metadata.Snapshot.Topics.GetValueOrDefault(asked.Topic) is not { } topic
@@ -72,7 +71,7 @@ internal sealed class KeyService(ClientServices services)
             path = PathFrom(asked.Partition);
         }
 
-        return [.. path.Concat(Enumerable.Reverse(path).Skip(1)).Select(number => topic.Partitions[number])];
+        return [.. path.Select(number => topic.Partitions[number])];
 
         int[] PathFrom(int partition) =>
             [partition, .. topic.Config.Splits?.AncestorsOf(partition).Select(static split => split.Parent) ?? []];

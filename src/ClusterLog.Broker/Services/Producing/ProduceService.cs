@@ -102,7 +102,12 @@ internal sealed class ProduceService(ClientServices services)
     {
         if (work.Address.Config.Splits is { } splits)
         {
-            services.StaleWrites.Observe(work.Address, splits.Last, work.Batch, isFromKafka);
+            // A front end that wants record ids places the records by hash ranges, which are not known here.
+            if (request.FindProducedIds is null || request.Caller.ForwardedHost is null)
+            {
+                services.StaleWrites.Observe(work.Address, splits.Last, work.Batch, request.Caller, isFromKafka);
+            }
+
             AskAncestors(request, work);
         }
 

@@ -230,7 +230,7 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
         reply.Succeed(Acks == Acks.None ? -1 : FirstOffset, IsDuplicate);
         foreach (var retry in TakeRetries())
         {
-            (retry.BaseOffset, retry.Offsets) = (BaseOffset, Offsets);
+            (retry.BaseOffset, retry.Offsets, retry.Inherited) = (BaseOffset, Offsets, Inherited);
             retry.IsDuplicate = true;
             retry.Complete();
         }

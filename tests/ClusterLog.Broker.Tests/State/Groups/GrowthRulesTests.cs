@@ -7,6 +7,7 @@ using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Testing;
 
 namespace ClusterLog.Broker.Tests.State.Groups;
 
@@ -117,7 +118,29 @@ public sealed class GrowthRulesTests
         }
     }
 
-    private static bool AreMoved(IEnumerable<byte[]> keys)
+    [Fact]
+    public void StaleWrites_OfASenderWithAnotherRule_DoNotDelayTheSplit()
+    {
+        var time = new ManualTimeProvider();
+        var stale = new StaleWrites(metrics: null!, time);
+        var parent = new PartitionInfo("t", 1, new(5), new(1), [], []);
+        stale.Begin(new("t", 1, [parent with { Partition = 0, Group = new(4) }, parent], new(1), 0), Step);
+        var keys = Enumerable.Range(0, 50).Select(static number => new[] { (byte)number }).ToArray();
+        var moved = BatchOf(keys.Where(static key => KeyHash.PartitionOf(key, Step.To) == 3));
+        var (hashing, other) = (new object(), new object());
+        stale.Observe(parent, Step, BatchOf(keys), other, isFromKafka: false);
+        time.Advance(TimeSpan.FromSeconds(1));
+
+        stale.Observe(parent, Step, moved, other, isFromKafka: false);
+        Assert.Equal(1_000, stale.AgeOf(parent.Group).Quiet);
+        stale.Observe(parent, Step, moved, hashing, isFromKafka: false);
+        Assert.Equal(0, stale.AgeOf(parent.Group).Quiet);
+    }
+
+    private static bool AreMoved(IEnumerable<byte[]> keys) =>
+        MovedKeys.Judge(BatchOf(keys), 1, Step, mayUseCrc: true) == KeyFit.Earlier;
+
+    private static byte[] BatchOf(IEnumerable<byte[]> keys)
     {
         using var builder = new RecordBatchBuilder();
         foreach (var key in keys)
@@ -125,6 +148,6 @@ public sealed class GrowthRulesTests
             builder.Append(1, key, new byte[1]);
         }
 
-        return MovedKeys.AreIn(builder.Build(-1, -1, -1).ToArray(), 1, Step, mayUseCrc: true);
+        return builder.Build(-1, -1, -1).ToArray();
     }
 }

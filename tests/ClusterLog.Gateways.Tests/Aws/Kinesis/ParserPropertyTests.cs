@@ -112,6 +112,9 @@ public sealed class ParserPropertyTests
         {
             Assert.Contains(shard, map.ChildrenOf(parent));
             Assert.Equal(parent, map.Holding(parent.Partition, parent.End - 1));
+            var children = map.ChildrenOf(parent).Select(map.RangeOf).ToList();
+            Assert.True(children.Min(one => one.First) <= map.RangeOf(parent).First);
+            Assert.Equal(map.RangeOf(parent).Last, children.Max(one => one.Last));
             Assert.True(first == last || (map.RangeOf(parent).First <= first && last <= map.RangeOf(parent).Last));
         }
 

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using Amazon.Kinesis;
 using Amazon.Kinesis.Model;
+using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Gateways.Tests.Aws.Clusters;
 using ClusterLog.Gateways.Tests.Clusters;
+using Microsoft.Extensions.DependencyInjection;
 using static ClusterLog.Gateways.Tests.Aws.Clusters.AwsCluster;
 using static ClusterLog.Gateways.Tests.Aws.Kinesis.TestStream;
 
@@ -114,6 +116,39 @@ public sealed class ReshardTests(AwsCluster cluster)
         Assert.Equal([Second, Third], last.ChildShards.Select(one => one.ShardId));
         await using var child = await stream.SubscribeAsync(consumer, shard: after.ShardId);
         Assert.Equal("after", TestStream.TextOf(Assert.Single((await FanOutTests.NextAsync(child)).Records)));
+    }
+
+    [Fact]
+    public async Task SubscribeToShard_WhileTheStreamIsUpdating_NeverContinuesAtTheStart()
+    {
+        var stream = await CreateAsync(cluster.Kinesis[0], "k-fan-updating");
+        var consumer = await stream.RegisterAsync("c");
+        var read = await stream.PutAsync("read");
+        var growing = GrowAsync(stream, 2);
+        await GatewayCluster.UntilAsync(async () => (await stream.SummaryAsync()).OpenShardCount == 2);
+
+        await using var events = await stream.SubscribeAsync(consumer, "AFTER_SEQUENCE_NUMBER", read.SequenceNumber);
+
+        Assert.True(await events.MoveNextAsync());
+        Assert.Equal((0, null), (events.Current.Records.Count, events.Current.ContinuationSequenceNumber));
+        await growing;
+    }
+
+    [Fact]
+    public async Task Puts_ToAGrownStream_DoNotCountAsStaleWrites()
+    {
+        var stream = await CreateAsync(cluster.Kinesis[0], "k-not-stale");
+        await GrowAsync(stream, 2);
+
+        await stream.PutAsync(Enumerable.Range(0, 50).Select(key => Entry("x", $"{key}")));
+
+        await cluster.Brokers.SyncAsync();
+        foreach (var broker in cluster.Brokers.Services)
+        {
+            var services = broker.GetRequiredService<GatewayAccess>().Services;
+            var age = services.StaleWrites.AgeOf(services.Metadata.Snapshot.Topics[stream.Name].Partitions[0].Group);
+            Assert.Equal(age.Watched, age.Quiet);
+        }
     }
 
     [Fact]

@@ -108,8 +108,12 @@ internal sealed partial record GrowMirrorCommand(
     long LinkId, string Topic, int PartitionCount, ImmutableArray<ImmutableArray<int>> Placement) : LinkCommand
 {
     /// <summary>The source's growths. They must not arrive later, because a failover may come in between.</summary>
-    [WireOptional]
+    [WireOptional(IfNull = NullField.WriteNil)]
     public TopicSplits? Splits { get; init; }
+
+    /// <summary>Whether the present partitions may have records. Set only with <see cref="Splits"/>.</summary>
+    [WireOptional]
+    public bool HasCopied { get; init; }
 
     public AddPartitionsCommand ToAddPartitions() => new(Topic, PartitionCount, Placement);
 
@@ -117,7 +121,7 @@ internal sealed partial record GrowMirrorCommand(
         Splits is null ? FeatureGate.None : (FeatureLevel.KeyedGrowth, GrowthRules.Feature);
 
     protected override Applied ApplyTo(MetadataSnapshot before, LinkInfo link) =>
-        MirrorRules.RefuseUnlessOpen(before, link, Topic) ?? GrowthRules.Follow(before, this);
+        MirrorRules.RefuseUnlessOpen(before, link, Topic) ?? GrowthRules.Follow(before, link, this);
 }
 
 /// <summary>Gives a mirror the source's settings. It keeps its local ones.</summary>

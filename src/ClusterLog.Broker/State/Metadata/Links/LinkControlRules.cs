@@ -62,6 +62,7 @@ internal static class LinkControlRules
                 StopReason = MirrorStopReason.None,
                 StopMessage = "",
                 GapAcceptedAtMs = HasGap(mirror) ? gapAcceptedAtMs : mirror.GapAcceptedAtMs,
+                FirstLateChild = HasGap(mirror) ? 0 : mirror.FirstLateChild,
             })
             .ToList();
         var after = link.With(resumed) with { IsPaused = false, IsEnding = link.IsEnding && resumed.Count == 0 };

@@ -51,6 +51,12 @@ internal sealed partial record MirrorInfo(string Topic, Guid SourceTopicId)
     [WireOptional]
     public SourceDemotion SourceDemotion { get; init; }
 
+    /// <summary>
+    /// The first partition that a growth has added after the copy began, or after a gap was last accepted; 0 for none.
+    /// </summary>
+    [WireOptional]
+    public int FirstLateChild { get; init; }
+
     /// <summary>Whether it only keeps the records of a topic that the source has deleted.</summary>
     public bool IsOfDeletedTopic => State == MirrorState.Stopped && StopReason == MirrorStopReason.SourceDeleted;
 

@@ -68,7 +68,7 @@ internal static class GrowthRules
     }
 
     /// <summary>Adds a mirror's partitions, and in the same step its source's growths.</summary>
-    public static Applied Follow(MetadataSnapshot before, GrowMirrorCommand command)
+    public static Applied Follow(MetadataSnapshot before, LinkInfo link, GrowMirrorCommand command)
     {
         var added = TopicRules.Grow(before, command.ToAddPartitions());
         if (!added.Result.IsOk || command.Splits is not { } splits || splits.Last.To > command.PartitionCount)
@@ -76,7 +76,14 @@ internal static class GrowthRules
             return added;
         }
 
-        return WithSplits(added.Snapshot, command.Topic, splits);
+        var after = added.Snapshot;
+        var count = before.Topics[command.Topic].Partitions.Length;
+        if (command.HasCopied && count < splits.Last.To && link.Mirrors[command.Topic] is { FirstLateChild: 0 } mirror)
+        {
+            after = LinkRules.With(after, link.With([mirror with { FirstLateChild = count }]));
+        }
+
+        return WithSplits(after, command.Topic, splits);
     }
 
     /// <summary>Whether each added partition would take its keys from exactly one parent.</summary>
