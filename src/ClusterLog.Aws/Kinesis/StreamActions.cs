@@ -92,8 +92,9 @@ internal static class StreamActions
     public static async Task<Reply?> DescribeAsync(AwsCall call)
     {
         var stream = await DataStream.OfAsync(call);
+        var after = call.Input["ExclusiveStartShardId"].Text ?? "";
         var (shards, hasMore) = ShardActions.PageOf(
-            stream.Shards.All, call.Input["ExclusiveStartShardId"].Text ?? "", call.Input["Limit"].PageSize(PageSizeMax));
+            stream.Shards.All, after, call.Input["Limit"].PageSize(PageSizeMax));
         var description = Describe(call, stream);
         description["Shards"] = shards.ConvertAll(shard => ShardActions.Describe(stream, shard));
         description["HasMoreShards"] = hasMore;

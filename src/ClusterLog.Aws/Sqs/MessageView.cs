@@ -3,6 +3,7 @@ using ClusterLog.Aws.Wire;
 using ClusterLog.Client;
 using ClusterLog.Client.Records;
 using ClusterLog.Gateways.Queues;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol.Links;
 
 namespace ClusterLog.Aws.Sqs;
@@ -12,6 +13,8 @@ internal sealed class MessageView(AwsCall call, Queue queue)
 {
     private readonly List<string> _system = [.. call.Input["AttributeNames"].Texts(), .. call.Input["MessageSystemAttributeNames"].Texts()];
     private readonly List<string> _selectors = call.Input["MessageAttributeNames"].Texts();
+
+    private LocalTopic? Topic => field ??= call.Broker.DescribeTopic(queue.Topic);
 
     /// <summary>A stable id for a record's position.</summary>
     public static string IdOf(ConsumedRecord record, TopicLineage? lineage)
@@ -63,7 +66,9 @@ internal sealed class MessageView(AwsCall call, Queue queue)
             ["ApproximateFirstReceiveTimestamp"] = $"{firstReceived.ToUnixTimeMilliseconds()}",
             ["MessageGroupId"] = message.Group,
             ["MessageDeduplicationId"] = message.DeduplicationId,
-            ["SequenceNumber"] = queue.IsFifo ? Sending.SequenceNumber(record.Partition, record.Offset, lineage) : null,
+            ["SequenceNumber"] = queue.IsFifo
+                ? Sending.SequenceNumber(record.Partition, record.Offset, lineage, Topic)
+                : null,
             ["AWSTraceHeader"] = message.Trace,
             ["DeadLetterQueueSourceArn"] = QueueMessage.Header(record, LetterHeaders.Subscription) is { } source
                 ? call.Arn("sqs", Queue.OfTopic(call.Catalog, source)?.Name ?? source)

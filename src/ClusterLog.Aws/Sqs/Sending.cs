@@ -38,8 +38,13 @@ internal sealed class Sending(SentIds sentIds)
     public static string SequenceNumber(long offset) => $"1{offset:D19}";
 
     /// <summary>The generation comes first, so a copy's own numbers are above those of the messages it lost.</summary>
-    public static string SequenceNumber(TopicPartition partition, Offset offset, TopicLineage? lineage) =>
-        $"1{lineage?.GenerationOf(partition.Partition, offset.Value) ?? 0:D4}{offset.Value:D15}";
+    /// <param name="topic">If it has grown, a child's numbers begin above those of its keys in the parent.</param>
+    public static string SequenceNumber(
+        TopicPartition partition, Offset offset, TopicLineage? lineage, LocalTopic? topic = null)
+    {
+        var position = offset.Value + (topic?.OffsetsBefore(partition.Partition) ?? 0);
+        return $"1{lineage?.GenerationOf(partition.Partition, offset.Value) ?? 0:D4}{position:D15}";
+    }
 
     // These errors fail a whole batch.
     private static void CheckFifo(Queue queue, Parameters input)
@@ -94,7 +99,9 @@ internal sealed class Sending(SentIds sentIds)
             ["MD5OfMessageBody"] = MessageText.Md5(message.Body.Span),
             ["MD5OfMessageAttributes"] = MessageAttribute.Md5(message.Attributes),
             ["MD5OfMessageSystemAttributes"] = message.Trace is { } trace ? MessageAttribute.Md5([new("AWSTraceHeader", "String", MessageText.Encode(trace))]) : null,
-            ["SequenceNumber"] = queue.IsFifo ? SequenceNumber(stored.Partition, stored.Offset, lineage) : null,
+            ["SequenceNumber"] = queue.IsFifo
+                ? SequenceNumber(stored.Partition, stored.Offset, lineage, call.Broker.DescribeTopic(queue.Topic))
+                : null,
         };
     }
 }

@@ -76,6 +76,9 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
     /// <summary>Its batches that wait for schema validation or for ancestors; null until one has.</summary>
     public ValidationQueue? Validations { get; set; }
 
+    /// <summary>Set for a client that fetches metadata when a batch is refused, and then sends that again.</summary>
+    public CountReminder? Reminder { get; set; }
+
     public NamedPolls Polls { get; } = new();
 
     public HeldSuspects Suspects { get; } = new();

@@ -28,6 +28,22 @@ internal sealed record LocalTopic(string Name, Guid Id, int Partitions, int Reco
 
     /// <summary>Its growths, oldest first.</summary>
     public IReadOnlyList<LocalGrowth> Growths { get; init; } = [];
+
+    /// <summary>The sum of the split offsets of a partition's ancestors.</summary>
+    public long OffsetsBefore(int partition)
+    {
+        var sum = 0L;
+        foreach (var growth in Growths.Reverse())
+        {
+            if (partition >= growth.From && partition < growth.To)
+            {
+                partition %= growth.From;
+                sum += Math.Max(0, growth.Splits[partition]);
+            }
+        }
+
+        return sum;
+    }
 }
 
 /// <summary>A growth to a multiple. Partition c, for From &lt;= c &lt; To, takes keys from c mod From.</summary>

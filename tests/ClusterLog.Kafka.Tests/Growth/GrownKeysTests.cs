@@ -7,7 +7,7 @@ using Confluent.Kafka.Admin;
 
 namespace ClusterLog.Kafka.Tests.Growth;
 
-/// <summary>Lookups, compaction and tombstones in topics that have grown.</summary>
+/// <summary>Keys, lookups, compaction and tombstones in topics that have grown.</summary>
 public sealed class GrownKeysTests(GrowingCluster cluster) : IClassFixture<GrowingCluster>
 {
     private readonly Dictionary<string, string?> _table = [];
@@ -48,6 +48,54 @@ public sealed class GrownKeysTests(GrowingCluster cluster) : IClassFixture<Growi
         }
 
         Assert.Empty(cluster.Faults);
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Group_WhoseLastRecordsInTheParentWereCompacted_GetsTheChild()
+    {
+        var name = await cluster.CreateAsync("cleanup=compact");
+        await WriteAsync(cluster, name, 20, key => !HasMoved(key), "stays");
+        await WriteAsync(cluster, name, 20, HasMoved, "old");
+        await cluster.GrowAsync(name, 2);
+        await WriteAsync(cluster, name, 20, HasMoved, "new");
+        await UntilAsync(async () => (await ReadAsync(cluster, name)).Length == 20);
+
+        using var consumer = cluster.Consumer("heartbeat.interval.ms=100");
+        consumer.Subscribe(name);
+
+        for (var count = 0; count < 20; count++)
+        {
+            var record = consumer.Consume(Patience);
+            Assert.Equal(_table[record.Message.Key!], record.Message.Value);
+            consumer.Commit(record);
+        }
+    }
+
+    [Theory]
+    [Trait("Category", "Sweep")]
+    [InlineData("enable.idempotence=false")]
+    [InlineData("client.software.name=librdkafka")]
+    public async Task Producer_WithItsOnlyConnection_LearnsTheCountAndKeepsItsOrder(string setting)
+    {
+        var name = await cluster.CreateAsync();
+        using var producer = cluster.Producer(setting);
+        var sent = 0;
+        await SendAsync();
+
+        await cluster.GrowAsync(name, 2);
+
+        await UntilAsync(async () => (await SendAsync()).Any(one => one.Partition == 1));
+        var stored = (await cluster.ReadNativeAsync(name)).OrderBy(one => one.Partition.Partition).ToArray();
+        Assert.Equal(sent, stored.Length);
+        Assert.All(stored.GroupBy(one => one.Partition), records =>
+        {
+            var numbers = records.Select(one => int.Parse(one.Value!.Value.Span, null)).ToArray();
+            Assert.Equal(numbers.Order(), numbers);
+        });
+
+        Task<Confluent.Kafka.DeliveryResult<string?, string?>[]> SendAsync() => Task.WhenAll(Enumerable.Range(0, 20)
+            .Select(key => producer.ProduceAsync(name, new() { Key = $"k{key}", Value = $"{sent++}" }, Cancelled)));
     }
 
     [Fact]
@@ -93,8 +141,6 @@ public sealed class GrownKeysTests(GrowingCluster cluster) : IClassFixture<Growi
         Assert.Equal(_table.Count, await own.Native.ConsumeAsync(options, Cancelled).CountAsync(Cancelled));
         await own.StartAsync(1);
         await UntilAsync(async () => (await ReadAsync(own, name)).Length == 0);
-
-        static bool HasMoved(int key) => KeyHash.PartitionOf(Bytes($"k{key}"), 2) == 1;
     }
 
     [Fact]
@@ -120,6 +166,8 @@ public sealed class GrownKeysTests(GrowingCluster cluster) : IClassFixture<Growi
             return (await own.Services[leader].Parents.AnswerAsync(questions)).ToAnswers()[0].State;
         }
     }
+
+    private static bool HasMoved(int key) => KeyHash.PartitionOf(Bytes($"k{key}"), 2) == 1;
 
     private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
 

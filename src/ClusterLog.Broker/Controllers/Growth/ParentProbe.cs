@@ -9,7 +9,8 @@ using ClusterLog.Replication.Shards;
 namespace ClusterLog.Broker.Controllers.Growth;
 
 /// <summary>Carries <see cref="ParentQuestion"/>s to the parents' leaders, and answers them. Thread safe.</summary>
-internal sealed class ParentProbe(IShards shards, IMetadataGroup metadata, LeaderPaths paths, TimeProvider time)
+internal sealed class ParentProbe(
+    IShards shards, IMetadataGroup metadata, LeaderPaths paths, RemainingRecords remaining, TimeProvider time)
 {
     public static readonly PeerCall<ParentQuestions, ParentAnswers> Call = new(113);
 
@@ -76,7 +77,7 @@ internal sealed class ParentProbe(IShards shards, IMetadataGroup metadata, Leade
     private async Task<ParentAnswer> AnswerAsync(ParentQuestion question)
     {
         // A deposed leader may lack records below the split, or a seek.
-        if (Find(question)?.Group is not { } group
+        if (Find(question) is not { Group: var group } partition
             || !await ReplicaRead.TryCatchUpAsync(shards, group, time, (long)Timeout.TotalMilliseconds))
         {
             return ParentAnswer.Unknown;
@@ -86,9 +87,16 @@ internal sealed class ParentProbe(IShards shards, IMetadataGroup metadata, Leade
             shard.Find(group) is { IsReadyToServe: true, Machine: Partition parent }
                 ? new(Judge(parent, question), LatestOffsetWork.EndOf(parent, isUncommitted: false))
                 : ParentAnswer.Unknown);
-        var isSkipped = answer.State == ParentState.NotStarted
-            && Lookups.StartsAtEnd(group, question.Member, question.AssignedMs);
-        return isSkipped ? answer with { State = ParentState.Skipped } : answer;
+        if (answer.State == ParentState.NotStarted && Lookups.StartsAtEnd(group, question.Member, question.AssignedMs))
+        {
+            return answer with { State = ParentState.Skipped };
+        }
+
+        var isCompacted = answer.State is ParentState.Unfinished or ParentState.NotStarted
+            && partition.Config.MayHaveCompacted
+            && question.Subscription == LogIndex.Zero
+            && await remaining.AreGoneAsync(partition, Math.Max(0, question.Committed), question.SplitOffset);
+        return isCompacted ? answer with { State = ParentState.Compacted } : answer;
     }
 
     private PartitionInfo? Find(ParentQuestion question) =>

@@ -50,7 +50,7 @@ internal static class ResizeRules
             throw new BrokerException(
                 ErrorCode.InvalidArgument,
                 $"{refused}: {obstacle}, or accept this with --force (Admin.ForceResizeTopicAsync). "
-                + "`clusterlog topic grow` adds a multiple of the partitions safely.");
+                + "`clusterlog topic grow` has no such obstacle.");
         }
 
         if (isChecked && (IsCompacted(topic.Config) || topic.Subscriptions.Any(static one => one.Settings.IsByKey)))
@@ -95,7 +95,7 @@ internal static class ResizeRules
         if (IsCompacted(partition.Address.Config) && partition.HighWatermark > partition.FirstOffset)
         {
             return "it is compacted and its keys would map to other partitions, so get would miss their values and tombstones would not "
-                + "delete them. Copy the records to a new topic with more partitions";
+                + "delete them. Grow it to a multiple of its partitions instead";
         }
 
         if (partition.Address.ServedSubscriptions.FirstOrDefault(one => one.Settings.IsByKey && HasUnfinished(partition, one)) is { } ordered)

@@ -16,6 +16,8 @@ internal sealed class StaleWrites(BrokerMetrics metrics, TimeProvider time)
     /// <summary>Twice the time for which Kafka clients keep metadata by default.</summary>
     private const long WatchMs = 10 * 60_000;
 
+    private const long LearningMs = 500;
+
     private readonly ConcurrentDictionary<GroupId, Watch> _parents = new();
 
     // Not an event, whose list would be copied for each of thousands of connections.
@@ -48,18 +50,19 @@ internal sealed class StaleWrites(BrokerMetrics metrics, TimeProvider time)
 
     /// <summary>Looks at a valid batch for a topic that has grown.</summary>
     /// <param name="sender">Stands for the connection.</param>
-    public void Observe(
+    /// <returns>Whether it is stale, although its producer has had time to learn the count.</returns>
+    public bool Observe(
         PartitionInfo partition, GrowthStep step, ReadOnlyMemory<byte> batch, object sender, bool isFromKafka)
     {
         if (partition.Partition >= step.From || !_parents.TryGetValue(partition.Group, out var watch))
         {
-            return;
+            return false;
         }
 
         var now = time.GetMilliseconds();
         if (now - watch.BeganAt > WatchMs || watch.OtherRules.TryGetValue(sender, out _))
         {
-            return;
+            return false;
         }
 
         var fit = MovedKeys.Judge(batch, partition.Partition, step, isFromKafka);
@@ -70,7 +73,7 @@ internal sealed class StaleWrites(BrokerMetrics metrics, TimeProvider time)
 
         if (fit != KeyFit.Earlier)
         {
-            return;
+            return false;
         }
 
         Volatile.Write(ref watch.StaleAt, now);
@@ -78,6 +81,8 @@ internal sealed class StaleWrites(BrokerMetrics metrics, TimeProvider time)
         {
             metrics.GrowthUnordered("late_batch");
         }
+
+        return now - watch.BeganAt >= LearningMs;
     }
 
     /// <summary>Milliseconds since the growth was heard of, and since the last stale batch or that time.</summary>

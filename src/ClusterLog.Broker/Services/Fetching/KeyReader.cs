@@ -10,9 +10,8 @@ using ClusterLog.Replication.Foundation;
 namespace ClusterLog.Broker.Services.Fetching;
 
 /// <summary>
-/// Answers the latest record of a key: asks a majority how far the log counts by now, waits until the index of keys has
-/// come there, and reads the record that it names from the log. The index only says where to look: that the record is there
-/// and of the key is seen in the log.
+/// Reads a key's latest record in a partition that this broker leads. It confirms the commit index with a majority,
+/// waits until the key index has reached it, and checks the record that the index names against the log.
 /// </summary>
 internal sealed class KeyReader(ClientServices services)
 {
@@ -117,7 +116,8 @@ internal sealed class KeyReader(ClientServices services)
         using var memory = new RecordMemory();
         if (!RecordBatchReader.TryOpen(batch, memory, out var reader).IsValid)
         {
-            throw new BrokerException(ErrorCode.StorageFailed, $"The batch of {partition} at offset {offset} cannot be read.");
+            throw new BrokerException(
+                ErrorCode.StorageFailed, $"The batch of {partition} at offset {offset} cannot be read.");
         }
 
         while (reader.TryRead(out var record))

@@ -102,13 +102,8 @@ internal sealed class ProduceService(ClientServices services)
     {
         if (work.Address.Config.Splits is { } splits)
         {
-            // A front end that wants record ids places the records by hash ranges, which are not known here.
-            if (request.FindProducedIds is null || request.Caller.ForwardedHost is null)
-            {
-                services.StaleWrites.Observe(work.Address, splits.Last, work.Batch, request.Caller, isFromKafka);
-            }
-
-            AskAncestors(request, work);
+            GrownTopicSteps.WatchKeys(request, work, splits.Last, isFromKafka);
+            GrownTopicSteps.AskAncestors(request, work);
         }
 
         // Earlier batches may be waiting for ancestors, or for a validation that was turned off since.
@@ -117,18 +112,6 @@ internal sealed class ProduceService(ClientServices services)
         {
             Post(work, request.ProduceReply);
         }
-    }
-
-    /// <summary>Makes this batch, and the caller's later ones for the partition, wait for the answer.</summary>
-    private void AskAncestors(ServiceRequest request, ProduceWork work)
-    {
-        if (work.MessageIds is not { } ids || !services.AncestorIds.MustBeAskedFor(work.Address))
-        {
-            return;
-        }
-
-        var finding = services.AncestorIds.FindAsync(work.Address, ids, work.Header.ProducerId);
-        (request.Caller.Validations ??= new()).Add(work.Address.Group, async () => work.Inherited = await finding);
     }
 
     private void FailAsBusy(ServiceRequest request) => request.Fail(

@@ -47,4 +47,7 @@ internal enum ParentState
 
     /// <summary>Records are left, and the group has no offset, or one whose record was deleted.</summary>
     NotStarted = 4,
+
+    /// <summary>Compaction has removed the records that are left. A member may have fetched them before.</summary>
+    Compacted = 5,
 }

@@ -35,7 +35,7 @@ internal static class TopicGrowCommand
         await run.Client.Admin.GrowTopicAsync(topic, partitions, progress, run.Cancel);
         return await run.WriteAsync(
             new TopicResizedJson(topic, partitions, Replicas: null),
-            $"Grew topic {topic} to {HumanFormat.Count(partitions, "partition")}.\n");
+            $"Topic {topic} has {HumanFormat.Count(partitions, "partition")}.\n");
     }
 
     private sealed class ProgressLines(TextWriter output) : IProgress<TopicGrowth>
@@ -46,7 +46,9 @@ internal static class TopicGrowCommand
         {
             if (value != _last && value.Open < value.Partitions)
             {
-                output.WriteLine($"{value.Open} of {value.Partitions} partitions accept records so far");
+                output.WriteLine(
+                    $"{value.Open} of {value.Partitions} partitions accept records so far. The others open when "
+                    + "their parents have leaders, and producers use the new count.");
             }
 
             _last = value;

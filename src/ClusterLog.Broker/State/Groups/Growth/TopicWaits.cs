@@ -6,6 +6,9 @@ namespace ClusterLog.Broker.State.Groups.Growth;
 /// <summary>Which partitions of one grown topic a group must not read yet. Owned by the shard.</summary>
 internal sealed class TopicWaits
 {
+    /// <summary>A member that works through fetched records commits within this time, by Kafka's defaults.</summary>
+    private const long CommitPauseMsMax = 7_000;
+
     private readonly Dictionary<(int Parent, int PartitionCount), ParentWait> _parents = [];
 
     /// <summary>Where each withheld partition ended when a group without offsets began to wait.</summary>
@@ -90,7 +93,8 @@ internal sealed class TopicWaits
         }
 
         var isOverdue = state == ParentState.NotStarted && question.AssignedMs >= commitTimeout.TotalMilliseconds;
-        if (state is ParentState.Finished or ParentState.Skipped || isOverdue)
+        var hasStopped = state == ParentState.Compacted && wait.UnchangedMs >= CommitPauseMsMax;
+        if (state is ParentState.Finished or ParentState.Skipped || hasStopped || isOverdue)
         {
             wait.ReleasedAt = question.Committed;
         }
@@ -146,6 +150,7 @@ internal sealed class TopicWaits
             wait.AssignedAt ??= now;
         }
 
+        wait.Observe(committed, now);
         var question = new ParentQuestion(progress.Topic.Name, parent, split)
         {
             Committed = committed,
@@ -169,6 +174,11 @@ internal sealed class TopicWaits
     /// <summary>The wait of one parent's children, while the committed offset is below the split.</summary>
     internal sealed class ParentWait
     {
+        private (long Offset, long Since)? _committed;
+
+        /// <summary>For how long the committed offset had been the same when the parent was last asked.</summary>
+        public long UnchangedMs { get; private set; }
+
         /// <summary>The committed offset at which the children were released; null while they are not.</summary>
         public long? ReleasedAt { get; set; }
 
@@ -177,5 +187,15 @@ internal sealed class TopicWaits
 
         /// <summary>If not, the member looked up its start before the wait began, and later lookups mislead.</summary>
         public bool WasUnassigned { get; set; }
+
+        public void Observe(long committed, long now)
+        {
+            if (_committed?.Offset != committed)
+            {
+                _committed = (committed, now);
+            }
+
+            UnchangedMs = now - _committed.Value.Since;
+        }
     }
 }

@@ -7,7 +7,7 @@ internal static class SplitsDescriptor
 {
     public static readonly Setting<TopicConfig, TopicSplits?> Splits = new(
         "splits",
-        new RecordType<TopicSplits>(TopicSplits.Read, TopicSplits.Write, splits => $"{splits.Last.From}>{splits.Last.To}"),
+        new RecordType<TopicSplits>(TopicSplits.Read, TopicSplits.Write, one => $"{one.Last.From}>{one.Last.To}"),
         config => config.Splits,
         (config, value) => config with { Splits = value })
     {
