@@ -46,6 +46,27 @@ public sealed class TopicGrowTests : BackupTestBase
         Assert.Equal((0, KeyHash.PartitionOf(key, 4)), (found.Offset, found.Partition));
     }
 
+    [Fact]
+    public async Task Consume_OfAGrownCompactedTopic_PrintsEachKeysRecordsInOrder()
+    {
+        Dictionary<string, string> settings = new() { ["cleanup"] = "compact", ["compaction.lag.min"] = "1h" };
+        await Client.Admin.AlterTopicAsync("t", settings, Token);
+
+        // The older records take several fetches.
+        await WriteAsync("1", padding: 200_000);
+        await Client.Admin.GrowTopicAsync("t", 3, cancellationToken: Token);
+        await WriteAsync("2", padding: 200_000);
+        await Client.Admin.GrowTopicAsync("t", 6, cancellationToken: Token);
+        await WriteAsync("3", padding: 0);
+
+        var lines = (await RunAsync(0, ["consume", "t", "--key-separator", ":"])).TrimEnd().Split('\n');
+        var orders = lines.Select(line => line.Split(':')).GroupBy(parts => parts[0], parts => parts[1][0]);
+        Assert.Equal(Enumerable.Repeat("123", 30), orders.Select(values => string.Concat(values)));
+
+        Task WriteAsync(string value, int padding) => ProduceAsync([.. Enumerable.Range(0, 30).Select(key =>
+            Record(value.PadRight(padding, '.')) with { Key = Encoding.UTF8.GetBytes($"k{key}") })]);
+    }
+
     /// <summary>Returns the output, or the errors of a command that fails.</summary>
     private async Task<string> RunAsync(int exitCode, string[] arguments)
     {
