@@ -89,7 +89,12 @@ class Load:
         if self.client == "native":
             options = ["--group", group, "--follow", "--from", "earliest", "--key-separator", ":"]
             return list(self.cluster.command("consume", self.client, *options))
-        return self.kafka("consume", f"group.id={group}", f"group.protocol={protocol}", "auto.offset.reset=earliest")
+
+        # A consumer that fetched a parent's whole backlog at once would keep the order by chance.
+        settings = ["auto.offset.reset=earliest", "max.partition.fetch.bytes=20000"]
+        if self.client == "librdkafka":
+            settings += ["queued.min.messages=500", "fetch.queue.backoff.ms=10"]
+        return self.kafka("consume", f"group.id={group}", f"group.protocol={protocol}", *settings)
 
     def producer_command(self) -> list[str]:
         if self.client == "native":
