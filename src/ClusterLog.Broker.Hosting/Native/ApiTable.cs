@@ -103,7 +103,9 @@ internal sealed class ApiTable
         ApiRoute.Async<GetRequest>(async (request, body) =>
         {
             var found = await keys.GetAsync(request, new(body.Topic, body.Partition, body.TopicId), body.Key.ToArray(), body.TimeoutMs);
-            request.Succeed(found?.ToResponse(body.Partition) ?? new(GetResponse.None, new([])));
+            var other = found?.Partition == body.Partition ? null : found?.Partition;
+            var response = new GetResponse(found?.Offset ?? GetResponse.None, new(found?.Batch ?? []));
+            request.Succeed(response with { Partition = other });
         }),
     ];
 

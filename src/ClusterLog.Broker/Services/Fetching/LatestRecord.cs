@@ -1,4 +1,3 @@
-using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Serialization;
 
 namespace ClusterLog.Broker.Services.Fetching;
@@ -11,7 +10,4 @@ internal sealed partial record LatestRecord(int Partition, long Offset, byte[] B
     public static LatestRecord Deleted { get; } = new(Partition: -1, Offset: -1, []);
 
     public bool IsDeleted => Offset < 0;
-
-    public GetResponse ToResponse(int askedPartition) =>
-        new(Offset, new(Batch)) { Partition = Partition == askedPartition ? null : Partition };
 }
