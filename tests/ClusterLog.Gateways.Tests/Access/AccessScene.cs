@@ -5,6 +5,7 @@ using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Redrives;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Schemas;
@@ -82,6 +83,7 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
     /// <summary>Undoes what an allowed operation has done, as far as a later one could notice.</summary>
     public async Task RestoreAsync()
     {
+        await DeleteJoinedGroupsAsync();
         await RestoreMetadataAsync();
         await Admin.SetGroupOffsetsAsync(Own, [At(Own), At("canary-topic")], false, Token);
         await Admin.ResumeGroupAsync(Own, Token);
@@ -210,6 +212,18 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
                 deadLetterExchange = "canary-exchange",
             }),
         ];
+    }
+
+    /// <summary>A group with a member gets a new plan, and so a new epoch, some time after its topics change.</summary>
+    private async Task DeleteJoinedGroupsAsync()
+    {
+        var joined = (await Admin.ListGroupsAsync(Token)).Where(static one => one.MemberCount > 0);
+        foreach (var group in joined.Where(static one => one.Name is $"{Own}-new" or $"{Own}-share"))
+        {
+            var leave = new LeaveGroupRequest(group.Name, "m", 0);
+            await client.Access.CallAnyOnceAsync<LeaveGroupRequest, LeaveGroupResponse>(leave, Token);
+            await Admin.DeleteGroupAsync(group.Name, Token);
+        }
     }
 
     private async Task RemoveLeftoversAsync()
