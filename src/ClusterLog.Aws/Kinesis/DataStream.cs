@@ -127,14 +127,20 @@ internal sealed record DataStream(LocalTopic Topic, KinesisResource Resource, Sh
         }
     }
 
+    /// <summary>Makes the call's client know the topic, with all of its partitions.</summary>
+    public async Task FollowAsync(AwsCall call)
+    {
+        await call.FollowAsync(Name);
+        await call.Lease.Client.RefreshIfGrownAsync(Name, Topic.Partitions, call.Aborted);
+    }
+
     /// <summary>
     /// Prepares for writing or reading. The first use records the shard count, which fixes the hash key ranges and
     /// makes the brokers refuse more partitions, except by a growth or by force.
     /// </summary>
     public async Task OpenAsync(AwsCall call)
     {
-        await call.FollowAsync(Name);
-        await call.Lease.Client.RefreshIfGrownAsync(Name, Topic.Partitions, call.Aborted);
+        await FollowAsync(call);
         if (call.Catalog.Find(ShardMap.KeyOf(Name)) is not null)
         {
             return;

@@ -50,8 +50,7 @@ internal static class Getting
         }
 
         call.Input.StopIfDryRun();
-        await call.FollowAsync(stream.Name);
-        await call.Lease.Client.RefreshIfGrownAsync(stream.Name, stream.Topic.Partitions, call.Aborted);
+        await stream.FollowAsync(call);
         call.Connection?.Record(ResourceUse.Consumer(stream.Name));
         var reader = new ShardReader(call, stream, position);
         return new()

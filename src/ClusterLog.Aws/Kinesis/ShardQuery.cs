@@ -55,8 +55,7 @@ internal sealed record ShardQuery(string After, string Type, long Time)
 
         int[] parents = [.. shards.All.Where(static one => !one.IsOpen).Select(static one => one.Partition).Distinct()];
         var start = StartPosition.AtTimestamp(DateTimeOffset.FromUnixTimeMilliseconds(Time));
-        await call.FollowAsync(stream.Name);
-        await call.Lease.Client.RefreshIfGrownAsync(stream.Name, stream.Topic.Partitions, call.Aborted);
+        await stream.FollowAsync(call);
         var offsets = await call.Lease.Client.FindOffsetsAsync(stream.Name, parents, start, call.Aborted);
         var from = shards.All.Where(shard => !IsPast(shard));
         return Type == "FROM_TIMESTAMP"
