@@ -218,7 +218,7 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
     private async Task DeleteJoinedGroupsAsync()
     {
         var joined = (await Admin.ListGroupsAsync(Token)).Where(static one => one.MemberCount > 0);
-        foreach (var group in joined.Where(static one => one.Name is $"{Own}-new" or $"{Own}-share"))
+        foreach (var group in joined.Where(static one => one.Name.StartsWith(Own, StringComparison.Ordinal)))
         {
             var leave = new LeaveGroupRequest(group.Name, "m", 0);
             await client.Access.CallAnyOnceAsync<LeaveGroupRequest, LeaveGroupResponse>(leave, Token);
@@ -235,9 +235,8 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
 
         // A queue owns its topic only if they were created together.
         var isBroken = !Snapshot.Subscriptions.ContainsKey(Own)
-            || Snapshot.Subscriptions[Own].Settings is not { DeadLetterTopic: "canary-dead", IsPaused: false }
-            || Snapshot.Topics.GetValueOrDefault(Own)?.Partitions.Length > 1;
-        foreach (var name in Snapshot.Topics.Keys.Where(name => IsNew(name) || (name == Own && isBroken)))
+            || Snapshot.Subscriptions[Own].Settings is not { DeadLetterTopic: "canary-dead", IsPaused: false };
+        foreach (var name in Snapshot.Topics.Keys.Where(one => IsNew(one) || HasGrown(one) || (one == Own && isBroken)))
         {
             await Admin.DeleteTopicAsync(name, Token);
         }
@@ -261,6 +260,9 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
         {
             await Admin.Security.CreateUserAsync("b-shop-user", null, ["b-shop-role"], Token);
         }
+
+        // A grown topic changes by itself: it is split, and a group's wait for its new partition times out.
+        bool HasGrown(string name) => name is Own or Linked && Snapshot.Topics[name].Partitions.Length > 1;
 
         static bool IsNew(string name) => name.Contains("-new", StringComparison.Ordinal);
     }
