@@ -14,11 +14,7 @@ internal sealed class ReplicaRead(GroupId group) : PendingRead, IShardWork
     public static Task<bool> TryCatchUpAsync(IShards shards, GroupId group, TimeProvider time, long timeoutMs = 5_000)
     {
         var read = new ReplicaRead(group) { DeadlineMilliseconds = time.GetMilliseconds() + timeoutMs };
-        if (!shards.Post(group, read))
-        {
-            read.Abandon();
-        }
-
+        shards.PostOrAbandon(group, read);
         return read._answer.Task;
     }
 

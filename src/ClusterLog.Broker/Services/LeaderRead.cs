@@ -2,6 +2,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Services;
 
@@ -17,11 +18,7 @@ internal static class LeaderRead
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + timeoutMs,
         };
-        if (!services.Shards.Post(partition.Group, work))
-        {
-            work.Abandon();
-        }
-
+        services.Shards.PostOrAbandon(partition.Group, work);
         return work.Answer;
     }
 

@@ -17,11 +17,7 @@ internal sealed class LeaderWork<TMachine, TResult>(GroupId group, Func<TMachine
     public Task<TResult> PostAsync(IShards shards, long deadlineMilliseconds)
     {
         DeadlineMilliseconds = deadlineMilliseconds;
-        if (!shards.Post(group, this))
-        {
-            Abandon();
-        }
-
+        shards.PostOrAbandon(group, this);
         return _result.Task;
     }
 

@@ -71,11 +71,7 @@ internal sealed class AncestorIds(IShards shards, IMetadataGroup metadata, Leade
         }
 
         var work = new IdRequestWork(request);
-        if (!shards.Post(request.Group, work))
-        {
-            work.Abandon();
-        }
-
+        shards.PostOrAbandon(request.Group, work);
         return await work.Answer;
     }
 

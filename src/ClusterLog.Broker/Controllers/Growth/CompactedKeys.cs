@@ -46,11 +46,7 @@ internal sealed class CompactedKeys(
         }
 
         var work = new FetchWork(partition, from, ReadBytes);
-        if (!shards.Post(partition.Group, work))
-        {
-            work.Abandon();
-        }
-
+        shards.PostOrAbandon(partition.Group, work);
         var read = await work.Read;
 
         // Leaves the shard's thread.
@@ -63,9 +59,7 @@ internal sealed class CompactedKeys(
 
         try
         {
-            var entries = read.Cold is { } log
-                ? await cold.ReadAsync(partition, () => log.ReadFromOffset(from, read.UpTo, ReadBytes))
-                : read.Entries;
+            var entries = await cold.EntriesOfAsync(partition, read, from, ReadBytes);
             return Collect(entries, read.Aborted, from, end);
         }
         catch (Exception error) when (error is BrokerException or IOException)

@@ -240,11 +240,7 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
             DeadlineMilliseconds = _time.GetMilliseconds() + QueueWork.CommitMilliseconds,
             RetryAfterMs = retryAfterMs,
         };
-        if (!_shards.Post(dead.Partition.Group, work))
-        {
-            work.Abandon();
-        }
-
+        _shards.PostOrAbandon(dead.Partition.Group, work);
         return await work.Answer;
     }
 

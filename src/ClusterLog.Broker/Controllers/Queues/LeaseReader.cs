@@ -93,11 +93,7 @@ internal sealed class LeaseReader(
             IsLeased = isLeased,
             IsUncommitted = isUncommitted,
         };
-        if (!shards.Post(partition.Group, work))
-        {
-            work.Abandon();
-        }
-
+        shards.PostOrAbandon(partition.Group, work);
         var read = await work.Read;
         memory.Keep(read.Held);
         if (read.Code == ErrorCode.OffsetOutOfRange && read.FirstOffset > offset)

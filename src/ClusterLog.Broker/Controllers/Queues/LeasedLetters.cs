@@ -86,10 +86,7 @@ internal sealed class LeasedLetters(
         {
             DeadlineMilliseconds = time.GetMilliseconds() + QueueWork.CommitMilliseconds,
         };
-        if (!shards.Post(group, work))
-        {
-            work.Abandon();
-        }
+        shards.PostOrAbandon(group, work);
 
         var leased = (await work.Answer).Runs
             .SelectMany(static run => Enumerable.Range(0, (int)run.Count).Select(i => run.First + i));

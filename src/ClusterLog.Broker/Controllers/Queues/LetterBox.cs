@@ -65,11 +65,7 @@ internal sealed class LetterBox(
             DeadlineMilliseconds = time.GetMilliseconds() + QueueWork.CommitMilliseconds,
         };
         work.PrepareAppendTime(payloads: null, bytesMax: int.MaxValue);
-        if (!shards.Post(group, work))
-        {
-            work.Abandon();
-        }
-
+        shards.PostOrAbandon(group, work);
         var answer = await reply.Answer;
         if (answer.Error == ErrorCode.None)
         {

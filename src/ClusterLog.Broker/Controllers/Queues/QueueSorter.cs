@@ -151,11 +151,7 @@ internal sealed class QueueSorter : IAsyncDisposable
 
     private Task<QueueStep> PostAsync(SortedWork work)
     {
-        if (!_shards.Post(work.Address.Group, work))
-        {
-            work.Abandon();
-        }
-
+        _shards.PostOrAbandon(work.Address.Group, work);
         return work.Answer;
     }
 }

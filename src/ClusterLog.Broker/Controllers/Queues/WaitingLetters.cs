@@ -205,11 +205,7 @@ internal sealed class WaitingLetters(
         {
             DeadlineMilliseconds = time.GetMilliseconds() + QueueWork.CommitMilliseconds,
         };
-        if (!shards.Post(partition.Group, work))
-        {
-            work.Abandon();
-        }
-
+        shards.PostOrAbandon(partition.Group, work);
         return work.Answer;
     }
 

@@ -1,8 +1,10 @@
 using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Tracking;
+using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Foundation;
@@ -44,6 +46,14 @@ internal sealed class ColdFetches(IShards shards, ReadMemory pool) : IDisposable
 
     /// <inheritdoc cref="LeaseReader.NewBuffers"/>
     public ReadBuffers NewBuffers() => new(pool);
+
+    /// <summary>The entries of a successful read that was not sent to the object store, from memory or disk.</summary>
+    /// <inheritdoc cref="ReadAsync"/>
+    public async Task<IReadOnlyList<LogEntry>> EntriesOfAsync(
+        PartitionInfo partition, PartitionRead read, long offset, int bytesMax) =>
+        read.Cold is { } log
+            ? await ReadAsync(partition, () => log.ReadFromOffset(offset, read.UpTo, bytesMax))
+            : read.Entries;
 
     /// <summary>Reads, and stops the partition's replica here if what it reads is damaged.</summary>
     /// <exception cref="BrokerException">StorageFailed: the log here is damaged; another replica will lead.</exception>

@@ -6,6 +6,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Services.Admin;
 
@@ -42,11 +43,7 @@ internal sealed class TrimService(ClientServices services)
         {
             DeadlineMilliseconds = services.Time.GetMilliseconds() + services.CommitTimeout(timeoutMs),
         };
-        if (!services.Shards.Post(partition.Group, work))
-        {
-            work.Abandon();
-        }
-
+        services.Shards.PostOrAbandon(partition.Group, work);
         return await work.Done;
     }
 }

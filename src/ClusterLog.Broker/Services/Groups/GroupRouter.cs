@@ -4,6 +4,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Services.Groups;
 
@@ -40,11 +41,7 @@ internal sealed class GroupRouter(ClientServices services)
     public Task<TAnswer> AskAsync<TAnswer>(GroupWork<TAnswer> work)
         where TAnswer : class
     {
-        if (!services.Shards.Post(work.Coordinator.Group, work))
-        {
-            work.Abandon();
-        }
-
+        services.Shards.PostOrAbandon(work.Coordinator.Group, work);
         return work.Answer;
     }
 

@@ -28,11 +28,7 @@ internal sealed class TransactionWork<TCommand>(GroupId group, TCommand command)
     public async Task<TransactionResult> PostAsync(IShards shards, long deadlineMilliseconds)
     {
         DeadlineMilliseconds = deadlineMilliseconds;
-        if (!shards.Post(group, this))
-        {
-            Abandon();
-        }
-
+        shards.PostOrAbandon(group, this);
         // Awaited, so that a caller's WaitAsync stays on the simulator's thread.
         return await Answer;
     }

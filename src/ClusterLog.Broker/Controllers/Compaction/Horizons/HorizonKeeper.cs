@@ -155,11 +155,7 @@ internal sealed class HorizonKeeper : IAsyncDisposable
     private async Task<T?> LookAsync<T>(GroupId group, Func<Partition, T> look)
     {
         var work = new LookWork<T>(group, _clean.Of(group), look);
-        if (!_shards.Post(group, work))
-        {
-            work.Abandon();
-        }
-
+        _shards.PostOrAbandon(group, work);
         return await work.Answer;
     }
 
