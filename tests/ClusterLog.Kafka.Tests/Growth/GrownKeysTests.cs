@@ -32,6 +32,24 @@ public sealed class GrownKeysTests(GrowingCluster cluster) : IClassFixture<Growi
     }
 
     [Fact]
+    public async Task Get_AfterAChildIsTrimmed_FindsNoEarlierValueOfItsKeys()
+    {
+        var name = await cluster.CreateAsync("cleanup=compact,delete", "compaction.lag.min=1h");
+        await WriteAsync(cluster, name, 20, _ => true, "old");
+        await cluster.GrowAsync(name, 2);
+        var trimmed = await WriteAsync(cluster, name, 10, HasMoved, "trimmed");
+        using var admin = cluster.Admin();
+
+        await admin.DeleteRecordsAsync([new(name, 1, trimmed.Count)]);
+
+        for (var key = 0; key < 20; key++)
+        {
+            var found = await cluster.Native.GetAsync(name, Bytes($"k{key}"), Cancelled);
+            Assert.Equal(HasMoved(key) ? null : "old", Text(found?.Value));
+        }
+    }
+
+    [Fact]
     [Trait("Category", "Sweep")]
     public async Task Compaction_AfterTwoGrowths_LeavesOneRecordOfEachLiveKey()
     {

@@ -61,7 +61,7 @@ internal sealed class RemainingRecords(Func<LeaseReader> reader)
         }
     }
 
-    private static long SkipEmpty(IReadOnlyList<LogEntry> entries, long offset)
+    internal static long SkipEmpty(IReadOnlyList<LogEntry> entries, long offset)
     {
         foreach (var entry in entries.Where(static entry => entry.Kind == EntryKind.Data))
         {
@@ -77,6 +77,11 @@ internal sealed class RemainingRecords(Func<LeaseReader> reader)
                 {
                     return record.Offset;
                 }
+            }
+
+            if (batch.Error is not null)
+            {
+                break;
             }
 
             offset = Math.Max(offset, entry.NextOffset);

@@ -6,6 +6,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Services.Fetching;
 
@@ -34,7 +35,7 @@ internal sealed class KeyReader(ClientServices services)
 
             if (offset is null || isGone)
             {
-                return null;
+                return partition.HasParent && await IsTrimmedAsync(partition) ? LatestRecord.Deleted : null;
             }
 
             var (batch, isTrimmed) = await ReadAsync(partition, key, offset.Value, bytesMax);
@@ -58,14 +59,21 @@ internal sealed class KeyReader(ClientServices services)
     private async Task<long?> FindOffsetAsync(PartitionInfo partition, byte[] key, long deadline)
     {
         var work = new AppliedIndexWork(partition) { DeadlineMilliseconds = deadline };
-        if (!services.Shards.Post(partition.Group, work))
-        {
-            work.Abandon();
-        }
-
+        services.Shards.PostOrAbandon(partition.Group, work);
         var applied = await work.Answer;
         var left = TimeSpan.FromMilliseconds(Math.Max(1, deadline - services.Time.GetMilliseconds()));
         return await services.Keys.FindAsync(partition.Group, KeyDigest.Of(key), applied, left);
+    }
+
+    /// <summary>
+    /// A trimmed child may have had a later record of the key than its ancestors. Their records are older than those
+    /// that it has lost, so they count as trimmed too.
+    /// </summary>
+    private async Task<bool> IsTrimmedAsync(PartitionInfo partition)
+    {
+        var isTrimmed = await services.Shards.AskAsync<bool?>(partition.Group, shard =>
+            shard.Find(partition.Group)?.Machine is Partition state ? state.StartOffset + state.ExpiredTo > 0 : null);
+        return isTrimmed ?? throw new BrokerException(ErrorCode.NotLeader, $"{partition} has left this broker.");
     }
 
     /// <summary>The batch that holds the record, compacted to it; null when the record is not there any more.</summary>
@@ -73,11 +81,7 @@ internal sealed class KeyReader(ClientServices services)
         PartitionInfo partition, byte[] key, long offset, int bytesMax)
     {
         var work = new FetchWork(partition, offset, bytesMax: 1);
-        if (!services.Shards.Post(partition.Group, work))
-        {
-            work.Abandon();
-        }
-
+        services.Shards.PostOrAbandon(partition.Group, work);
         var read = await work.Read;
 
         // To open a batch may take long, and this may be a thread that others wait for.
@@ -98,12 +102,13 @@ internal sealed class KeyReader(ClientServices services)
             throw new BrokerException(read.Code, read.Message);
         }
 
-        var entries = read.Cold is { } cold
-            ? await services.ColdFetches.ReadAsync(partition, () => cold.ReadFromOffset(offset, read.UpTo, 1))
-            : read.Entries;
+        var entries = await services.ColdFetches.EntriesOfAsync(partition, read, offset, bytesMax: 1);
         var entry = entries.FirstOrDefault(item => item.Kind == EntryKind.Data && item.NextOffset > offset);
         return (entry is null ? null : Extract(partition, entry.Payload, key, offset, bytesMax), false);
     }
+
+    private static BrokerException Unreadable(PartitionInfo partition, long offset) =>
+        new(ErrorCode.StorageFailed, $"The batch of {partition} at offset {offset} cannot be read.");
 
     private BrokerException Distrusted(PartitionInfo partition, long offset, string found)
     {
@@ -116,8 +121,7 @@ internal sealed class KeyReader(ClientServices services)
         using var memory = new RecordMemory();
         if (!RecordBatchReader.TryOpen(batch, memory, out var reader).IsValid)
         {
-            throw new BrokerException(
-                ErrorCode.StorageFailed, $"The batch of {partition} at offset {offset} cannot be read.");
+            throw Unreadable(partition, offset);
         }
 
         while (reader.TryRead(out var record))
@@ -139,6 +143,6 @@ internal sealed class KeyReader(ClientServices services)
             }
         }
 
-        return null;
+        return reader.Error is null ? null : throw Unreadable(partition, offset);
     }
 }
