@@ -16,7 +16,8 @@ internal static class Putting
     public const int RequestBytesMax = 10 << 20;
     public const int KeyLengthMax = 256;
 
-    private const int SettlingPausesMax = 100;
+    /// <summary>Twice what a split takes at most, while its parent and the metadata have leaders.</summary>
+    private static readonly TimeSpan SettlingMax = TimeSpan.FromSeconds(30);
 
     private static readonly string[] EntryFields = Fields.Split(' ');
 
@@ -110,15 +111,16 @@ internal static class Putting
         call.Connection?.Record(ResourceUse.Producer(stream.Name));
     }
 
-    /// <summary>While the stream grows, waits for the split offsets. Without them, parents are named.</summary>
+    /// <summary>While the stream grows, waits for the split offsets, which decide the records' shards.</summary>
     private static async Task<ShardMap> SettleAsync(AwsCall call, DataStream stream, DeliveryReport[] stored)
     {
         var shards = stream.CurrentShards(call.Broker);
-        for (var pauses = 0; pauses < SettlingPausesMax && shards.IsUpdating; pauses++)
+        var started = call.Broker.Clock.GetTimestamp();
+        while (shards.IsUpdating && !Array.TrueForAll(stored, IsSettled))
         {
-            if (Array.TrueForAll(stored, one => shards.Holding(one.Partition.Partition, one.Offset.Value).IsSettled))
+            if (call.Broker.Clock.GetElapsedTime(started) > SettlingMax)
             {
-                break;
+                throw new AwsException("ServiceUnavailable", $"Stream {stream.Name} is still being updated.", 503);
             }
 
             await Task.Delay(ShardMap.SettlingPause, call.Broker.Clock, call.Aborted);
@@ -126,6 +128,8 @@ internal static class Putting
         }
 
         return shards;
+
+        bool IsSettled(DeliveryReport one) => shards.Holding(one.Partition.Partition, one.Offset.Value).IsSettled;
     }
 
     private static Reply Describe(DataStream stream, ShardMap shards, DeliveryReport stored)

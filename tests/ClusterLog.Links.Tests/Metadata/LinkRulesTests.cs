@@ -37,6 +37,19 @@ public sealed class LinkRulesTests
     }
 
     [Fact]
+    public void Failover_ThatLosesTheEndOfAParent_LowersItsSplits()
+    {
+        var splits = new TopicSplits([new(2, [3]), new(4, [9, ParentSplit.Pending])]);
+        _cluster.Require(_cluster.Mirror("a"), new GrowMirrorCommand(Id, "a", 4, []) { Splits = splits });
+
+        // Every partition is fenced at offset 5.
+        _cluster.Require(Command(LinkAction.Failover), Finish("a", 0, 1, 2, 3));
+
+        var lowered = new TopicSplits([new(2, [3]), new(4, [5, ParentSplit.Pending])]);
+        Assert.Equal(lowered, _cluster.Snapshot.Topics["a"].Config.Splits);
+    }
+
+    [Fact]
     public void Resume_DuringAPromotion_CancelsIt()
     {
         _cluster.Require(_cluster.Mirror("a"), _cluster.Mirror("b"), Command(LinkAction.Promote));

@@ -30,7 +30,7 @@ internal sealed class SplitDriver(
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(2);
 
     private readonly HashSet<string> _pending = new(StringComparer.Ordinal);
-    private readonly Dictionary<GroupId, Sample> _samples = [];
+    private readonly Dictionary<GroupId, (Sample? Sample, bool IsQuiet)> _samples = [];
     private MetadataSnapshot _seen = MetadataSnapshot.Empty;
 
     /// <summary>How long a parent must get no stale batch.</summary>
@@ -107,7 +107,7 @@ internal sealed class SplitDriver(
         {
             if (sample is not null && IsSettled(parent, sample))
             {
-                splits.Add((parent.Partition, sample.LogEnd));
+                splits.Add((parent.Partition, sample.HighWatermark));
             }
         }
 
@@ -135,8 +135,11 @@ internal sealed class SplitDriver(
 
     private bool IsSettled(PartitionInfo parent, Sample sample)
     {
-        var earlier = _samples.GetValueOrDefault(parent.Group);
-        _samples[parent.Group] = sample;
+        var quietMs = (long)QuietTime.TotalMilliseconds;
+        var age = stale.AgeOf(parent.Group);
+        var isQuiet = age.Quiet >= quietMs && !sample.HoldsBatches;
+        var (earlier, wasQuiet) = _samples.GetValueOrDefault(parent.Group);
+        _samples[parent.Group] = (sample, isQuiet);
 
         // A stale batch that is not committed may be lost, and sent again after the split.
         if (earlier?.Term != sample.Term || sample.HighWatermark < earlier.LogEnd || sample.LeadsMs < LeadsMinMs)
@@ -144,9 +147,7 @@ internal sealed class SplitDriver(
             return false;
         }
 
-        var quietMs = (long)QuietTime.TotalMilliseconds;
-        var age = stale.AgeOf(parent.Group);
-        if (age.Quiet >= quietMs && !sample.HoldsBatches)
+        if (wasQuiet && isQuiet)
         {
             return true;
         }

@@ -153,6 +153,26 @@ public sealed class ReshardTests(AwsCluster cluster)
 
     [Fact]
     [Trait("Category", "Sweep")]
+    public async Task Put_DuringASlowSplit_NamesTheShardThatHasItsRecord()
+    {
+        await using var slow = await GatewayCluster.StartAsync(
+            1, static options => options.Topics.GrowthQuietTime = TimeSpan.FromSeconds(7));
+        using var client = new AmazonKinesisClient("test", "test", Config<AmazonKinesisConfig>(slow.AwsUrl(1)));
+        var stream = await CreateAsync(client, "k-slow-split");
+        await client.UpdateShardCountAsync(
+            new() { StreamName = stream.Name, TargetShardCount = 2, ScalingType = "UNIFORM_SCALING" }, Token);
+
+        // The lowest hash key stays in the parent's partition, which accepts it at once.
+        var entry = Entry("during", "key");
+        entry.ExplicitHashKey = "0";
+        var put = await client.PutRecordsAsync(new() { StreamName = stream.Name, Records = [entry] }, Token);
+
+        Assert.Equal(StreamStatus.ACTIVE, (await stream.SummaryAsync()).StreamStatus);
+        Assert.Equal("during", await stream.ReadAsync(await stream.IteratorAsync(shard: put.Records[0].ShardId)));
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Reader_ThatFollowsChildShardsUnderLoad_GetsEachRecordOnceInOrderWhereItWasPut()
     {
         var stream = await CreateAsync(cluster.Kinesis[0], "k-under-load", shards: 2);

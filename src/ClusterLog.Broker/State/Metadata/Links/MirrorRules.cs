@@ -113,7 +113,12 @@ internal static class MirrorRules
                 + $"found {fenced.Length}.");
         }
 
-        var config = topic.Config with { MirrorLink = "", Lineage = LineageRules.Promote(before, topic, fenced) };
+        var config = topic.Config with
+        {
+            MirrorLink = "",
+            Lineage = LineageRules.Promote(before, topic, fenced),
+            Splits = topic.Config.Splits?.LimitedTo([.. fenced.Select(static one => one.EndOffset)]),
+        };
         var writable = TopicConfigRules.WithConfig(before, topic, config);
         writable = ExpiryRules.Postpone(writable, topic.Name, command.NowMs);
         mirror = mirror with { State = MirrorState.Promoted, Fenced = fenced, Transactions = command.Transactions };

@@ -51,6 +51,12 @@ internal sealed partial record TopicSplits(ImmutableArray<GrowthStep> Steps)
         return found;
     }
 
+    /// <summary>The splits of a copy whose partitions end at these offsets, so that none lies past its parent.</summary>
+    public TopicSplits LimitedTo(IReadOnlyList<long> ends) => new([.. Steps.Select(step => step with
+    {
+        Offsets = [.. step.Offsets.Select((offset, parent) => Math.Min(offset, ends[parent]))],
+    })]);
+
     public bool Equals(TopicSplits? other) => other is not null && Steps.SequenceEqual(other.Steps);
 
     public override int GetHashCode() => Steps.Length;
