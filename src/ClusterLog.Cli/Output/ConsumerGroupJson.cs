@@ -116,12 +116,15 @@ internal sealed record ConsumerGroupPartitionJson(
         partition.OldestTimestamp,
         partition.TimeLag?.TotalSeconds)
     {
-        Wait = partition.Wait is { } wait ? new(wait.Parent, wait.Offset?.Value) : null,
+        Wait = ParentWaitJson.From(partition.Wait),
     };
 }
 
 /// <summary>What a new partition of a grown topic waits for.</summary>
-internal sealed record ParentWaitJson(int Parent, long? Offset);
+internal sealed record ParentWaitJson(int Parent, long? Offset)
+{
+    public static ParentWaitJson? From(ParentWait? wait) => wait is null ? null : new(wait.Parent, wait.Offset?.Value);
+}
 
 /// <summary>What `group delete` writes.</summary>
 internal sealed record ConsumerGroupDeletedJson(string? Deleted);

@@ -152,18 +152,11 @@ internal static class ConsumerGroupText
                 TopicText.Number(partition.LatestOffset?.Value),
                 isCommitted ? TopicText.Number(partition.Lag) : None,
                 !isCommitted ? None : partition.TimeLag is { } time ? HumanFormat.Duration(time) : TopicText.Unknown,
-                partition.MemberId ?? Wait(partition.Wait));
+                partition.MemberId ?? (partition.Wait is { } wait ? $"({TopicText.Wait(wait)})" : None));
         }
 
         return table;
     }
-
-    private static string Wait(ParentWait? wait) => wait switch
-    {
-        null => None,
-        { Offset: { } offset } => $"(waits for offset {offset} of partition {wait.Parent})",
-        _ => $"(waits for partition {wait.Parent})",
-    };
 
     /// <summary>Records that nobody will process, and offsets at which consumers fail.</summary>
     private static void AppendWarnings(StringBuilder text, ConsumerGroupDescription group, Palette palette)

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using ClusterLog.Client;
 
 namespace ClusterLog.Cli.Output;
@@ -52,7 +53,8 @@ internal sealed record SubscriptionJson(
                 one.Waiting,
                 one.Dead,
                 one.Parked,
-                one.TimeLag?.TotalSeconds)),
+                one.TimeLag?.TotalSeconds,
+                ParentWaitJson.From(one.Wait))),
         ],
         [.. subscription.Unanswered.Select(static partition => partition.ToString())]);
 }
@@ -70,7 +72,8 @@ internal sealed record SubscriptionPartitionJson(
     long Waiting,
     long Dead,
     long Parked,
-    double? OldestSeconds)
+    double? OldestSeconds,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ParentWaitJson? Wait)
 {
     /// <inheritdoc cref="SubscriptionJson.Retrying"/>
     public long Retrying => Waiting;

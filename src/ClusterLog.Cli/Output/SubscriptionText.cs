@@ -48,6 +48,12 @@ internal static class SubscriptionText
 
         table.Add(["all", .. Row(subscription.Partitions)]);
         table.AppendTo(text, palette);
+        foreach (var waiting in subscription.Partitions.Where(static one => one.Wait is not null))
+        {
+            text.Append("Partition ").Append(Partition(isPattern, new(waiting.Topic, waiting.Partition)))
+                .Append(' ').Append(TopicText.Wait(waiting.Wait!)).Append(".\n");
+        }
+
         text.Append("Dead letters: ").Append(Letters(subscription)).Append('\n');
         text.Append(Describe(LastMinute(subscription.Partitions))).Append('\n');
         if (subscription.Unanswered.Count > 0)

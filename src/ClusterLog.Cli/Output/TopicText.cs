@@ -105,6 +105,10 @@ internal static class TopicText
     public static Cell Leader(int? broker) =>
         broker is { } id and not 0 ? new Cell(Number(id)) : new Cell("none", Tone.Bad);
 
+    public static string Wait(ParentWait wait) => wait.Offset is { } offset
+        ? $"waits for offset {offset} of partition {wait.Parent}"
+        : $"waits for partition {wait.Parent}";
+
     /// <summary>A number as programs like it, or that it is unknown.</summary>
     public static string Number(long? value) => value?.ToString(CultureInfo.InvariantCulture) ?? Unknown;
 }

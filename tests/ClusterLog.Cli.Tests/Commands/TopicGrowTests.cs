@@ -67,6 +67,18 @@ public sealed class TopicGrowTests : BackupTestBase
             Record(value.PadRight(padding, '.')) with { Key = Encoding.UTF8.GetBytes($"k{key}") })]);
     }
 
+    [Fact]
+    public async Task SubscriptionDescribe_OfAGrownTopic_ShowsTheWait()
+    {
+        await RunAsync(0, ["subscription", "create", "s", "--topic", "t", "--config", "order=key"]);
+        await ProduceAsync(Record("unfinished"));
+        await Client.Admin.GrowTopicAsync("t", 2, cancellationToken: Token);
+
+        var text = await RunAsync(0, ["subscription", "describe", "s"]);
+
+        Assert.Contains("Partition 1 waits for offset 1 of partition 0.", text);
+    }
+
     /// <summary>Returns the output, or the errors of a command that fails.</summary>
     private async Task<string> RunAsync(int exitCode, string[] arguments)
     {

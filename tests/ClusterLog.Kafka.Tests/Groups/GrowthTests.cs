@@ -167,9 +167,28 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
         await ProduceAsync(name, 1, "wanted");
 
         Assert.Empty(await worker.ReceiveAsync(10, TimeSpan.FromMilliseconds(600), Cancelled));
+        Assert.Equal([null, new(0, new(filter.Length > 0 ? 2 : 1))], await WaitsOfSubscriptionAsync(name));
         await worker.AckAsync([first], Cancelled);
         var second = Assert.Single(await worker.ReceiveAsync(10, Patience, Cancelled));
         Assert.Equal(1, second.Record.Partition.Partition);
+        Assert.Equal([null, null], await WaitsOfSubscriptionAsync(name));
+    }
+
+    [Fact]
+    public async Task Subscription_WithoutWorkers_ShowsOnlyTheWaitsThatAWorkerWouldMeet()
+    {
+        var name = await cluster.CreateTopicAsync(2);
+        var settings = new Dictionary<string, string> { ["order"] = "key" };
+        await Admin.CreateSubscriptionAsync(name, name, new SubscriptionOptions { Settings = settings }, Cancelled);
+        await ProduceAsync(name, 0, "unfinished");
+
+        await Admin.GrowTopicAsync(name, 4, cancellationToken: Cancelled);
+        await Admin.GrowTopicAsync(name, 8, cancellationToken: Cancelled);
+
+        ParentWait forFirst = new(0, new(1)), forEmptyParent = new(2, new(0));
+        await UntilAsync(async () => (await WaitsOfSubscriptionAsync(name)).Count == 8);
+        Assert.Equal(
+            [null, null, forFirst, null, forFirst, null, forEmptyParent, null], await WaitsOfSubscriptionAsync(name));
     }
 
     [Fact]
@@ -283,6 +302,9 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
     private async Task<ParentWait?> WaitOfAsync(string name, int partition) =>
         (await Admin.DescribeGroupAsync(name, Cancelled)).Partitions
             .SingleOrDefault(one => one.Partition.Partition == partition)?.Wait;
+
+    private async Task<List<ParentWait?>> WaitsOfSubscriptionAsync(string name) =>
+        [.. (await Admin.DescribeSubscriptionAsync(name, Cancelled)).Partitions.Select(one => one.Wait)];
 
     private async Task ProduceAsync(string topic, int partition, params string[] values)
     {

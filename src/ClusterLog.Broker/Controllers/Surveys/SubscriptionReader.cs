@@ -79,6 +79,7 @@ internal sealed class SubscriptionReader(IShardSet shards, LagReader lags, Func<
         var next = Math.Max(queue.Next, queue.Freed.End);
         var count = partition.Queues.EstimateOf(subscription);
         var fromNext = partition.Records.Count(next, count.End);
+        var split = partition.Queues.UnfinishedSplitOf(subscription);
         return new SubscriptionPartition(
             partition.Address.Partition,
             queue.LowWatermark,
@@ -99,6 +100,8 @@ internal sealed class SubscriptionReader(IShardSet shards, LagReader lags, Func<
             Failed = lately.Failed + lately.Expired,
             WorkedMs = lately.WorkedMs,
             Produced = partition.Address.Config.DeletesAcked ? partition.ProducedLastMinute : 0,
+            Parent = split?.Parent ?? -1,
+            SplitOffset = split?.Offset ?? 0,
         };
     }
 

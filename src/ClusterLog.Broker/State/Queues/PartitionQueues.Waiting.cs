@@ -50,6 +50,12 @@ internal sealed partial class PartitionQueues
             && (_gate ??= new(_partition, OnParentsAnswered)).Holds(subscription, splits);
     }
 
+    /// <summary>The split that it waits for, or will ask about when a worker comes.</summary>
+    public ParentSplit? UnfinishedSplitOf(SubscriptionInfo subscription) =>
+        subscription.Settings.IsByKey && _gate?.HasReleased(subscription) != true
+            ? _partition.Address.Config.Splits?.ParentOf(_partition.Address.Partition)
+            : null;
+
     /// <summary>Whether a receive would get anything, unless the subscription is paused.</summary>
     public bool HasReady(SubscriptionInfo subscription, IsolationMode isolation = IsolationMode.Off)
     {

@@ -18,7 +18,7 @@ internal sealed class SubscriptionGate(IQueueHost partition, Action onAnswered)
     /// <summary>Whether nothing may be leased yet. If so, the parents are asked.</summary>
     public bool Holds(SubscriptionInfo subscription, TopicSplits splits)
     {
-        if (_released.Contains(subscription.Id) || splits.ParentOf(partition.Address.Partition) is not { } split)
+        if (HasReleased(subscription) || splits.ParentOf(partition.Address.Partition) is not { } split)
         {
             return false;
         }
@@ -32,6 +32,9 @@ internal sealed class SubscriptionGate(IQueueHost partition, Action onAnswered)
 
         return true;
     }
+
+    /// <summary>Whether the parents have reported that it has finished.</summary>
+    public bool HasReleased(SubscriptionInfo subscription) => _released.Contains(subscription.Id);
 
     /// <summary>A subscription may have gone back. Answers that are under way no longer count.</summary>
     public void Reset() => _released = [];

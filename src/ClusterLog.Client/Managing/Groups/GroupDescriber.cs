@@ -30,7 +30,7 @@ internal static class GroupDescriber
             access, partitions, one => offsets.GetValueOrDefault(one)?.Offset, cancellationToken).ConfigureAwait(false);
         var waits = (group.Waits ?? []).ToDictionary(
             static wait => new TopicPartition(wait.Topic, wait.Partition),
-            static wait => new ParentWait(wait.Parent, wait.Offset < 0 ? null : new Offset(wait.Offset)));
+            static wait => ParentWait.Of(wait.Parent, wait.Offset));
         var behind = Array.ConvertAll(
             partitions, one => ToPartition(one, holders, offsets, ranges) with { Wait = waits.GetValueOrDefault(one) });
         var times = await RecordTimes.FindAsync(

@@ -88,6 +88,7 @@ internal static class SubscriptionCollector
                 // While leadership moves two may answer: the one that is behind knows less.
                 .Select(same => ToProgress(same.Key.Topic, same.MaxBy(static partition => partition.HighWatermark)!, now)),
         ];
+        SubscriptionWaits.RemoveEnded(partitions);
         return new SubscriptionDescription(told[0].Name, told[0].Topic, told[0].Settings, partitions)
         {
             Unanswered = FindUnanswered(topics.SelectMany(static topic => PartitionsOf(topic.Topic, topic.PartitionCount)), partitions),
@@ -118,6 +119,7 @@ internal static class SubscriptionCollector
             Uncounted = partition.Uncounted,
             Delayed = partition.Delayed,
             Parked = partition.Parked,
+            Wait = partition.Parent < 0 ? null : ParentWait.Of(partition.Parent, partition.SplitOffset),
             LastMinute = new SubscriptionActivity(partition.Delivered, partition.Redelivered, partition.Acked, partition.Failed)
             {
                 Produced = partition.Produced > 0 ? partition.Produced : null,

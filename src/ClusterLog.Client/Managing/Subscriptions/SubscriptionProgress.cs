@@ -42,6 +42,9 @@ public sealed record SubscriptionProgress(
     /// <summary>Dead letters that hold back the later records of their keys, until they are redriven or purged.</summary>
     public long Parked { get; init; }
 
+    /// <summary>Why no record of a partition that a growth has added is delivered yet; otherwise null.</summary>
+    public ParentWait? Wait { get; init; }
+
     /// <summary>The activity in the last minute.</summary>
     public SubscriptionActivity LastMinute { get; init; } = new(0, 0, 0, 0);
 

@@ -61,5 +61,13 @@ internal sealed partial record SubscriptionPartition(
     [WireOptional]
     public long Produced { get; init; }
 
+    /// <summary>The parent of a partition that a growth has added, while it may hold back this one; else -1.</summary>
+    [WireOptional]
+    public int Parent { get; init; } = -1;
+
+    /// <summary>It does so until its low watermark is here; -1 while the topic is still growing.</summary>
+    [WireOptional(WithPrevious = true)]
+    public long SplitOffset { get; init; }
+
     private bool HasActivity => Delivered + Acked + Failed > 0;
 }
