@@ -74,8 +74,8 @@ def write_documents(results: tables.Results) -> None:
     PAGE.write_text(tables.render_page(results, PAGE.read_text()))
     README.write_text(tables.render_readme(results, README.read_text()))
     complete = tables.complete_tables(results)
-    if BENCHMARKS["compare"].table in complete:
-        CHART.write_text(tables.render_chart(results["compare"]))
+    if all(BENCHMARKS[name].table in complete for name in tables.COMPARISONS):
+        CHART.write_text(tables.render_chart(results))
     say(f"tables written: {', '.join(sorted(complete)) or 'none'}")
 
 

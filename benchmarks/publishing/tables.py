@@ -59,26 +59,26 @@ def render_readme(results: Results, readme: str) -> str:
     for name, systems in COMPARISONS.items():
         if problem(name, results.get(name)):
             continue
-        rows = [row for row in comparison_rows(name, results[name]) if row["name"] in README_ROWS]
+        rows = [row for row in comparison_rows({name: results[name]}) if row["name"] in README_ROWS]
         setup = setup_line({name: results[name]})
         block = f"{setup}\n\n{comparison_table(rows, systems, ranges=False)}"
         readme = replace(readme, BENCHMARKS[name].table, block)
     return readme
 
 
-def render_chart(result: Result) -> str:
-    """Draws the result of `compare`."""
-    durability = {kind: text for system in compare.SYSTEMS for kind, text in system.kinds.items() if kind in PEERS}
-    return str(draw(comparison_rows("compare", result), durability))
+def render_chart(results: Results) -> str:
+    """Draws both comparisons together."""
+    durability = {kind: text for system in compare.SYSTEMS for kind, text in system.kinds.items()}
+    return str(draw(comparison_rows({name: results[name] for name in COMPARISONS}), durability))
 
 
 def comparison_block(name: str, result: Result) -> str:
-    table = comparison_table(comparison_rows(name, result), COMPARISONS[name], ranges=True)
+    table = comparison_table(comparison_rows({name: result}), COMPARISONS[name], ranges=True)
     return f"```sh\nbenchmarks/run {result['command']}{result['options']}\n```\n\n{table}"
 
 
-def comparison_rows(benchmark: str, result: Result) -> list[dict[str, Any]]:
-    samples = {row: result["samples"][row] for row in BENCHMARKS[benchmark].rows}
+def comparison_rows(results: Results) -> list[dict[str, Any]]:
+    samples = {row: result["samples"][row] for name, result in results.items() for row in BENCHMARKS[name].rows}
     rows = []
     for name, _, _, unit, more in compare.ROWS:
         values = {kind: samples[f"{kind}: {name}"] for kind in PEERS | KAFKA if f"{kind}: {name}" in samples}
