@@ -16,8 +16,8 @@ internal static class Putting
     public const int RequestBytesMax = 10 << 20;
     public const int KeyLengthMax = 256;
 
-    /// <summary>Twice what a split takes at most, while its parent and the metadata have leaders.</summary>
-    private static readonly TimeSpan SettlingMax = TimeSpan.FromSeconds(30);
+    /// <summary>Above the 16 seconds of a slow split, and below the Java SDK's read timeout of 30 seconds.</summary>
+    private static readonly TimeSpan SettlingMax = TimeSpan.FromSeconds(20);
 
     private static readonly string[] EntryFields = Fields.Split(' ');
 
@@ -109,27 +109,48 @@ internal static class Putting
         call.Input.StopIfDryRun();
         await stream.OpenAsync(call);
         call.Connection?.Record(ResourceUse.Producer(stream.Name));
+
+        // SDKs retry after this error, so it must come before anything is stored.
+        var partitions = records.Select(static record => record.Partition!.Value);
+        if (!await TryAwaitSplitsAsync(call, stream, stream.Shards, partitions))
+        {
+            throw new AwsException("ServiceUnavailable", $"Stream {stream.Name} is still being updated.", 503);
+        }
     }
 
-    /// <summary>While the stream grows, waits for the split offsets, which decide the records' shards.</summary>
+    /// <summary>The shards of stored records. A growth may have begun while they were written.</summary>
     private static async Task<ShardMap> SettleAsync(AwsCall call, DataStream stream, DeliveryReport[] stored)
     {
         var shards = stream.CurrentShards(call.Broker);
+        if (!shards.IsUpdating)
+        {
+            return shards;
+        }
+
+        // A split that is still pending afterwards will lie above these records, so the map rightly names the parent.
+        _ = await TryAwaitSplitsAsync(call, stream, shards, stored.Select(static one => one.Partition.Partition));
+        return stream.CurrentShards(call.Broker);
+    }
+
+    /// <summary>Waits until the growth in <paramref name="shards"/> has split these partitions.</summary>
+    private static async Task<bool> TryAwaitSplitsAsync(
+        AwsCall call, DataStream stream, ShardMap shards, IEnumerable<int> partitions)
+    {
+        // A later growth ends the wait: records that are placed by this count must arrive before its splits.
+        var count = shards.OpenCount;
         var started = call.Broker.Clock.GetTimestamp();
-        while (shards.IsUpdating && !Array.TrueForAll(stored, IsSettled))
+        while (shards.OpenCount == count && partitions.Any(shards.AwaitsSplit))
         {
             if (call.Broker.Clock.GetElapsedTime(started) > SettlingMax)
             {
-                throw new AwsException("ServiceUnavailable", $"Stream {stream.Name} is still being updated.", 503);
+                return false;
             }
 
             await Task.Delay(ShardMap.SettlingPause, call.Broker.Clock, call.Aborted);
             shards = stream.CurrentShards(call.Broker);
         }
 
-        return shards;
-
-        bool IsSettled(DeliveryReport one) => shards.Holding(one.Partition.Partition, one.Offset.Value).IsSettled;
+        return true;
     }
 
     private static Reply Describe(DataStream stream, ShardMap shards, DeliveryReport stored)

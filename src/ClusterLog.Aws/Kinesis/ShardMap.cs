@@ -72,6 +72,10 @@ internal sealed class ShardMap(int original, int partitions, IEnumerable<LocalGr
         return At(generation < 0 ? _growths.Length : generation, partition);
     }
 
+    /// <summary>Whether the latest growth has yet to split this partition, or its parent.</summary>
+    public bool AwaitsSplit(int partition) =>
+        _growths is [.., var last] && partition < last.To && last.Splits[partition % last.From] < 0;
+
     /// <summary>The partition that takes new records with this hash key.</summary>
     public int PartitionOf(UInt128 hashKey) => RangesOf(_growths.Length).PartitionOf(hashKey);
 

@@ -153,22 +153,33 @@ public sealed class ReshardTests(AwsCluster cluster)
 
     [Fact]
     [Trait("Category", "Sweep")]
-    public async Task Put_DuringASlowSplit_NamesTheShardThatHasItsRecord()
+    public async Task Put_ThatTimesOutDuringASlowSplit_IsStoredOnlyByItsRetry()
     {
         await using var slow = await GatewayCluster.StartAsync(
-            1, static options => options.Topics.GrowthQuietTime = TimeSpan.FromSeconds(7));
-        using var client = new AmazonKinesisClient("test", "test", Config<AmazonKinesisConfig>(slow.AwsUrl(1)));
+            1, static options => options.Topics.GrowthQuietTime = TimeSpan.FromSeconds(30));
+        var config = Config<AmazonKinesisConfig>(slow.AwsUrl(1));
+        config.MaxErrorRetry = 0;
+        using var client = new AmazonKinesisClient("test", "test", config);
         var stream = await CreateAsync(client, "k-slow-split");
         await client.UpdateShardCountAsync(
             new() { StreamName = stream.Name, TargetShardCount = 2, ScalingType = "UNIFORM_SCALING" }, Token);
 
-        // The lowest hash key stays in the parent's partition, which accepts it at once.
-        var entry = Entry("during", "key");
-        entry.ExplicitHashKey = "0";
-        var put = await client.PutRecordsAsync(new() { StreamName = stream.Name, Records = [entry] }, Token);
+        var error = await Assert.ThrowsAsync<AmazonKinesisException>(() => PutAsync("failed"));
+        var retry = await PutAsync("retried");
 
+        Assert.Equal("ServiceUnavailable", error.ErrorCode);
         Assert.Equal(StreamStatus.ACTIVE, (await stream.SummaryAsync()).StreamStatus);
-        Assert.Equal("during", await stream.ReadAsync(await stream.IteratorAsync(shard: put.Records[0].ShardId)));
+        Assert.Equal(Second, retry.Records[0].ShardId);
+        Assert.Equal("", await stream.ReadAsync());
+        Assert.Equal("retried", await stream.ReadAsync(await stream.IteratorAsync(shard: Second)));
+
+        // The lowest hash key stays in the parent's partition, which would accept it at once.
+        Task<PutRecordsResponse> PutAsync(string text)
+        {
+            var entry = Entry(text);
+            entry.ExplicitHashKey = "0";
+            return stream.PutAsync([entry]);
+        }
     }
 
     [Fact]
