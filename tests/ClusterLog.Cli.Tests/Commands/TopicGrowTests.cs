@@ -47,6 +47,25 @@ public sealed class TopicGrowTests : BackupTestBase
     }
 
     [Fact]
+    public async Task Get_InARestoredTopicWhoseChildWasPurged_FindsNoReplacedValue()
+    {
+        Dictionary<string, string> settings = new() { ["cleanup"] = "compact,delete", ["compaction.lag.min"] = "1h" };
+        await Client.Admin.AlterTopicAsync("t", settings, Token);
+        var key = "key"u8.ToArray();
+        await ProduceAsync(Record("old") with { Key = key });
+        await Client.Admin.GrowTopicAsync("t", 4, cancellationToken: Token);
+        await ProduceAsync(Record("new") with { Key = key });
+        await Client.Admin.PurgeTopicAsync("t", KeyHash.PartitionOf(key, 4), Token);
+
+        await BackupAsync("create");
+        await ReplaceClusterAsync();
+        await BackupAsync("restore");
+
+        Assert.Equal("0old", await ReadAsync());
+        Assert.Null(await Client.GetAsync("t", key, Token));
+    }
+
+    [Fact]
     public async Task Consume_OfAGrownCompactedTopic_PrintsEachKeysRecordsInOrder()
     {
         Dictionary<string, string> settings = new() { ["cleanup"] = "compact", ["compaction.lag.min"] = "1h" };

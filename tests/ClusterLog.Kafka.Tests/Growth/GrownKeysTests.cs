@@ -32,20 +32,21 @@ public sealed class GrownKeysTests(GrowingCluster cluster) : IClassFixture<Growi
     }
 
     [Fact]
-    public async Task Get_AfterAChildIsTrimmed_FindsNoEarlierValueOfItsKeys()
+    public async Task Get_AfterAChildIsTrimmed_LosesOnlyTheTrimmedKeys()
     {
         var name = await cluster.CreateAsync("cleanup=compact,delete", "compaction.lag.min=1h");
         await WriteAsync(cluster, name, 20, _ => true, "old");
         await cluster.GrowAsync(name, 2);
         var trimmed = await WriteAsync(cluster, name, 10, HasMoved, "trimmed");
+        Assert.Equal("trimmed", Text((await cluster.Native.GetAsync(name, Bytes(trimmed[0].Key), Cancelled))?.Value));
         using var admin = cluster.Admin();
 
         await admin.DeleteRecordsAsync([new(name, 1, trimmed.Count)]);
 
-        for (var key = 0; key < 20; key++)
+        foreach (var (key, value) in _table)
         {
-            var found = await cluster.Native.GetAsync(name, Bytes($"k{key}"), Cancelled);
-            Assert.Equal(HasMoved(key) ? null : "old", Text(found?.Value));
+            var found = await cluster.Native.GetAsync(name, Bytes(key), Cancelled);
+            Assert.Equal(value == "trimmed" ? null : "old", Text(found?.Value));
         }
     }
 

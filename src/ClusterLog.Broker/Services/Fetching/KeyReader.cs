@@ -33,7 +33,12 @@ internal sealed class KeyReader(ClientServices services)
                 return LatestRecord.Deleted;
             }
 
-            if (offset is null || isGone)
+            if (offset is null)
+            {
+                return null;
+            }
+
+            if (offset == KeyStore.Unknown || isGone)
             {
                 return partition.HasParent && await IsTrimmedAsync(partition) ? LatestRecord.Deleted : null;
             }
@@ -66,8 +71,8 @@ internal sealed class KeyReader(ClientServices services)
     }
 
     /// <summary>
-    /// A trimmed child may have had a later record of the key than its ancestors. Their records are older than those
-    /// that it has lost, so they count as trimmed too.
+    /// If the index has missed a child's trimmed records, any key may have been among them. The ancestors' records are
+    /// older still, so they count as trimmed too.
     /// </summary>
     private async Task<bool> IsTrimmedAsync(PartitionInfo partition)
     {

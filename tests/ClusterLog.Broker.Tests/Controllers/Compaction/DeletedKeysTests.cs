@@ -90,6 +90,30 @@ public sealed class DeletedKeysTests
 
     [Fact]
     [Trait("Category", "Sweep")]
+    public async Task Get_OfKeysWhoseTombstonesWerePurgedFromAChild_GivesNoneAfterARestartOrARebuild()
+    {
+        await using var cluster = await StartAsync(brokers: 1);
+        await using var client = cluster.CreateClient();
+        await CreateAsync(client, new() { ["cleanup"] = "compact,delete", ["compaction.lag.min"] = "1h" });
+        await using var producer = client.CreateProducer();
+        await WriteAsync(producer, _ => "first");
+        await client.Admin.GrowTopicAsync(Topic, 2, cancellationToken: Cancelled);
+        var moved = Enumerable.Range(0, Keys).Select(KeyOf).Where(key => KeyHash.PartitionOf(key, 2) == 1).ToArray();
+        await producer.ProduceAsync(ProducerRecord.Deletion(Topic, moved[0]) with { Partition = 1 }, Cancelled);
+        Assert.Null(await client.GetAsync(Topic, moved[0], Cancelled));
+        await client.Admin.PurgeTopicAsync(Topic, partition: 1, Cancelled);
+
+        await RestartAsync(cluster, static () => { });
+        Assert.Null(await client.GetAsync(Topic, moved[0], Cancelled));
+        Assert.NotNull(await client.GetAsync(Topic, moved[1], Cancelled));
+
+        var index = Path.Combine(cluster.OptionsOf(1).DataDirectory, "keys");
+        await RestartAsync(cluster, () => Directory.Delete(index, recursive: true));
+        Assert.Null(await client.GetAsync(Topic, moved[0], Cancelled));
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Overwrite_WithAMaximumLag_LeavesTheValueInNoFile()
     {
         await using var cluster = await StartAsync(brokers: 3, options =>

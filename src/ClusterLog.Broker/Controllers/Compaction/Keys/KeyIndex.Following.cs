@@ -151,7 +151,8 @@ internal sealed partial class KeyIndex
 
         if (applied > position)
         {
-            _store!.SetPosition(group, applied, term);
+            _store!.SetCoverage(group, found.ExtendCoverage(_store.CoverageOf(group), entries));
+            _store.SetPosition(group, applied, term);
         }
 
         return applied;
@@ -183,6 +184,11 @@ internal sealed partial class KeyIndex
             if (_store!.PositionOf(question.Group) >= question.From)
             {
                 var offset = _store.Find(question.Group, question.Key);
+                if (offset is null && _store.CoverageOf(question.Group) == KeyStore.Unknown)
+                {
+                    offset = KeyStore.Unknown;
+                }
+
                 _store.ThrowIfDamaged();
                 question.Complete(offset);
             }

@@ -18,7 +18,7 @@ internal sealed class KeyQuestion(GroupId group, KeyDigest key, LogIndex from)
     /// <summary>True once nobody waits any more.</summary>
     public bool IsDone => _answer.Task.IsCompleted;
 
-    /// <summary>See <see cref="KeyStore.Find"/>.</summary>
+    /// <summary>See <see cref="KeyIndex.FindAsync"/>.</summary>
     public Task<long?> Answer => _answer.Task;
 
     public void Complete(long? offset) => _answer.TrySetResult(offset);

@@ -15,6 +15,9 @@ internal sealed class KeyStore : IDisposable
     /// <summary>Stands for the offset of a record that deletes its key.</summary>
     public const long Deleted = -1;
 
+    /// <summary>Stands for an offset that is unknown, because records were deleted before they were indexed.</summary>
+    public const long Unknown = -2;
+
     // Under this size the log is not worth cleaning.
     private const long LogBytesMin = 16L << 20;
 
@@ -109,6 +112,15 @@ internal sealed class KeyStore : IDisposable
         Write(IndexKey.TermOf(group), (long)term.Value);
         Write(IndexKey.PositionOf(group), (long)index.Value);
     }
+
+    /// <summary>
+    /// The offset after a group's last indexed record. <see cref="Unknown"/> if an earlier record was missed, or the
+    /// store is from a release that did not track this.
+    /// </summary>
+    public long CoverageOf(GroupId group) =>
+        _session.Find(IndexKey.CoverageOf(group)) ?? (PositionOf(group) == LogIndex.Zero ? 0 : Unknown);
+
+    public void SetCoverage(GroupId group, long offset) => Write(IndexKey.CoverageOf(group), offset);
 
     /// <summary>Notes the latest record of a key.</summary>
     public void Put(GroupId group, KeyDigest key, long offset, bool isDeletion) =>
