@@ -175,6 +175,25 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Subscription_WhoseParentHasOnlyAbortedRecords_ShowsNoWait()
+    {
+        var name = await cluster.CreateTopicAsync();
+        var settings = new Dictionary<string, string> { ["order"] = "key" };
+        await Admin.CreateSubscriptionAsync(name, name, new SubscriptionOptions { Settings = settings }, Cancelled);
+        using var producer = cluster.Producer($"transactional.id={name}", "message.timeout.ms=60000");
+        producer.InitTransactions(Patience);
+        producer.BeginTransaction();
+        await producer.ProduceAsync(name, new() { Value = "aborted" }, Cancelled);
+        await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
+        await UntilAsync(async () => await WaitsOfSubscriptionAsync(name) is [null, { Offset.Value: 1 }]);
+
+        producer.AbortTransaction();
+
+        await UntilAsync(async () => await WaitsOfSubscriptionAsync(name) is [null, null]);
+    }
+
+    [Fact]
     public async Task Subscription_WithoutWorkers_ShowsOnlyTheWaitsThatAWorkerWouldMeet()
     {
         var name = await cluster.CreateTopicAsync(2);

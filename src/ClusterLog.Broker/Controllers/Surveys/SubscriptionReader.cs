@@ -1,12 +1,18 @@
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Controllers.Surveys;
 
 /// <summary>Tells how far subscriptions are in the partitions that this broker leads. Safe to use from any thread.</summary>
-internal sealed class SubscriptionReader(IShardSet shards, LagReader lags, Func<MetadataSnapshot> metadata)
+internal sealed class SubscriptionReader(
+    IShardSet shards,
+    LagReader lags,
+    Func<MetadataSnapshot> metadata,
+    Func<IReadOnlyList<ParentQuestion>, Task<ParentAnswer[]>> askParents)
 {
     // A producer can send any timestamp, but clients fail on one that is no date.
     private static readonly long TimestampMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
@@ -21,6 +27,7 @@ internal sealed class SubscriptionReader(IShardSet shards, LagReader lags, Func<
             .SelectMany(static topic => topic.Partitions)
             .Select(partition => new Asked(position, subscription, partition))).ToArray();
         var found = (await shards.AskAllAsync(shard => Look(shard, asked))).SelectMany(static shard => shard).ToArray();
+        await RemoveEndedWaitsAsync(found);
         var oldest = await lags.ReadAsync(
             [.. found.Select(static one => new AskedOffset(one.Asked.Partition.Group, one.Queue.LowWatermark))]);
         var byTopic = found
@@ -50,6 +57,31 @@ internal sealed class SubscriptionReader(IShardSet shards, LagReader lags, Func<
         return unsorted.Sum() > 0;
     }
 
+    /// <summary>A child asks its ancestors only when a worker comes, so it may not know that they are done.</summary>
+    private async Task RemoveEndedWaitsAsync((Asked Asked, SubscriptionPartition Queue)[] found)
+    {
+        var waiting = Enumerable.Range(0, found.Length)
+            .Where(i => found[i].Queue.Parent >= 0 && found[i].Queue.SplitOffset != ParentSplit.Pending)
+            .ToDictionary(static i => i, i => QuestionsOf(found[i].Asked));
+        if (waiting.Count == 0)
+        {
+            return;
+        }
+
+        var distinct = waiting.Values.SelectMany(static questions => questions).Distinct().ToArray();
+        var answers = distinct.Zip(await askParents(distinct)).ToDictionary();
+        foreach (var (i, questions) in waiting)
+        {
+            if (questions.All(question => answers[question].State == ParentState.Finished))
+            {
+                found[i].Queue = found[i].Queue with { Parent = -1, SplitOffset = 0 };
+            }
+        }
+
+        static ParentQuestion[] QuestionsOf(Asked asked) =>
+            [.. SubscriptionGate.QuestionsOf(asked.Partition, asked.Subscription.Id)];
+    }
+
     private static bool RequestSorting(Shard shard, Asked asked) =>
         shard.Find(asked.Partition.Group) is { IsReadyToServe: true, Machine: Partition partition }
         && (asked.Subscription.Filter is not null
@@ -63,7 +95,8 @@ internal sealed class SubscriptionReader(IShardSet shards, LagReader lags, Func<
         {
             if (shard.Find(one.Partition.Group) is { IsReadyToServe: true, Machine: Partition partition })
             {
-                found.Add((one, Describe(partition, one.Subscription)));
+                // The replica may know of a split that the caller's snapshot lacks.
+                found.Add((one with { Partition = partition.Address }, Describe(partition, one.Subscription)));
             }
         }
 

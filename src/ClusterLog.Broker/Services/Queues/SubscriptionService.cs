@@ -23,7 +23,8 @@ internal sealed class SubscriptionService(ClientServices services)
     private readonly SubscriptionReader _reader = new(
         services.Shards,
         new LagReader(services.Shards, services.ColdFetches, () => services.Metadata.Snapshot),
-        () => services.Metadata.Snapshot);
+        () => services.Metadata.Snapshot,
+        questions => services.Parents.AskAsync(questions, pause: TimeSpan.Zero));
 
     public async Task CreateAsync(ServiceRequest request, NewSubscription body, int timeoutMs)
     {

@@ -15,6 +15,11 @@ internal sealed class SubscriptionGate(IQueueHost partition, Action onAnswered)
     private readonly HashSet<LogIndex> _wanted = [];
     private HashSet<LogIndex> _released = [];
 
+    /// <summary>A child is released when the answer to all of these is <see cref="ParentState.Finished"/>.</summary>
+    public static IEnumerable<ParentQuestion> QuestionsOf(PartitionInfo child, LogIndex subscription) =>
+        from split in child.Config.Splits!.AncestorsOf(child.Partition)
+        select new ParentQuestion(child.Topic, split.Parent, split.Offset) { Subscription = subscription };
+
     /// <summary>Whether nothing may be leased yet. If so, the parents are asked.</summary>
     public bool Holds(SubscriptionInfo subscription, TopicSplits splits)
     {
@@ -42,17 +47,12 @@ internal sealed class SubscriptionGate(IQueueHost partition, Action onAnswered)
     private void Ask()
     {
         var address = partition.Address;
-        if (_poll.IsAsking || _wanted.Count == 0 || address.Config.Splits is not { } splits)
+        if (_poll.IsAsking || _wanted.Count == 0 || address.Config.Splits is null)
         {
             return;
         }
 
-        ParentQuestion[] questions =
-        [
-            .. from id in _wanted
-               from split in splits.AncestorsOf(address.Partition)
-               select new ParentQuestion(address.Topic, split.Parent, split.Offset) { Subscription = id },
-        ];
+        ParentQuestion[] questions = [.. _wanted.SelectMany(id => QuestionsOf(address, id))];
         _wanted.Clear();
         var released = _released;
         _poll.Ask(questions, answers =>

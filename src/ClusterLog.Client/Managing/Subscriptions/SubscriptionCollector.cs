@@ -88,7 +88,6 @@ internal static class SubscriptionCollector
                 // While leadership moves two may answer: the one that is behind knows less.
                 .Select(same => ToProgress(same.Key.Topic, same.MaxBy(static partition => partition.HighWatermark)!, now)),
         ];
-        SubscriptionWaits.RemoveEnded(partitions);
         return new SubscriptionDescription(told[0].Name, told[0].Topic, told[0].Settings, partitions)
         {
             Unanswered = FindUnanswered(topics.SelectMany(static topic => PartitionsOf(topic.Topic, topic.PartitionCount)), partitions),

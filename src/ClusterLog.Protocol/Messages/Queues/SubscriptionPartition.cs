@@ -61,7 +61,7 @@ internal sealed partial record SubscriptionPartition(
     [WireOptional]
     public long Produced { get; init; }
 
-    /// <summary>The parent of a partition that a growth has added, while it may hold back this one; else -1.</summary>
+    /// <summary>The parent of a partition that a growth has added, while it holds back this one; else -1.</summary>
     [WireOptional]
     public int Parent { get; init; } = -1;
 
