@@ -5,6 +5,7 @@ It uses the precompiled build in CLUSTERLOG_TOOLS, or runs deploy/publish. A ben
 unless --only names it. A table is written once all its benchmarks have a result from this host and build.
 """
 import argparse
+import functools
 import hashlib
 import json
 import os
@@ -19,6 +20,7 @@ import time
 from typing import Any
 
 import cluster as harness
+import host
 import tables
 from cluster import ROOT, say
 from peers import RABBITMQ, install
@@ -29,6 +31,9 @@ LOAD_GENERATORS = ("benchmarks/ClusterLog.Peers", "benchmarks/ClusterLog.Queues"
                    "chaos-tests/ClusterLog.OutboxShop", "chaos-tests/ClusterLog.SpoolWriter")
 VERSION_COMMANDS = {"NATS": ["nats-server", "--version"], "RabbitMQ": [str(RABBITMQ / "rabbitmqctl"), "version"],
                     "Redis": ["redis-server", "--version"]}
+
+# A busy host can cut a throughput to a third. Quiet ones still take about 2%.
+STEAL_PERCENT_MAX = 5
 
 
 def main() -> None:
@@ -54,10 +59,14 @@ def main() -> None:
         results.pop(name, None)
         say(f"{name}: started")
         try:
-            results[name] = measure(name, options) | {"setup": setup}
+            [attempt] = host.once(functools.partial(measure, name, options))
         except (OSError, subprocess.CalledProcessError) as error:
             say(f"{name}: FAILED: {error}")
             continue
+        if attempt.stolen > STEAL_PERCENT_MAX:
+            say(f"{name}: FAILED: CPU steal was {attempt.stolen:.1f}%, above {STEAL_PERCENT_MAX}%; run it again")
+            continue
+        results[name] = attempt.result | {"setup": setup, "steal": round(attempt.stolen, 1)}
         tables.require_setup(results, describe(tools))
         paths[name].write_text(json.dumps(results[name], indent=2) + "\n")
         say(f"{name}: {tables.problem(name, results[name]) or 'saved'}")
