@@ -32,9 +32,6 @@ LOAD_GENERATORS = ("benchmarks/ClusterLog.Peers", "benchmarks/ClusterLog.Queues"
 VERSION_COMMANDS = {"NATS": ["nats-server", "--version"], "RabbitMQ": [str(RABBITMQ / "rabbitmqctl"), "version"],
                     "Redis": ["redis-server", "--version"]}
 
-# A busy host can cut a throughput to a third. Quiet ones still take about 2%.
-STEAL_PERCENT_MAX = 5
-
 
 def main() -> None:
     options = read_arguments()
@@ -63,8 +60,9 @@ def main() -> None:
         except (OSError, subprocess.CalledProcessError) as error:
             say(f"{name}: FAILED: {error}")
             continue
-        if attempt.stolen > STEAL_PERCENT_MAX:
-            say(f"{name}: FAILED: CPU steal was {attempt.stolen:.1f}%, above {STEAL_PERCENT_MAX}%; run it again")
+        steal_max = BENCHMARKS[name].steal_max
+        if attempt.stolen > steal_max:
+            say(f"{name}: FAILED: CPU steal was {attempt.stolen:.1f}%, above {steal_max}%; run it again")
             continue
         results[name] = attempt.result | {"setup": setup, "steal": round(attempt.stolen, 1)}
         tables.require_setup(results, describe(tools))

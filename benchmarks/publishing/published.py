@@ -5,6 +5,12 @@ import compare
 
 ROUNDS_MIN = 5
 
+# A busy host can cut a throughput to a third. Quiet ones still take about 2% of the CPU.
+STEAL_PERCENT_MAX = 5
+
+# A virtual machine's own disk writes count as steal too: 10% at full speed, against 0.1% for a CPU load alone.
+WRITING_STEAL_PERCENT_MAX = STEAL_PERCENT_MAX + 10
+
 
 @dataclasses.dataclass(frozen=True)
 class Benchmark:
@@ -13,6 +19,7 @@ class Benchmark:
     rows: dict[str, str]  # The label of each name that the command passes to samples.record.
     runs: int = 1  # More than one if the command measures a single round, on a new cluster.
     launcher: str = "benchmarks/run"
+    steal_max: int = STEAL_PERCENT_MAX
 
 
 PEERS = {"clusterlog": "ClusterLog", "nats": "NATS", "rabbitmq-quorum": "RabbitMQ quorum",
@@ -48,13 +55,14 @@ def compared(systems: dict[str, str]) -> dict[str, str]:
 BENCHMARKS = {
     "compare-kafka": Benchmark("kafka", COMPARE_KAFKA, compared(KAFKA)),
     "compare": Benchmark("peers", f"{COMPARE} nats rabbitmq-quorum rabbitmq-stream redis", compared(PEERS)),
-    "footprint": Benchmark("memory", "footprint 5", {"produce": "Produce, MiB", "consume": "Consume, MiB"}),
+    "footprint": Benchmark("memory", "footprint 5", {
+        "produce": "Produce, MiB", "consume": "Consume, MiB"}, steal_max=WRITING_STEAL_PERCENT_MAX),
     "many-producers": Benchmark("memory", "many-producers 1", {
-        "peak": "64 producers on 100 partitions, peak MiB"}, runs=5),
+        "peak": "64 producers on 100 partitions, peak MiB"}, runs=5, steal_max=WRITING_STEAL_PERCENT_MAX),
     "amqp-idle": Benchmark("memory", "amqp-gateway --only idle", {"idle MiB": "1,000 idle AMQP queues, MiB"}, runs=5),
     "cold-start": Benchmark("cold-start", "cold-start 5 --no-baseline", {
         "ratio": "Produce throughput in a new cluster's first 5 s, relative to a warm cluster",
-        "call": "`clusterlog topic list`, ms"}),
+        "call": "`clusterlog topic list`, ms"}, steal_max=WRITING_STEAL_PERCENT_MAX),
     "network": Benchmark("network", "network 5 --round-trips 2 20 --no-baseline", {
         f"{delay} ms, {name}": f"Round trip of {delay} ms, {name}"
         for delay in (2, 20) for name in ("MB/s", "plain TCP, MB/s", "ack p50 at 1,000/s, ms")}),
@@ -63,7 +71,8 @@ BENCHMARKS = {
         "TLS with ACLs, consume, MB/s": "TLS with ACLs, consume",
         "encryption at rest, produce, MB/s": "Encryption at rest, produce",
         "encryption at rest, consume, MB/s": "Encryption at rest, consume",
-        "p99 beside a client over its quota, ms": "p99 latency beside a client over its quota, relative to alone"}),
+        "p99 beside a client over its quota, ms": "p99 latency beside a client over its quota, relative to alone",
+    }, steal_max=WRITING_STEAL_PERCENT_MAX),
     "amqp-exchange": Benchmark("other", "amqp-gateway 5 --only exchange", {
         "publish per second": "AMQP: confirmed publishing, messages/s",
         "exchange ratio": "AMQP: throughput through an exchange, relative to the default exchange"}),
