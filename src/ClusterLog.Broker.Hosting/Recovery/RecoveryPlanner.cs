@@ -47,6 +47,7 @@ internal sealed class RecoveryPlanner
         {
             MetadataVoters = [.. _survivors.Take(VoterChoice.VotersMax)],
         };
+        after = LimitSplits(after);
         var metadata = Assess(GroupId.Metadata, null, _before.Founders.Select(static founder => new ReplicaId(founder))) with { Voters = [.. _survivors] };
         var orphans = _holders.Where(group => group.Key.Value >= _before.NextGroupId.Value).Select(static group => group.First());
         return new(_before, after, [WithSnapshot(metadata, MetadataSnapshotCodec.Encode(after)), .. partitions], _rewinds, [.. orphans]);
@@ -150,6 +151,24 @@ internal sealed class RecoveryPlanner
         }
 
         return Math.Min(offset, end);
+    }
+
+    // A split beyond its parent's recovered end would count new records as older than the children's.
+    private MetadataSnapshot LimitSplits(MetadataSnapshot metadata)
+    {
+        var limited = metadata;
+        foreach (var topic in metadata.Topics.Values)
+        {
+            // A copy gets the missing records from its source.
+            if (topic.Config is { Splits: { } splits, IsMirror: false, IsRestoring: false })
+            {
+                long[] ends = [.. topic.Partitions.Select(partition => SourceOf(partition.Group)?.NextOffset ?? 0)];
+                var config = topic.Config with { Splits = splits.LimitedTo(ends) };
+                limited = TopicConfigRules.WithConfig(limited, topic, config);
+            }
+        }
+
+        return limited;
     }
 
     // A lagging survivor gets the new incarnation too. It is then in no configuration, and cannot elect a leader of the old history.

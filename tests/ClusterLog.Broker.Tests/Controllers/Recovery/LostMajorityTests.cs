@@ -4,6 +4,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Cluster;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Encryption;
 using ClusterLog.Storage.Foundation;
@@ -103,6 +104,33 @@ public sealed class LostMajorityTests
         await using var client = cluster.CreateClient();
         await client.Admin.RemoveBrokerAsync(new(3), Cancel);
         await cluster.UntilAsync(static metadata => metadata.MetadataMembers.SequenceEqual([1, 2]));
+    }
+
+    [Fact(Timeout = TimeoutMs)]
+    public async Task Recover_ParentLostRecordsBelowItsSplit_LowersOnlyThatSplit()
+    {
+        await using var cluster = await StartClusterAsync(3);
+        await cluster.UntilAsync(static metadata => metadata.FeatureLevel >= FeatureLevel.KeyedGrowth);
+        await Task.WhenAll(cluster.PlaceAsync("whole", 1, 2, 3), cluster.PlaceAsync("gone", 2, 3));
+        await Task.WhenAll(cluster.WriteAsync("whole", "a", "b"), cluster.WriteAsync("gone", "a", "b"));
+        await using var client = cluster.CreateClient();
+        await client.Admin.GrowTopicAsync("whole", 2, cancellationToken: Cancel);
+        await client.Admin.GrowTopicAsync("gone", 2, cancellationToken: Cancel);
+        var unfinished = new TopicConfig { IsRestoring = true, Splits = new([new(2, [5])]) };
+        await cluster[1].MetadataService.ChangeAsync(
+            new CreateTopicCommand("restoring", 2, 3, 1, []) { Config = unfinished }, Cancel);
+        await cluster.UntilAsync(static metadata => metadata.Topics.ContainsKey("restoring"));
+        await cluster.KillAsync(1, 2, 3);
+
+        var plan = await cluster.RecoverAsync(cluster.ReportOf(1));
+        await cluster.RestartAsync(1);
+        await cluster.WriteAsync("gone", "new");
+
+        Assert.Equal([2, 2, 5], SplitsOf(plan.Before));
+        Assert.Equal([2, 0, 5], SplitsOf(cluster[1].Metadata.Snapshot));
+
+        static long[] SplitsOf(MetadataSnapshot metadata) => Array.ConvertAll<string, long>(
+            ["whole", "gone", "restoring"], topic => metadata.FindPlaced(topic, 1)!.Config.Splits!.Last.Offsets[0]);
     }
 
     [Fact(Timeout = TimeoutMs)]
