@@ -16,9 +16,6 @@ internal static class Putting
     public const int RequestBytesMax = 10 << 20;
     public const int KeyLengthMax = 256;
 
-    /// <summary>Above the 16 seconds of a slow split, and below the Java SDK's read timeout of 30 seconds.</summary>
-    private static readonly TimeSpan SettlingMax = TimeSpan.FromSeconds(20);
-
     private static readonly string[] EntryFields = Fields.Split(' ');
 
     // SequenceNumberForOrdering needs nothing: a record gets a higher number than all that were acknowledged before.
@@ -28,7 +25,8 @@ internal static class Putting
         var record = Read(stream, call.Input, "");
         await PrepareAsync(call, stream, [record]);
         var stored = await call.Lease.StreamProducer.ProduceAsync(record, call.Aborted);
-        var reply = Describe(stream, await SettleAsync(call, stream, [stored]), stored);
+        var shards = await WaitOf(call, stream).AfterStoringAsync([stored.Partition.Partition]);
+        var reply = Describe(stream, shards, stored);
         reply["EncryptionType"] = stream.Encryption;
         return reply;
     }
@@ -54,7 +52,9 @@ internal static class Putting
             throw errors[0];
         }
 
-        var shards = await SettleAsync(call, stream, [.. results.Select(one => one.Stored).OfType<DeliveryReport>()]);
+        var reports = results.Select(static one => one.Stored).OfType<DeliveryReport>();
+        var partitions = reports.Select(static one => one.Partition.Partition);
+        var shards = await WaitOf(call, stream).AfterStoringAsync(partitions);
         return new()
         {
             ["FailedRecordCount"] = (long)errors.Count,
@@ -112,46 +112,14 @@ internal static class Putting
 
         // SDKs retry after this error, so it must come before anything is stored.
         var partitions = records.Select(static record => record.Partition!.Value);
-        if (!await TryAwaitSplitsAsync(call, stream, stream.Shards, partitions))
+        if (!await WaitOf(call, stream).TryWaitAsync(stream.Shards, partitions))
         {
             throw new AwsException("ServiceUnavailable", $"Stream {stream.Name} is still being updated.", 503);
         }
     }
 
-    /// <summary>The shards of stored records. A growth may have begun while they were written.</summary>
-    private static async Task<ShardMap> SettleAsync(AwsCall call, DataStream stream, DeliveryReport[] stored)
-    {
-        var shards = stream.CurrentShards(call.Broker);
-        if (!shards.IsUpdating)
-        {
-            return shards;
-        }
-
-        // A split that is still pending afterwards will lie above these records, so the map rightly names the parent.
-        _ = await TryAwaitSplitsAsync(call, stream, shards, stored.Select(static one => one.Partition.Partition));
-        return stream.CurrentShards(call.Broker);
-    }
-
-    /// <summary>Waits until the growth in <paramref name="shards"/> has split these partitions.</summary>
-    private static async Task<bool> TryAwaitSplitsAsync(
-        AwsCall call, DataStream stream, ShardMap shards, IEnumerable<int> partitions)
-    {
-        // A later growth ends the wait: records that are placed by this count must arrive before its splits.
-        var count = shards.OpenCount;
-        var started = call.Broker.Clock.GetTimestamp();
-        while (shards.OpenCount == count && partitions.Any(shards.AwaitsSplit))
-        {
-            if (call.Broker.Clock.GetElapsedTime(started) > SettlingMax)
-            {
-                return false;
-            }
-
-            await Task.Delay(ShardMap.SettlingPause, call.Broker.Clock, call.Aborted);
-            shards = stream.CurrentShards(call.Broker);
-        }
-
-        return true;
-    }
+    private static SplitWait WaitOf(AwsCall call, DataStream stream) =>
+        new(() => stream.CurrentShards(call.Broker), call.Broker.Clock, call.Aborted);
 
     private static Reply Describe(DataStream stream, ShardMap shards, DeliveryReport stored)
     {
