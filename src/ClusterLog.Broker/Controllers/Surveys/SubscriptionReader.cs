@@ -27,9 +27,10 @@ internal sealed class SubscriptionReader(
             .SelectMany(static topic => topic.Partitions)
             .Select(partition => new Asked(position, subscription, partition))).ToArray();
         var found = (await shards.AskAllAsync(shard => Look(shard, asked))).SelectMany(static shard => shard).ToArray();
-        await RemoveEndedWaitsAsync(found);
-        var oldest = await lags.ReadAsync(
+        var reading = lags.ReadAsync(
             [.. found.Select(static one => new AskedOffset(one.Asked.Partition.Group, one.Queue.LowWatermark))]);
+        await Task.WhenAll(reading, RemoveEndedWaitsAsync(found));
+        var oldest = await reading;
         var byTopic = found
             .Zip(oldest, static (one, lag) => (one.Asked, Queue: one.Queue with { OldestMs = Math.Clamp(lag.OldestAt, -1, TimestampMax) }))
             .ToLookup(static one => (one.Asked.Position, one.Asked.Partition.Topic), static one => one.Queue);
