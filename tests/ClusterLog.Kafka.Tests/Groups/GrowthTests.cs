@@ -226,6 +226,22 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
     }
 
     [Fact]
+    public async Task Grow_UnderAProducerWithoutAcks_KeepsItsConnectionSoThatNothingIsLost()
+    {
+        var name = await cluster.CreateTopicAsync();
+        using RawClient withAcks = cluster.Connect(), withoutAcks = cluster.Connect();
+        await withAcks.AskAsync<ProduceResponse>(RawClient.Produce(name, RawClient.Batch()));
+        await withoutAcks.SendAsync(RawClient.Produce(name, RawClient.Batch(), acks: 0));
+        await UntilAsync(async () => (await cluster.ReadNativeAsync(name)).Length == 2);
+
+        await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
+
+        await Assert.ThrowsAnyAsync<IOException>(withAcks.ReadFrameAsync);
+        await withoutAcks.SendAsync(RawClient.Produce(name, RawClient.Batch(), acks: 0));
+        await UntilAsync(async () => (await cluster.ReadNativeAsync(name)).Length == 3);
+    }
+
+    [Fact]
     public async Task Grow_OnTheOnlyBroker_KeepsTheConnectionOfAClientThatWouldExit()
     {
         var name = await cluster.CreateTopicAsync();

@@ -36,6 +36,27 @@ public sealed class TopicAdoptionTests(TwoSites sites)
         Assert.Equal(sites.Source.Snapshot.Topics[fewer].Config.RetentionMs, mirror.Config.RetentionMs);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(4)]
+    public async Task Link_OfAGrownTopic_GivesTheUnusedLocalTopicItsSplits(int localPartitions)
+    {
+        await using var link = new TestLink(sites.Source, sites.Target, LinkProtocol.ClusterLog);
+        var name = await link.AddTopicAsync("grown");
+        await Source.GrowTopicAsync(name, 4, cancellationToken: Token);
+        await sites.Source.ProduceAsync(name, partitions: 4);
+        await Target.CreateTopicAsync(name, localPartitions, cancellationToken: Token);
+        var id = sites.Target.Snapshot.Topics[name].Id;
+
+        await link.StartAsync(name);
+
+        await link.AssertSameAsync(name);
+        var mirror = sites.Target.Snapshot.Topics[name];
+        Assert.Equal(id, mirror.Id);
+        Assert.Equal(new ParentSplit(0, 3), mirror.Config.Splits?.ParentOf(3));
+    }
+
     [Fact]
     public async Task Adoption_ThatRacesWithAProducer_KeepsItsRecordAndStopsTheTopic()
     {

@@ -2,8 +2,12 @@ using System.Collections.Concurrent;
 using Amazon.Kinesis;
 using Amazon.Kinesis.Model;
 using ClusterLog.Broker.Hosting.Http;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Gateways.Tests.Aws.Clusters;
 using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Security;
+using ClusterLog.Replication.Foundation.Features;
 using Microsoft.Extensions.DependencyInjection;
 using static ClusterLog.Gateways.Tests.Aws.Clusters.AwsCluster;
 using static ClusterLog.Gateways.Tests.Aws.Kinesis.TestStream;
@@ -149,6 +153,27 @@ public sealed class ReshardTests(AwsCluster cluster)
             var age = services.StaleWrites.AgeOf(services.Metadata.Snapshot.Topics[stream.Name].Partitions[0].Group);
             Assert.Equal(age.Watched, age.Quiet);
         }
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task UpdateShardCount_WhileTheCatalogIsFull_IsRefusedUntilThereIsRoom()
+    {
+        await using var full = await GatewayCluster.StartAsync(1);
+        await full.Brokers[0].WaitForFeatureLevelAsync(FeatureLevel.KeyedGrowth, Token);
+        using var client = new AmazonKinesisClient("test", "test", Config<AmazonKinesisConfig>(full.AwsUrl(1)));
+        var stream = await CreateAsync(client, "k-full-catalog");
+        var filler = new CatalogEntry(new("filler", AclResourceType.Topic, stream.Name), Array.Empty<byte>());
+        var used = full.Brokers[0].Metadata.Snapshot.Catalog.SizeBytes + CatalogSnapshot.SizeOf(filler);
+        filler = filler with { Value = new byte[CatalogRules.BytesMax - used] };
+        await full.CommitAsync(new AlterCatalogCommand(1, [CatalogChange.Put(filler)]));
+
+        await Assert.ThrowsAsync<LimitExceededException>(() => GrowAsync(stream, 2));
+
+        Assert.Equal(FirstShard, Assert.Single(await stream.ShardsAsync()).ShardId);
+        await full.CommitAsync(new AlterCatalogCommand(2, [CatalogChange.Delete(filler.Key)]));
+        await GrowAsync(stream, 2);
+        Assert.Equal([null, FirstShard, FirstShard], (await stream.ShardsAsync()).Select(one => one.ParentShardId));
     }
 
     [Fact]
