@@ -10,6 +10,9 @@ internal sealed partial class RaftCore
     private bool _isOwnVoteDurable;
     private ReplicaId _suspect;
 
+    /// <summary>Whether this replica has voted for another, and has not heard since how that election ended.</summary>
+    public bool AwaitsElectionResult { get; private set; }
+
     /// <summary>Starts an election now, with a pre-vote where the options ask for it. Ignored by a leader, and by a
     /// replica that is no voter.</summary>
     public void Campaign()
@@ -156,6 +159,7 @@ internal sealed partial class RaftCore
         if (granted)
         {
             _vote = request.From;
+            AwaitsElectionResult = true;
             _electionElapsed = 0;
         }
 
@@ -282,6 +286,7 @@ internal sealed partial class RaftCore
         _transferee = ReplicaId.None;
         _isResigning = false;
         _suspect = ReplicaId.None;
+        AwaitsElectionResult = false;
         _electionElapsed = 0;
         _heartbeatElapsed = 0;
         _votes.Clear();

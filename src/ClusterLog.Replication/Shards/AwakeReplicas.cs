@@ -120,7 +120,8 @@ internal sealed class AwakeReplicas(ShardPacing pacing, RaftOptions raft)
         Elections.TickInFlight(nowMilliseconds);
 
         // From the end, so that one that falls asleep is replaced by one that has been ticked.
-        var isNewPass = _unticked == 0 || _awake.Count <= pacing.ReplicasPerTickMax;
+        var takesTurns = _awake.Count > pacing.ReplicasPerTickMax;
+        var isNewPass = _unticked == 0 || !takesTurns;
         _unticked = isNewPass ? _awake.Count : Math.Min(_unticked, _awake.Count);
         for (var left = pacing.ReplicasPerTickMax; left > 0 && _unticked > 0;)
         {
@@ -130,6 +131,12 @@ internal sealed class AwakeReplicas(ShardPacing pacing, RaftOptions raft)
                 left--;
                 Shard.Guard(replica, nowMilliseconds, static (ticking, now) => ticking.Tick(now));
                 SleepIfQuiet(replica);
+
+                // Ticked only once per pass, a failed election would take many times as long to be repeated.
+                if (takesTurns && _waiting == 0 && replica is { Pace: ReplicaPace.Awake, Leader.IsNone: true })
+                {
+                    Elections.OfferSpareSlot(replica);
+                }
             }
         }
     }

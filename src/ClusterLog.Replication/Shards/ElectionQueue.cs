@@ -51,6 +51,15 @@ internal sealed class ElectionQueue(ShardPacing pacing, RaftOptions raft)
         }
     }
 
+    /// <summary>Half of the slots stay free, because groups without a majority would keep asking for them.</summary>
+    public void OfferSpareSlot(Replica replica)
+    {
+        if (FreeSlots > pacing.ElectionsMax / 2)
+        {
+            TakeSlot(replica);
+        }
+    }
+
     /// <summary>Frees the slots of finished elections, and wakes waiting replicas to fill them.</summary>
     public void Advance(AwakeReplicas awake)
     {

@@ -147,10 +147,14 @@ internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSeco
         }
     }
 
-    /// <summary>Starts a pre-vote without waiting for the election timeout, unless the group has a leader.</summary>
+    /// <summary>
+    /// Starts a pre-vote without waiting for the election timeout, unless the group has a leader or is about to. A
+    /// voter that campaigned would depose its own candidate, which as a new leader ignores the request for its vote.
+    /// </summary>
     public void CampaignIfLeaderless()
     {
-        if (!replica.IsStopped && core.Role == RaftRole.Follower && core.Leader.IsNone && !core.IsStorageStalled)
+        var isLeaderless = core is { Role: RaftRole.Follower, Leader.IsNone: true, AwaitsElectionResult: false };
+        if (!replica.IsStopped && isLeaderless && !core.IsStorageStalled)
         {
             replica.Touch();
             core.Campaign();

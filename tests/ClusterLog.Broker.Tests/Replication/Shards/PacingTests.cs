@@ -95,6 +95,54 @@ public sealed class PacingTests
         Assert.Contains(last, Campaigning(replicas));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task WaitingReplica_ThatHasJustVoted_DoesNotDeposeItsCandidate(bool becomesPreferred)
+    {
+        await using var shard = new HandDrivenShard(Tiny);
+        var replicas = FollowQuietly(shard, 3);
+        var voter = replicas[2];
+        shard.Run(new PeerWork(Leader, isUp: false));
+        shard.Tick(ElectionTicks);
+
+        Step(shard, voter, new VoteRequest(Other, Self, new Term(2), LogIndex.Zero, Term.Zero, IsTransfer: false));
+        voter.PreferLeader(becomesPreferred ? Self : Leader);
+        Hear(shard, replicas[0], Other, term: 2);
+        shard.Tick();
+
+        Assert.Equal((true, RaftRole.Follower), (voter.HasElectionSlot, voter.Role));
+    }
+
+    [Fact]
+    public async Task Election_ThatOutlastsItsSlotAmongManyAwakeGroups_IsStillRepeatedSoon()
+    {
+        await using var shard = new HandDrivenShard(Tiny);
+        var replicas = FollowQuietly(shard, 40);
+        Array.ForEach(replicas, replica => Hear(shard, replica, Leader, term: 1));
+        shard.Run(new ReplicaStoppedWork(replicas[0].Group, Leader, new Term(1)));
+        shard.Tick(3 * ElectionTicks);
+        shard.Transport.Messages.Clear();
+
+        // A pass over all replicas takes one election timeout, so passes alone would allow for one attempt.
+        shard.Tick(12 * ElectionTicks);
+
+        var attempts = shard.Transport.Messages.Count(sent => sent.Message is PreVoteRequest { To.Value: 3 });
+        Assert.InRange(attempts, 4, 12);
+    }
+
+    [Fact]
+    public async Task Elections_ThatNeverEnd_LeaveSlotsForRebalancing()
+    {
+        await using var shard = new HandDrivenShard(Tiny);
+        FollowQuietly(shard, 12);
+        shard.Run(new PeerWork(Leader, isUp: false));
+
+        shard.Tick(30 * ElectionTicks);
+
+        Assert.True(shard.Shard.MayHandOver);
+    }
+
     [Fact]
     public async Task Rebalancing_AfterALargeFailover_WaitsAndThenResumes()
     {
