@@ -34,10 +34,12 @@ internal sealed class ClassicGroupService(ClientServices services)
     {
         request.Access.Group(group, AclOperation.Read);
         var list = assignments.ToImmutableArray();
-        if (list.SelectMany(static one => one.Assignment.Topics).Any(HasUnknownPartition))
+
+        // The client may know of a growth first. The coordinator must too, to withhold the new partitions.
+        if (list.SelectMany(static one => one.Assignment.Topics).Any(HasUnknownPartition)
+            && !await services.MetadataBarrier.TryPassAsync())
         {
-            // The client may know of a growth first. The coordinator must too, to withhold the new partitions.
-            await services.MetadataBarrier.TryPassAsync();
+            throw new BrokerException(ErrorCode.MetadataNotAvailable, "This broker cannot reach the controller.");
         }
 
         return await WaitAsync(request, await _router.AskAsync<Task<ClassicView>>(group, (work, machine) => machine.Classic.Sync(work, group, claim, list)));
