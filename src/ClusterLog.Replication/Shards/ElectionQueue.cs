@@ -54,7 +54,7 @@ internal sealed class ElectionQueue(ShardPacing pacing, RaftOptions raft)
     /// <summary>Half of the slots stay free, because groups without a majority would keep asking for them.</summary>
     public void OfferSpareSlot(Replica replica)
     {
-        if (FreeSlots > pacing.ElectionsMax / 2)
+        if (_inFlight.Count < pacing.ElectionsMax / 2)
         {
             TakeSlot(replica);
         }

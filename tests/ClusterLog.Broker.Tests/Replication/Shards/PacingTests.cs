@@ -131,10 +131,12 @@ public sealed class PacingTests
         Assert.InRange(attempts, 4, 12);
     }
 
-    [Fact]
-    public async Task Elections_ThatNeverEnd_LeaveSlotsForRebalancing()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Elections_ThatNeverEnd_LeaveSlotsForRebalancing(int slots)
     {
-        await using var shard = new HandDrivenShard(Tiny);
+        await using var shard = new HandDrivenShard(Tiny with { ElectionsMax = slots });
         FollowQuietly(shard, 12);
         shard.Run(new PeerWork(Leader, isUp: false));
 
