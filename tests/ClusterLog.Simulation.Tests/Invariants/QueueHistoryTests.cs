@@ -141,6 +141,21 @@ public sealed class QueueHistoryTests
         Expect(Invariant.KeysInOrder, () => Give(new QueueLease(12, 1, 6, 1, 0), leasedAt: 1_001));
     }
 
+    [Theory]
+    [InlineData(1_000, false)]
+    [InlineData(1_001, true)]
+    public void Given_ALaterRecordOfAKeyAfterAReturnedLease_IsJudgedByWhenItWasPicked(long pickedAt, bool isFound)
+    {
+        _history = NewHistory(new SubscriptionSettings { IsByKey = true }, PlannedFilter.None);
+        _records[10] = _records[10] with { Delivery = new DeliveryAttributes(0, NotBefore: 1_001, "") };
+        var again = new GivenWork(_records, AskedAt: 1, LeasedAt: 1_002, StartOffset: 0) { PickedAt = _ => pickedAt };
+        _history.Given(new QueueLease(12, 1, 7, 1, 0), again);
+
+        var error = Record.Exception(() => Give(new QueueLease(10, 1, 8, 1, 0), leasedAt: 1_003));
+
+        Assert.Equal(isFound ? nameof(Invariant.KeysInOrder) : null, (error as ViolationException)?.Invariant);
+    }
+
     [Fact]
     public void Given_WhileADeadRecordOfItsKeyIsParked_IsFoundUntilSomebodySeesToThat()
     {

@@ -12,4 +12,10 @@ internal sealed record GivenWork(
 {
     /// <summary>Whether the worker accepts several records of one key.</summary>
     public bool KeyBatches { get; init; }
+
+    /// <summary>
+    /// When the leader chose the record at an offset. That precedes <see cref="LeasedAt"/> if an earlier lease was
+    /// returned undelivered, because the record keeps its key's turn.
+    /// </summary>
+    public Func<long, long?> PickedAt { get; init; } = static _ => null;
 }

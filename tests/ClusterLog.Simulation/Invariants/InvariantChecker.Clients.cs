@@ -110,6 +110,26 @@ internal sealed partial class InvariantChecker
     public long TimeOfLease(GroupId group, ulong token) =>
         ((QueueCommand)PartitionCommandCodec.Decode(GroupOf(group).CommittedAt(token).Entry.Payload, out _)!).Now;
 
+    /// <summary>The time of the latest lease, up to a token, that picked an offset of a sorted queue.</summary>
+    public long? TimeOfPick(GroupId group, LogIndex subscription, long offset, ulong token)
+    {
+        for (var index = token; index > 0; index--)
+        {
+            var entry = GroupOf(group).CommittedAt(index).Entry;
+            if (entry.Kind == EntryKind.Command
+                && PartitionCommandCodec.Decode(entry.Payload, out _) is QueueCommand command
+                && command.Changes.OfType<LeaseChange>().Any(Picks))
+            {
+                return command.Now;
+            }
+        }
+
+        return null;
+
+        bool Picks(LeaseChange lease) => lease.Subscription == subscription
+            && (lease.Picks ?? []).Any(pick => pick.First <= offset && offset < pick.First + pick.Count);
+    }
+
     /// <summary>A linearizable read begins: what it shows may not be older than the offset returned.</summary>
     public long ReadBegins(GroupId group) => GroupOf(group).AcknowledgedEnd;
 

@@ -68,7 +68,8 @@ internal sealed class KeyHistory
     /// <inheritdoc cref="Give"/>
     public string? GiveFirst(long offset, in QueueLease lease, GivenWork given)
     {
-        var delivery = new FirstDelivery(offset, given.Records[offset].Delivery.NotBefore, lease.Token, given.LeasedAt);
+        var pickedAt = given.PickedAt(offset) ?? given.LeasedAt;
+        var delivery = new FirstDelivery(offset, given.Records[offset].Delivery.NotBefore, lease.Token, pickedAt);
         _first.Add(delivery);
         var other = _first.Find(other => other.Overtakes(delivery) || delivery.Overtakes(other));
         return other is null ? null : $"and {delivery} and {other} are of one key";
@@ -80,9 +81,10 @@ internal sealed class KeyHistory
     /// <summary>Somebody sees to the dead record.</summary>
     public void Unpark() => _parked = (-1, long.MaxValue);
 
-    private sealed record FirstDelivery(long Offset, long NotBefore, ulong Token, long LeasedAt)
+    private sealed record FirstDelivery(long Offset, long NotBefore, ulong Token, long PickedAt)
     {
         /// <summary>Whether it came first, though the other was due by then, and stands before it.</summary>
-        public bool Overtakes(FirstDelivery other) => Token < other.Token && Offset > other.Offset && other.NotBefore <= LeasedAt;
+        public bool Overtakes(FirstDelivery other) =>
+            Token < other.Token && Offset > other.Offset && other.NotBefore <= PickedAt;
     }
 }

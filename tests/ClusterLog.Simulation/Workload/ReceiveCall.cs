@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Simulation.Brokers;
@@ -23,6 +24,9 @@ internal sealed class ReceiveCall(WorkerClient worker, ReceiveArguments argument
 
     /// <summary>Where the partition began when the records left the broker.</summary>
     public long StartOffset { get; private set; }
+
+    /// <summary>The id of the subscription that gave the records.</summary>
+    public LogIndex Subscription { get; private set; }
 
     /// <summary>Whether it was a share consumer's request. Those exist only from their feature level on.</summary>
     public bool ShrinksRetries { get; private set; }
@@ -68,6 +72,7 @@ internal sealed class ReceiveCall(WorkerClient worker, ReceiveArguments argument
 
         var group = life.Metadata.Snapshot.FindPartition(plan.Topic, plan.Partition)!.Group;
         StartOffset = (life.Shard.Find(group)?.Machine as Partition)?.FirstOffset ?? long.MaxValue;
+        Subscription = life.Metadata.Snapshot.Subscriptions[plan.Subscription.Name].Id;
         call.Answer(() =>
         {
             // Until now the reply was on its way, as it waits for a client's connection in the product.

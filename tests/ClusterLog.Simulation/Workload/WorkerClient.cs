@@ -103,8 +103,12 @@ internal sealed class WorkerClient : IScheduled
         {
             var lease = ClientLeases.ToLease(leased);
             var leasedAt = _workload.Checker.TimeOfLease(group, lease.Token);
-            var given = new GivenWork(records, attempt.BegunAt, leasedAt, attempt.StartOffset);
-            history.Given(lease, given with { KeyBatches = KeyBatches });
+            var given = new GivenWork(records, attempt.BegunAt, leasedAt, attempt.StartOffset)
+            {
+                KeyBatches = KeyBatches,
+                PickedAt = offset => _workload.Checker.TimeOfPick(group, attempt.Subscription, offset, lease.Token),
+            };
+            history.Given(lease, given);
             _held.Add(new HeldWork(history, lease) { ClientToken = leased.Token, DueAt = _world.Now + DrawHold() });
             _world.Trace.Mix((ulong)Plan.Number, (ulong)lease.First, lease.Token);
             _world.Trace.Note($"worker {Plan.Number}: has {lease} of group {group}");
