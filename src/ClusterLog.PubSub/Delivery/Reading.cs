@@ -11,13 +11,20 @@ namespace ClusterLog.PubSub.Delivery;
 /// <summary>Finds the subscription that a caller receives from or settles in.</summary>
 internal static class Reading
 {
+    /// <summary>With growing pauses, these retries take about four seconds.</summary>
+    private const int LagRetriesMax = 20;
+
+    private static readonly TimeSpan LagPause = TimeSpan.FromMilliseconds(20);
+
     /// <summary>
-    /// Authorizes, and runs an action. It runs again if the topic is deleted, which moves the records.
+    /// Authorizes, and runs an action. It runs again if the topic is deleted, which moves the records, and while
+    /// another broker has not yet heard of the subscription or its topic.
     /// </summary>
     public static async Task<T> ReadAsync<T>(
         this PubSubCall call, ResourceName name, Func<StoredSubscription, Task<T>> action)
     {
         call.Authorize(name, AclOperation.Read);
+        var retries = 0;
         while (true)
         {
             var subscription = await call.FindSubscriptionAsync(name);
@@ -37,10 +44,17 @@ internal static class Reading
                 error.Code is ErrorCode.UnknownSubscription or ErrorCode.UnknownTopic or ErrorCode.TopicIdMismatch)
             {
                 await call.SyncAsync();
-                if (call.IsCurrent(subscription))
+                if (!call.IsCurrent(subscription))
+                {
+                    continue;
+                }
+
+                if (++retries > LagRetriesMax)
                 {
                     throw Statuses.Of(StatusCode.Unavailable, "The subscription is not available yet.");
                 }
+
+                await Task.Delay(retries * LagPause, call.Broker.Clock, call.Aborted);
             }
         }
     }
