@@ -56,6 +56,7 @@ namespace ClusterLog.Replication.Foundation.Features;
 /// 35     growing a topic in key order (metadata command 231, group command 64, peer question 113)
 /// 36     keys, message ids and mirrors follow a growth (splits in metadata command 181; peer questions 114 to 116)
 /// 37     disputed replicas (metadata commands 232 to 235; peer question 117), and the reasons of moves that wait
+/// 38     dead letters in batches, and removed queues that still owe letters
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -184,6 +185,9 @@ internal static class FeatureLevel
     /// <summary>Enables the replicated state of repairs and moves: see level 37 in the table above.</summary>
     public const int SafeRepair = 37;
 
+    /// <summary>Enables the replicated state of dead letters and delays: see level 38 in the table above.</summary>
+    public const int Letters = 38;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, SafeRepair);
+    public static FeatureLevels Spoken { get; } = new(First, Letters);
 }
