@@ -83,10 +83,11 @@ internal sealed partial class StorageSet
         VerifyKeys(directories);
         var isOnlyVoter = isOnlyBroker
             && !AnyShows(directories, static disk => !string.IsNullOrEmpty(JoinedFile.Load(disk)?.Members));
-        var holdsOnlyCopy = isOnlyVoter || AnyShows(directories, UnreplicatedFile.Exists);
         foreach (var options in directories)
         {
-            options.IsOnlyCopy = holdsOnlyCopy && !givesUpOnlyCopies;
+            // Only its own file counts: that of a directory that has been closed for a while is out of date.
+            var isReplicated = !isOnlyVoter && AnyShows([options], ReplicatedFile.Exists);
+            options.IsOnlyCopy = !isReplicated && !givesUpOnlyCopies;
         }
 
         return Open(

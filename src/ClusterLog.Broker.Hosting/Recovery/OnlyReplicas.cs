@@ -1,11 +1,12 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Storage;
 using ClusterLog.Storage.Directories;
 
 namespace ClusterLog.Broker.Hosting.Recovery;
 
-/// <summary>Keeps the <see cref="UnreplicatedFile"/> of each directory current. Used on the metadata's shard.</summary>
+/// <summary>Keeps the <see cref="ReplicatedFile"/> of each directory current. Used on the metadata's shard.</summary>
 internal sealed class OnlyReplicas(int broker, StorageSet storage)
 {
     private readonly HashSet<GroupId> _groups = [];
@@ -28,18 +29,20 @@ internal sealed class OnlyReplicas(int broker, StorageSet storage)
         }
 
         _followed = snapshot;
-        var holdsAny = _groups.Count > 0;
-        if (_saved == holdsAny)
+
+        // Below this level the broker can go back to a release that creates partitions without deleting the file.
+        var isReplicated = _groups.Count == 0 && snapshot.FeatureLevel >= FeatureLevel.SafeRepair;
+        if (_saved == isReplicated)
         {
             return;
         }
 
-        _saved = holdsAny;
+        _saved = isReplicated;
         foreach (var engine in storage.Engines.Where(static engine => engine.Failure is null))
         {
             try
             {
-                UnreplicatedFile.Set(engine.Disk, holdsAny);
+                ReplicatedFile.Set(engine.Disk, isReplicated);
             }
             catch (IOException)
             {

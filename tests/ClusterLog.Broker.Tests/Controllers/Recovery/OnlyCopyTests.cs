@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Foundation;
 using static ClusterLog.Broker.Tests.Controllers.Recovery.Disaster;
@@ -54,10 +55,55 @@ public sealed class OnlyCopyTests
 
         await using var client = cluster.CreateClient();
         await client.Admin.DeleteTopicAsync("t", Cancel);
-        while (File.Exists(Path.Combine(cluster.OptionsOf(2).DataDirectory, "UNREPLICATED")))
+        while (!File.Exists(Path.Combine(cluster.OptionsOf(2).DataDirectory, "REPLICATED")))
         {
             await PauseAsync();
         }
+    }
+
+    [Fact(Timeout = 90_000)]
+    public async Task Start_WalMissingInADirectoryOfAnEarlierRelease_RefusesUntilItIsBack()
+    {
+        await using var cluster = await StartClusterAsync(3);
+        await cluster.PlaceAsync("t", 2);
+        await cluster.WriteAsync("t", "kept");
+        await cluster.KillAsync(2);
+        var directory = cluster.OptionsOf(2).DataDirectory;
+        string[] earlierFiles = ["LOCK", "IDENTITY", "FOUNDERS", "CLUSTER", "JOINED", "BOOT"];
+        foreach (var file in Directory.GetFiles(directory).ExceptBy(earlierFiles, Path.GetFileName))
+        {
+            File.Delete(file);
+        }
+
+        var wal = Path.Combine(directory, "wal");
+        Directory.Move(wal, directory + "-wal");
+        var before = ContentsOf(directory);
+
+        await Assert.ThrowsAsync<OnlyCopyDamagedException>(() => cluster.RestartAsync(2));
+
+        Assert.Equal(before, ContentsOf(directory));
+        Directory.Move(directory + "-wal", wal);
+        await cluster.RestartAsync(2);
+        Assert.Equal("kept", await cluster.ReadAsync("t"));
+    }
+
+    [Fact(Timeout = 90_000)]
+    public async Task Start_WalMissingWhileADowngradeIsPossible_RebuildsOnlyAfterIsolating()
+    {
+        await using var cluster = await StartClusterAsync(
+            3, static options => options.FeatureLevelMax = FeatureLevel.SafeRepair - 1);
+        await cluster.PlaceAsync("t", 1, 2, 3);
+        await cluster.WriteAsync("t", "kept");
+        await cluster.KillAsync(2);
+        var options = cluster.OptionsOf(2);
+        Directory.Delete(Path.Combine(options.DataDirectory, "wal"), recursive: true);
+
+        await Assert.ThrowsAsync<OnlyCopyDamagedException>(() => cluster.RestartAsync(2));
+
+        await OfflineRecovery.IsolateAsync(options, TimeProvider.System);
+        await cluster.RestartAsync(2);
+        await cluster.WaitUntilReadyAsync(Cancel);
+        Assert.Equal("kept", await cluster.ReadAsync("t"));
     }
 
     [Fact(Timeout = 90_000)]
@@ -93,4 +139,11 @@ public sealed class OnlyCopyTests
 
         Assert.Equal(topics, await Task.WhenAll(topics.Select(cluster.ReadAsync)));
     }
+
+    private static List<string> ContentsOf(string directory) =>
+    [
+        .. Directory.GetFileSystemEntries(directory, "*", SearchOption.AllDirectories)
+            .Order(StringComparer.Ordinal)
+            .Select(static path => File.Exists(path) ? $"{path} {new FileInfo(path).Length}" : path),
+    ];
 }
