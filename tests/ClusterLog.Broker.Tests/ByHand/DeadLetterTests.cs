@@ -100,6 +100,29 @@ public sealed class DeadLetterTests : IDisposable
         Assert.Equal(["a", "b", "c"], LetterValues());
     }
 
+    [Fact]
+    public void Letters_SentByTheNextLeader_HaveTheExceptionsOfTheirRecords()
+    {
+        _cluster.Produce(1, _info, 7, 0, "a", "b", "c", "d");
+        _post.LosesAnswers = true;
+        Reject(1, "holds up the others");
+        _post.Settle();
+        var lease = Assert.Single(_queue.Receive(1, recordsMax: 3).Leases);
+        _queue.Settle(
+            1,
+            new SettledItem(1, 2, lease.Token, SettleVerb.Reject, 0, "no") { Details = "at Bill()" },
+            new SettledItem(3, 1, lease.Token, SettleVerb.Reject, 0, "no") { Details = "at Ship()" });
+
+        _cluster.Cut(1);
+        var next = _cluster.AwaitLeader(_info.Group).Id;
+        _post.LosesAnswers = false;
+        _post.TickUntil(() => Outstanding(next) == 0);
+
+        var exceptions = Letters().Select(static letter =>
+            Text(Array.Find(letter.Headers, static header => header.Key == "clusterlog.failed.exception").Value));
+        Assert.Equal([null, "at Bill()", "at Bill()", "at Ship()"], exceptions);
+    }
+
     [Theory]
     [InlineData((byte)SettleVerb.Redeliver, 1)]
     [InlineData((byte)SettleVerb.Drop, 0)]

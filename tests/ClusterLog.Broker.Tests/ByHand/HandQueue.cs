@@ -98,7 +98,11 @@ internal sealed class HandQueue(HandCluster cluster, PartitionInfo partition)
 
     private Task<ErrorCode[]> BeginSettle(int broker, SubscriptionInfo subscription, SettledItem[] items)
     {
-        var work = new SettleWork(partition, subscription, items, cluster.NextRandom()) { DeadlineMilliseconds = Deadline() };
+        var work = new SettleWork(partition, subscription, items, cluster.NextRandom())
+        {
+            DeadlineMilliseconds = Deadline(),
+            ReplicatesDetails = true,
+        };
         cluster[broker].Post(partition.Group, work);
         return work.Answer;
     }

@@ -35,6 +35,7 @@ internal sealed partial class BrokerLife
         {
             DeadlineMilliseconds = Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
             KeepsReasons = Metadata.Snapshot.FeatureLevel >= FeatureLevel.Reasons,
+            ReplicatesDetails = Metadata.Snapshot.FeatureLevel >= FeatureLevel.Letters,
         };
 
     private LetterBox NewLetterBox() =>

@@ -124,7 +124,7 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         && partition.Address.FindSubscription(subscription) is { } info
             ? new DeadRecord(partition.Address, info, run)
             {
-                Details = partition.Replica.Host().FailureDetails.Find(new(source, subscription, run.At)),
+                Details = partition.Replica.Host().FailureDetails.Find(new(source, subscription, run.At), run),
             }
             : null;
 

@@ -119,6 +119,7 @@ internal sealed class SettleService(ClientServices services)
             KeepsReasons = services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Reasons,
             Priorities = priorities,
             Details = ((MachineServices)services.Shards.Services).FailureDetails,
+            ReplicatesDetails = services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Letters,
         };
         found.Post(services, work);
         return work;

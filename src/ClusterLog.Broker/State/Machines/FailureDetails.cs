@@ -1,10 +1,12 @@
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Machines;
 
 /// <summary>
-/// The latest exceptions of dead records, for their letters. They are too large for a queue's replicated state, so a
-/// letter lacks its exception if the leader changes before it is stored. When full, the oldest go. Thread safe.
+/// Finds the exceptions of dead records, for their letters. A queue replicates them with its runs, but only from
+/// feature level 38 and up to <see cref="ExplainChange.PartitionBytesMax"/>. For the others, the leader keeps the
+/// latest ones here. When full, the oldest go. Thread safe.
 /// </summary>
 internal sealed class FailureDetails
 {
@@ -41,8 +43,15 @@ internal sealed class FailureDetails
         }
     }
 
-    public string? Find(LetterId id)
+    /// <param name="id">The letter.</param>
+    /// <param name="dead">The run that has the letter's record.</param>
+    public string? Find(LetterId id, QueueRun dead)
     {
+        if (dead.Details.Length > 0)
+        {
+            return dead.Details;
+        }
+
         lock (_gate)
         {
             return _texts.GetValueOrDefault(id);

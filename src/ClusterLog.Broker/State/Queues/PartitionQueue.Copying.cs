@@ -25,6 +25,9 @@ internal sealed partial class PartitionQueue
                 Token = 0,
                 PreviousToken = 0,
                 IsIsolated = false,
+
+                // The other cluster may be below feature level 38.
+                Details = string.Empty,
                 Deliveries = Math.Clamp(run.Deliveries, 0, int.MaxValue / 2),
                 Failures = Math.Clamp(run.Failures, 0, int.MaxValue / 2),
                 FailedSince = Math.Clamp(run.FailedSince, 0, DeliveryAttributes.NotBeforeMax),

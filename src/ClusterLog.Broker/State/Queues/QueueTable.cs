@@ -110,6 +110,9 @@ internal sealed partial class QueueTable
             case SettleChange settle:
                 outcome = outcome with { Error = queue.Settle(settle, now, bounds.StartOffset) };
                 break;
+            case ExplainChange explain:
+                explain.Apply(queue.Runs, _queues.Values.Sum(static other => other.Runs.DetailsBytes));
+                break;
             case CopiedChange copied:
                 queue.Copied(copied.Letter, copied.IsParked, copied.RetryAt);
                 break;

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 
 namespace ClusterLog.Broker.State.Queues;
 
@@ -47,6 +48,9 @@ internal sealed class RunSet
 
     /// <summary>How many of them are dead letters by now, and in the way of their keys.</summary>
     public long Parked { get; private set; }
+
+    /// <summary>The size of the <see cref="QueueRun.Details"/> of all runs, as UTF-8.</summary>
+    public long DetailsBytes { get; private set; }
 
     /// <summary>The lowest outstanding offset; null for none.</summary>
     public long? First => _all.Min?.First;
@@ -108,6 +112,11 @@ internal sealed class RunSet
         if (run is { Session: not 0, State: not RunState.Leased })
         {
             run = run with { Session = 0 };
+        }
+
+        if (run.State != RunState.Dead && run.Details.Length > 0)
+        {
+            run = run with { Details = string.Empty };
         }
 
         if (Find(run.First - 1) is { } before && run.Continues(before))
@@ -268,6 +277,7 @@ internal sealed class RunSet
                 break;
             case RunState.Dead:
                 Dead += records;
+                DetailsBytes += sign * Encoding.UTF8.GetByteCount(run.Details);
                 break;
             default:
                 Parked += records;

@@ -51,6 +51,12 @@ internal sealed class SettleWork(
     /// <summary>Takes the exceptions of the records that die.</summary>
     public FailureDetails? Details { get; init; }
 
+    /// <summary>Whether those exceptions also become replicated state, which needs feature level 38.</summary>
+    public bool ReplicatesDetails { get; init; }
+
+    /// <summary>Exceptions are large, and only those of one request are sure to fit into an entry.</summary>
+    public override bool NeedsOwnEntry => ReplicatesDetails && items.Any(static item => item.Details.Length > 0);
+
     /// <inheritdoc/>
     public override bool SetsDeadline => items.Any(static item =>
         item is { Verb: SettleVerb.Extend } or { Verb: SettleVerb.Release or SettleVerb.Fail, DelayMs: not 0 });
@@ -72,6 +78,10 @@ internal sealed class SettleWork(
             if (_errors[i] == ErrorCode.None)
             {
                 AddChanges(items[i], queue!, unixNow, changes);
+                if (ReplicatesDetails && ExplainChange.For(items[i], subscription, queue!.Runs) is { } explanation)
+                {
+                    changes.Add(explanation);
+                }
             }
 
             for (var change = before; change < changes.Count; change++)

@@ -22,12 +22,13 @@ internal readonly partial record struct StoredRun(
     [WireOptional] int Expiries = 0,
     [WireOptional] bool IsIsolated = false,
     [WireOptional] ulong PreviousToken = 0,
-    [WireOptional] long Session = 0)
+    [WireOptional] long Session = 0,
+    [WireOptional] string Details = "")
 {
     public static StoredRun Of(QueueRun run, long previousEnd) => new(
         run.First - previousEnd, run.Count, run.State, run.Token, run.At, run.Deliveries, run.Failures,
         run.FailedSince, run.Reason, run.Key, run.EarlierReasons, run.Priority, run.Expiries, run.IsIsolated,
-        run.PreviousToken, run.Session);
+        run.PreviousToken, run.Session, run.Details);
 
     public QueueRun ToRun(long previousEnd) => new(previousEnd + Gap, previousEnd + Gap + Count, State)
     {
@@ -44,5 +45,6 @@ internal readonly partial record struct StoredRun(
         IsIsolated = IsIsolated,
         PreviousToken = PreviousToken,
         Session = Session,
+        Details = Details,
     };
 }
