@@ -22,6 +22,7 @@ internal sealed class LocalChannel : IAsyncDisposable
     private readonly ChannelTable _channels;
     private readonly CancellationTokenRegistration _aborted;
     private readonly ITimer _deadline;
+    private readonly TimeSpan _timeout;
     private readonly Task _writing;
     private bool _isOpen;
 
@@ -33,10 +34,11 @@ internal sealed class LocalChannel : IAsyncDisposable
         _aborted = call.Aborted.Register(() => _state.Close(new(ReplyCode.ConnectionForced, "the request has ended")));
 
         // A publish to a full disk would wait without end.
+        _timeout = 2 * host.Client.Options.RequestTimeout;
         _deadline = gateway.Time.CreateTimer(
             _ => _state.Close(new(ReplyCode.ConnectionForced, "the request timed out")),
             null,
-            2 * host.Client.Options.RequestTimeout,
+            _timeout,
             Timeout.InfiniteTimeSpan);
         _writing = _state.Outbox.RunAsync(_replies.Writer, _state.Charge, gateway.Time, CancellationToken.None);
     }
@@ -105,6 +107,25 @@ internal sealed class LocalChannel : IAsyncDisposable
 
         message.Body = body;
         return heldBytes;
+    }
+
+    /// <summary>
+    /// Keeps the channel open while a reply is sent, which has its own timeout. It then no longer ends with the
+    /// request, because a client may disconnect as soon as it has the reply.
+    /// </summary>
+    public async Task<bool> KeepOpenDuringAsync(Func<Task<bool>> send)
+    {
+        await _aborted.DisposeAsync();
+        _deadline.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        try
+        {
+            _state.Closing.ThrowIfCancellationRequested();
+            return await send();
+        }
+        finally
+        {
+            _deadline.Change(_timeout, Timeout.InfiniteTimeSpan);
+        }
     }
 
     /// <inheritdoc cref="AmqpChannel.ReturnUnacked"/>

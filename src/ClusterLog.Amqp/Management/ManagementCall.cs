@@ -26,6 +26,12 @@ internal sealed class ManagementCall(Dictionary<string, string> parameters, Http
     /// <summary>Counts bytes against the listener's memory until the response is sent. Fails at the limit.</summary>
     public required Action<int> Reserve { get; init; }
 
+    /// <summary>
+    /// Sends the reply, for a route that must act afterwards. False if the client has left, or was too slow. HTTP has
+    /// no receipt, so true only says that the last byte was handed to a connection that was open.
+    /// </summary>
+    public required Func<ManagementReply, Task<bool>> TrySendAsync { get; init; }
+
     /// <summary>Cancelled when the client leaves or its login ends.</summary>
     public required CancellationToken Aborted { get; init; }
 

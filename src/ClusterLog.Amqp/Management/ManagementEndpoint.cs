@@ -28,9 +28,6 @@ internal sealed class ManagementEndpoint(
     private static readonly JsonSerializerOptions Json =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>A client that takes longer to read a reply is cut off, to free its memory.</summary>
-    private static readonly TimeSpan WriteTimeout = TimeSpan.FromMinutes(2);
-
     public BodyBudget Memory { get; } = new(options.BufferedBytesMax);
 
     public async Task HandleAsync(HttpContext context)
@@ -52,6 +49,12 @@ internal sealed class ManagementEndpoint(
             bodyLimit.MaxRequestBodySize = route.BodyBytesMax;
             reply = await RunAsync(context, route, path, caller, user, context.Response.RegisterForDispose);
         }
+        catch (Exception failure) when (context.Response.HasStarted)
+        {
+            // A get has sent its messages, but could not settle them. They will be delivered again.
+            logger.RequestFailed(failure, route?.Name);
+            return;
+        }
         catch (Exception failure) when (!context.RequestAborted.IsCancellationRequested)
         {
             if (ManagementException.From(failure) is not { } error)
@@ -63,7 +66,10 @@ internal sealed class ManagementEndpoint(
             reply = error.ToReply();
         }
 
-        await WriteAsync(context, reply, path);
+        if (!ReferenceEquals(reply, ManagementReply.AlreadySent))
+        {
+            await TrySendAsync(context, reply, path);
+        }
     }
 
     public async Task<JsonNode?> CallAsync(
@@ -149,6 +155,7 @@ internal sealed class ManagementEndpoint(
             User = user,
             BodyBytes = body,
             Reserve = bytes => hold(Reserve(caller, bytes)),
+            TrySendAsync = reply => TrySendAsync(context, reply, path),
             Aborted = aborted.Token,
         };
         try
@@ -166,7 +173,7 @@ internal sealed class ManagementEndpoint(
         Memory.TryReserve(CallerNetwork.Of(caller.Address), bytes) ?? throw ManagementException.Unavailable(
             $"Requests in progress hold {options.BufferedBytesMax >> 20} MiB. Try again.");
 
-    private async Task WriteAsync(HttpContext context, ManagementReply reply, string[] path)
+    private async Task<bool> TrySendAsync(HttpContext context, ManagementReply reply, string[] path)
     {
         var (response, headers) = (context.Response, context.Response.Headers);
         response.StatusCode = reply.Status;
@@ -190,17 +197,41 @@ internal sealed class ManagementEndpoint(
             encoded = (ResponseBody.Split(json), json.Length);
         }
 
-        if (encoded is { } output)
+        if (encoded is not { } output)
         {
-            response.ContentType = "application/json";
-            response.ContentLength = output.Length;
-            var timeMax = reply.HasRemovedMessages ? Timeout.InfiniteTimeSpan : WriteTimeout;
-            using var timeout = new CancellationTokenSource(timeMax, gateway.Time);
-            using var abort = timeout.Token.Register(context.Abort);
-            foreach (var piece in output.Pieces)
+            return true;
+        }
+
+        response.ContentType = "application/json";
+        response.ContentLength = output.Length;
+        return await TryWriteAsync(context, output.Pieces, output.Length);
+    }
+
+    /// <inheritdoc cref="ManagementCall.TrySendAsync"/>
+    private async Task<bool> TryWriteAsync(HttpContext context, IEnumerable<ReadOnlyMemory<byte>> pieces, long length)
+    {
+        using var timeout = new CancellationTokenSource(options.WriteTimeout, gateway.Time);
+        using var abort = timeout.Token.Register(context.Abort);
+        var body = context.Response.BodyWriter;
+        var unsentBytes = length;
+        foreach (var piece in pieces)
+        {
+            // The last byte is written by itself: once a client has it, a closed connection is no failure.
+            unsentBytes -= piece.Length;
+            var isLast = unsentBytes == 0;
+            var flush = await body.WriteAsync(isLast ? piece[..^1] : piece, CancellationToken.None);
+            if (flush.IsCompleted || flush.IsCanceled || context.RequestAborted.IsCancellationRequested)
             {
-                await response.Body.WriteAsync(piece, context.RequestAborted);
+                return false;
+            }
+
+            if (isLast)
+            {
+                await body.WriteAsync(piece[^1..], CancellationToken.None);
+                break;
             }
         }
+
+        return !timeout.IsCancellationRequested;
     }
 }

@@ -18,6 +18,9 @@ internal sealed record ManagementOptions(
     /// <summary>Request bodies and fetched messages of all requests in progress. Further requests get 503.</summary>
     public int BufferedBytesMax { get; init; } = Buffered.Bytes;
 
+    /// <summary>A client that takes longer to read a reply is cut off, to free its memory.</summary>
+    public TimeSpan WriteTimeout { get; set; } = TimeSpan.FromMinutes(2);
+
     public string Node => NodeOf(BrokerId);
 
     public static string NodeOf(int brokerId) => $"clusterlog@broker-{brokerId}";

@@ -9,6 +9,9 @@ internal sealed record ManagementReply(int Status, JsonNode? Body = null)
 
     public static ManagementReply NoContent { get; } = new(204);
 
+    /// <summary>The route has answered through <see cref="ManagementCall.TrySendAsync"/>.</summary>
+    public static ManagementReply AlreadySent { get; } = new(200);
+
     public string? Location { get; init; }
 
     /// <summary>The items of a list, before <see cref="ListQuery"/> filters, sorts and pages them.</summary>
@@ -16,9 +19,6 @@ internal sealed record ManagementReply(int Status, JsonNode? Body = null)
 
     /// <summary>JSON that is encoded while it is sent, instead of <see cref="Body"/>.</summary>
     public (IEnumerable<ReadOnlyMemory<byte>> Pieces, long Length)? Encoded { get; private init; }
-
-    /// <summary>Its messages have left their queue, so cutting off a slow client would lose them.</summary>
-    public bool HasRemovedMessages { get; init; }
 
     public static ManagementReply Streamed(IEnumerable<ReadOnlyMemory<byte>> pieces, long length) =>
         new(200) { Encoded = (pieces, length) };

@@ -28,7 +28,7 @@ internal static class MessageResource
             : ManagementReply.Json(new JsonObject { ["routed"] = answer != Method.BasicReturn });
     }
 
-    /// <summary>Settles the messages only when all have arrived, so a failure before that loses none.</summary>
+    /// <summary>Removes the messages only after the reply is sent, so a failure before that loses none.</summary>
     public static async Task<ManagementReply> GetAsync(ManagementCall call)
     {
         var (body, queue) = (call.Body, call.FindName("queue")!);
@@ -53,13 +53,19 @@ internal static class MessageResource
         await channel.CallAsync(Method.TxSelect);
         var messages = new FetchedMessages(prefersText, truncate);
         List<long> tags;
-        long replyBytes;
+        ManagementReply reply;
         try
         {
             tags = await FetchAsync(call, channel, queue, count, messages);
+            var replyBytes = messages.Encode().Sum(static piece => (long)piece.Length);
+            reply = ManagementReply.Streamed(messages.Encode(), replyBytes);
 
-            // Encoding once before the messages are settled also proves that the reply can be written.
-            replyBytes = messages.Encode().Sum(static piece => (long)piece.Length);
+            // Requeued messages go back before the reply, so that the client's next request finds them.
+            if (!requeues && !await channel.KeepOpenDuringAsync(() => call.TrySendAsync(reply)))
+            {
+                channel.ReturnUnacked();
+                return ManagementReply.AlreadySent;
+            }
         }
         catch
         {
@@ -74,7 +80,7 @@ internal static class MessageResource
         }
 
         await channel.CallAsync(Method.TxCommit);
-        return ManagementReply.Streamed(messages.Encode(), replyBytes) with { HasRemovedMessages = !requeues };
+        return requeues ? reply : ManagementReply.AlreadySent;
     }
 
     /// <summary>Adds the queue's first messages, counts their memory, and returns their delivery tags.</summary>
