@@ -155,6 +155,7 @@ internal sealed class AwsEndpoint(
         var action = broker.IsServing ? actions.Find(request) : throw new AwsException("ServiceUnavailable", "The broker is starting or stopping.", 503);
         var (http, signature) = (context.Request, SignatureV4.Parse(context.Request));
         var caller = verified ?? Identify(context, request, signature, body);
+        memory.Owner = caller.BudgetOwner;
 
         // An endpoint that confirms a subscription acts for the subscriber, but its connection is not the subscriber's.
         var isEndpoint = signature is null && request.Action == "ConfirmSubscription";

@@ -31,7 +31,7 @@ internal sealed class TopicPublisher(AwsOptions options, Publishing publishing, 
     {
         try
         {
-            using var memory = _responses.Open();
+            using var memory = _responses.Open(lease.Caller.BudgetOwner);
             var request = new AwsRequest(Action, IsSns: true, new(Action, Read(draft)));
             var call = new AwsCall(request, "", _names, lease, broker, broker.Clock.GetUtcNow(), cancellationToken)
             {

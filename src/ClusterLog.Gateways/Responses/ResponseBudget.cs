@@ -6,6 +6,10 @@ namespace ClusterLog.Gateways.Responses;
 /// quarter whatever the other kind holds. The broker's own budget cannot serve here: the reads that feed these
 /// responses queue for it, so they would always come first. Thread safe.
 /// </summary>
+/// <remarks>
+/// Owners take turns: whenever one gets or gives back memory, its waiting responses go behind those of all others. So
+/// a response waits for at most one turn of each other owner, however many responses that one has waiting.
+/// </remarks>
 internal sealed class ResponseBudget(long bytesMax, TimeProvider time)
 {
     /// <summary>A response up to this size is like a connection's buffer: it is not counted and never waits.</summary>
@@ -20,7 +24,7 @@ internal sealed class ResponseBudget(long bytesMax, TimeProvider time)
     private static readonly TimeSpan RefusalLifetime = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate = new();
-    private readonly LinkedList<(long Bytes, TaskCompletionSource Turn)> _waiting = new();
+    private readonly LinkedList<Waiter> _waiting = new();
     private long _ordinaryBytes;
     private long _largeBytes;
     private long? _refusedAt;
@@ -51,11 +55,12 @@ internal sealed class ResponseBudget(long bytesMax, TimeProvider time)
     }
 
     /// <summary>Starts counting the records of one response, until the result is disposed.</summary>
-    public ResponseShare Open() => new(this);
+    /// <param name="owner">See <see cref="ResponseShare.Owner"/>.</param>
+    public ResponseShare Open(string owner = "") => new(this) { Owner = owner };
 
     /// <summary>Changes the size of one response. False, and nothing changes, if it cannot grow.</summary>
     /// <param name="isForced">For bytes that stay in memory whether or not there is room.</param>
-    public bool TryResize(long before, long after, bool isForced)
+    public bool TryResize(string owner, long before, long after, bool isForced)
     {
         if (before == after || Math.Max(before, after) <= FreeBytesMax)
         {
@@ -73,6 +78,11 @@ internal sealed class ResponseBudget(long bytesMax, TimeProvider time)
                 _refusedAt = time.GetTimestamp();
             }
 
+            if (after < before)
+            {
+                EndTurn(owner, before);
+            }
+
             AdmitWaiting();
             return isResized;
         }
@@ -82,13 +92,13 @@ internal sealed class ResponseBudget(long bytesMax, TimeProvider time)
     /// Waits for its turn and takes the bytes, for a response that holds none. After a timeout (false) or cancellation
     /// it has none.
     /// </summary>
-    public async Task<bool> TakeAsync(long bytes, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<bool> TakeAsync(string owner, long bytes, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        LinkedListNode<(long, TaskCompletionSource)> place;
+        LinkedListNode<Waiter> place;
         lock (_gate)
         {
-            place = _waiting.AddLast((bytes, turn));
+            place = _waiting.AddLast(new Waiter(owner, bytes, turn));
             AdmitWaiting();
         }
 
@@ -111,30 +121,55 @@ internal sealed class ResponseBudget(long bytesMax, TimeProvider time)
     // Invariant: nobody waits while there is room for its kind, so a newcomer cannot pass a waiter of that kind.
     private void AdmitWaiting()
     {
-        var place = _waiting.First;
-        while (place is not null)
+        while (FindNext() is { } place)
         {
-            var next = place.Next;
-            if (HasRoomFor(place.Value.Bytes))
+            var (owner, bytes, turn) = place.Value;
+            _waiting.Remove(place);
+            Count(bytes, sign: 1);
+            EndTurn(owner, bytes);
+            turn.SetResult();
+        }
+    }
+
+    private LinkedListNode<Waiter>? FindNext()
+    {
+        var place = _waiting.First;
+        while (place is not null && !HasRoomFor(place.Value.Bytes))
+        {
+            place = place.Next;
+        }
+
+        return place;
+    }
+
+    // Only waiters of the same kind move, or an owner's many ordinary responses would starve its large one.
+    private void EndTurn(string owner, long bytes)
+    {
+        var place = _waiting.First;
+        for (var left = _waiting.Count; left > 0; left--)
+        {
+            var next = place!.Next;
+            if (place.Value.Owner == owner && IsLarge(place.Value.Bytes) == IsLarge(bytes))
             {
                 _waiting.Remove(place);
-                Count(place.Value.Bytes, sign: 1);
-                place.Value.Turn.SetResult();
+                _waiting.AddLast(place);
             }
 
             place = next;
         }
     }
 
+    private static bool IsLarge(long bytes) => bytes > OrdinaryBytesMax;
+
     private bool HasRoomFor(long bytes)
     {
-        var heldByKind = bytes > OrdinaryBytesMax ? _largeBytes : _ordinaryBytes;
+        var heldByKind = IsLarge(bytes) ? _largeBytes : _ordinaryBytes;
         return _ordinaryBytes + _largeBytes < bytesMax || heldByKind < bytesMax / 4;
     }
 
     private void Count(long bytes, int sign)
     {
-        if (bytes > OrdinaryBytesMax)
+        if (IsLarge(bytes))
         {
             _largeBytes += sign * bytes;
         }
@@ -143,4 +178,6 @@ internal sealed class ResponseBudget(long bytesMax, TimeProvider time)
             _ordinaryBytes += sign * bytes;
         }
     }
+
+    private readonly record struct Waiter(string Owner, long Bytes, TaskCompletionSource Turn);
 }

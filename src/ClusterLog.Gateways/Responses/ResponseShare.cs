@@ -35,6 +35,9 @@ internal sealed class ResponseShare(ResponseBudget budget) : IReadMemory, IDispo
 
     public ResponseBudget Budget => budget;
 
+    /// <summary>The caller's <see cref="Sessions.GatewayCaller.BudgetOwner"/>. Set it before the first read.</summary>
+    public string Owner { get; set; } = "";
+
     public long UsedBytes => Volatile.Read(ref _usedBytes);
 
     public bool IsCounted => UsedBytes > ResponseBudget.FreeBytesMax;
@@ -178,7 +181,7 @@ internal sealed class ResponseShare(ResponseBudget budget) : IReadMemory, IDispo
 
     private async Task<bool> ReserveAsync(long bytes, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (!await budget.TakeAsync(bytes, timeout, cancellationToken))
+        if (!await budget.TakeAsync(Owner, bytes, timeout, cancellationToken))
         {
             return false;
         }
@@ -186,7 +189,7 @@ internal sealed class ResponseShare(ResponseBudget budget) : IReadMemory, IDispo
         lock (_gate)
         {
             // A keep-alive may be counted meanwhile, and the budget has only the larger of the two.
-            budget.TryResize(Math.Min(_usedBytes, bytes), after: 0, isForced: true);
+            budget.TryResize(Owner, Math.Min(_usedBytes, bytes), after: 0, isForced: true);
             _reservedBytes = bytes;
             _expiry = budget.Time.CreateTimer(
                 _ => EndReservation(), state: null, ReservationLifetime, Timeout.InfiniteTimeSpan);
@@ -212,7 +215,7 @@ internal sealed class ResponseShare(ResponseBudget budget) : IReadMemory, IDispo
     private bool TrySet(long usedBytes, long reservedBytes, bool isForced = false)
     {
         var before = Math.Max(_usedBytes, _reservedBytes);
-        if (!budget.TryResize(before, Math.Max(usedBytes, reservedBytes), isForced))
+        if (!budget.TryResize(Owner, before, Math.Max(usedBytes, reservedBytes), isForced))
         {
             return false;
         }

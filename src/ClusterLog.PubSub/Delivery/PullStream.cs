@@ -183,7 +183,7 @@ internal sealed class PullStream(
     private async Task SendAsync(PubSubCall call, StoredSubscription subscription, StreamCredit credit)
     {
         var seconds = _deadlineSeconds;
-        using var memory = receiving.OpenMemory();
+        using var memory = receiving.OpenMemory(call);
         var records = await receiving.ReceiveAsync(
             call, memory, subscription, credit.Room, TimeSpan.FromSeconds(seconds) + StreamCredit.Grace, ReceiveWait);
 

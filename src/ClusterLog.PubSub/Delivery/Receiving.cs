@@ -48,7 +48,7 @@ internal sealed class Receiving(TimeProvider time)
         return call.ReadAsync(name, async subscription =>
         {
             var http = context.GetHttpContext();
-            var memory = OpenMemory();
+            var memory = OpenMemory(call);
             http.Response.RegisterForDispose(memory);
             var records = await ReceiveAsync(call, memory, subscription, demand, lease: null, new(wait));
             if (StallGuard.Start(http, memory, memory.UsedBytes) is { } guard)
@@ -61,7 +61,7 @@ internal sealed class Receiving(TimeProvider time)
         });
     }
 
-    public ResponseShare OpenMemory() => _memory.Open();
+    public ResponseShare OpenMemory(PubSubCall call) => _memory.Open(call.Lease.Caller.BudgetOwner);
 
     /// <param name="memory">Counts the records. Dispose it once they are sent.</param>
     /// <param name="lease">Null for the subscription's ack deadline.</param>

@@ -91,7 +91,7 @@ internal sealed class ApiRequests(
         await bodies.ReadAsync(context, route.Metadata.GetMetadata<IAcceptsMetadata>());
         using var lease = await pool.RentAsync(caller, context.RequestAborted);
         using var aborted = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lease.Ended);
-        using var memory = responses.Open();
+        using var memory = responses.Open(caller.BudgetOwner);
         var call = new ApiCall(lease, time, aborted.Token)
         {
             WasRecovered = broker.WasRecovered,

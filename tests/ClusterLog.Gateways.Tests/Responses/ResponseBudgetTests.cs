@@ -64,6 +64,43 @@ public sealed class ResponseBudgetTests
     }
 
     [Fact]
+    public async Task Run_BehindManyResponsesOfOneOwner_OwnersTakeTurns()
+    {
+        var holder = _budget.Open("a");
+        holder.Take(Large);
+        var waiting = "aaabbc".Select(owner => _budget.Open($"{owner}"))
+            .ToDictionary(static share => TakeAsync(share, Large));
+        var served = "";
+
+        while (waiting.Count > 0)
+        {
+            holder.Dispose();
+            Assert.True(waiting.Remove(await Task.WhenAny(waiting.Keys), out holder));
+            served += holder.Owner;
+        }
+
+        Assert.Equal("bcabaa", served);
+    }
+
+    [Fact]
+    public async Task Run_WhileItsOwnerSendsOrdinaryResponses_KeepsItsPlace()
+    {
+        using var holder = Holding(Large);
+        using var first = _budget.Open("a");
+        using var second = _budget.Open("b");
+        var firstRead = TakeAsync(first, Large);
+        var secondRead = TakeAsync(second, Large);
+        using (var ordinary = _budget.Open("a"))
+        {
+            ordinary.Take(MiB);
+        }
+
+        holder.Dispose();
+
+        Assert.Same(firstRead, await Task.WhenAny(firstRead, secondRead));
+    }
+
+    [Fact]
     public async Task Run_NoRoomInTime_IsRefusedWithARetry()
     {
         using var holder = Holding(Large);

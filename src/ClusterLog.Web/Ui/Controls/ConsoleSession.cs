@@ -85,7 +85,7 @@ internal sealed class ConsoleSession(
 
     /// <summary>Its reads share the API's budget for responses. It holds nothing between them.</summary>
     public TopicReader OpenReader(string topic, Guid topicId = default) =>
-        new(Client, responses.Open(), topic, topicId);
+        new(Client, responses.Open(Caller.BudgetOwner), topic, topicId);
 
     /// <summary>The link that copies a topic, or null. Pass only topics that the user can see.</summary>
     public string? MirrorLinkOf(string topic) => broker.MirrorLinkOf(topic);
