@@ -39,7 +39,7 @@ internal sealed record ConsumerGroup(RedisSession Session, RedisStream Stream, s
     {
         var subscription = SubscriptionOf(session, key, name);
         var scoped = QueueNames.Of(name, key.Name);
-        session.Names.Add(scoped, name, key.Name);
+        session.GroupNames.Add(scoped, name, key.Name);
         session.Authorize(AclResourceType.Subscription, subscription ?? scoped, operation);
         return subscription;
     }

@@ -57,7 +57,7 @@ internal static class GroupCommands
     public static void AuthorizeCreation(RedisSession session, StreamKey key, QueueName group, long? entriesRead)
     {
         var stored = group.ToStoredName();
-        session.Names.Add(stored, group.Name, key.Name);
+        session.GroupNames.Add(stored, group.Name, key.Name);
         foreach (var right in RightsToCreate(entriesRead))
         {
             session.Authorize(AclResourceType.Subscription, stored, right);

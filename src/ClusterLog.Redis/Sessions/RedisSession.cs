@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net;
+using ClusterLog.Client;
 using ClusterLog.Gateways;
 using ClusterLog.Gateways.Sessions;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Tracking;
 using ClusterLog.Redis.Wire;
 
@@ -80,6 +82,9 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
     public DeferredReplies Deferred { get; }
 
     public GivenNames Names { get; } = new();
+
+    /// <summary>As <see cref="Names"/>, for groups. A denial keeps their stored names, which ACLs match.</summary>
+    public GivenNames GroupNames { get; } = new();
 
     /// <summary>Whether EXEC runs the current command, which then must not block.</summary>
     public bool IsExecuting { get; set; }
@@ -164,6 +169,7 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
         Outbox.Add(Reply.Written);
         Reply.Truncate(0);
         Names.Clear();
+        GroupNames.Clear();
         KeepReply();
     }
 
@@ -177,7 +183,13 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
 
     public void WriteError(Exception error)
     {
-        var message = Names.Show(RedisException.ReplyTo(error)!);
+        var message = RedisException.ReplyTo(error)!;
+        if (error is not ClusterLogException { Code: ErrorCode.AccessDenied })
+        {
+            message = GroupNames.Show(message);
+        }
+
+        message = Names.Show(message);
         Reply.Error(message);
         Gateway.Broker.CountRedisError(message.Split(' ', 2)[0]);
     }

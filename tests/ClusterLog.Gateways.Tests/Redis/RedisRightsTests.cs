@@ -70,10 +70,24 @@ public sealed class RedisRightsTests(SecureCluster secure) : TenantTest(secure)
             "MULTI", $"DEL {Tenant}", $"XADD {Tenant} * a 1", "EXEC", $"EXISTS {Tenant}");
 
         Assert.StartsWith("-BUSYGROUP", replies[0]);
-        Assert.EndsWith($"needs Create on subscription 'h (vhost {Tenant})'.", replies[1]);
+        Assert.EndsWith($"needs Create on subscription '{QueueNames.Of("h", Tenant)}'.", replies[1]);
         Assert.Contains($"needs Create on topic '{Key}'", replies[2]);
         Assert.StartsWith("-EXECABORT", replies[^2]);
         Assert.Equal(":1", replies[^1]);
+    }
+
+    [Fact]
+    public async Task ReadGroup_WithoutTheRight_NamesTheSubscriptionAsAclsDo()
+    {
+        using var redis = await RespClient.ConnectAsync(User);
+        Assert.Equal("+OK", await redis.RunAsync($"XGROUP CREATE {Tenant} g $ MKSTREAM"));
+        var subscriptions = Cluster.Brokers[0].Metadata.Snapshot.Subscriptions.Values;
+        var stored = Assert.Single(subscriptions, subscription => subscription.Topic == Tenant);
+        await DenyAsync(AclResourceType.Subscription, AclOperation.Read);
+
+        var reply = await redis.RunAsync($"XREADGROUP GROUP g c STREAMS {Tenant} >");
+
+        Assert.Equal($"-NOPERM User:{User.Name} needs Read on subscription '{stored.Name}'.", reply);
     }
 
     [Fact]
