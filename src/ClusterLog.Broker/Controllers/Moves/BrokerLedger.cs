@@ -16,7 +16,7 @@ internal sealed class BrokerLedger
     public BrokerLedger(MetadataSnapshot snapshot, MoveConditions conditions)
     {
         _conditions = conditions;
-        Disks = new DiskLedger(snapshot, conditions);
+        Disks = conditions.OpenLedger(snapshot);
         var load = Placement.LoadOf(snapshot);
         foreach (var broker in snapshot.Brokers.Values)
         {

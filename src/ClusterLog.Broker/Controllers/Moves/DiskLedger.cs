@@ -46,6 +46,20 @@ internal sealed class DiskLedger
         }
     }
 
+    // The sizes never change, so copies share them.
+    private DiskLedger(DiskLedger original)
+    {
+        _usage = original._usage;
+        _percentMax = original._percentMax;
+        _sizes = original._sizes;
+        _held = original._held;
+        _arriving = new(original._arriving);
+        _leaving = new(original._leaving);
+    }
+
+    /// <summary>A ledger that counts further moves without changing this one. It visits no replica.</summary>
+    public DiskLedger Copy() => new(this);
+
     public bool IsMeasured(int broker) => DiskOf(broker) is not null;
 
     /// <summary>The size of a broker's replica; 0 below <see cref="DiskUsage.ListedBytesMin"/>.</summary>

@@ -27,6 +27,23 @@ internal sealed record MoveConditions(IReadOnlySet<int> Reachable)
     /// <summary>The brokers to which a recent move of a partition copied nothing.</summary>
     public IReadOnlySet<(GroupId Group, int Broker)> Avoided { get; init; } = ImmutableHashSet<(GroupId, int)>.Empty;
 
+    private (MetadataSnapshot Snapshot, DiskLedger Ledger)? Counted { get; init; }
+
+    /// <summary>Counts the disks once, for all steps of a round. Call it when <see cref="Disks"/> are final.</summary>
+    public MoveConditions CountDisks(MetadataSnapshot snapshot) =>
+        this with { Counted = (snapshot, new DiskLedger(snapshot, this)) };
+
+    /// <summary>A ledger of the caller's own, without planned moves.</summary>
+    public DiskLedger OpenLedger(MetadataSnapshot snapshot)
+    {
+        if (Counted is { } counted && ReferenceEquals(counted.Snapshot, snapshot))
+        {
+            return counted.Ledger.Copy();
+        }
+
+        return new DiskLedger(snapshot, this);
+    }
+
     /// <summary>Why a broker takes no records now; null if it does.</summary>
     public string? DescribeUnavailable(int broker)
     {

@@ -17,7 +17,8 @@ internal sealed class MoveFindings
         IEnumerable<string> cancelled)
     {
         Conditions = conditions;
-        var disks = new DiskLedger(snapshot, conditions);
+        StuckCount = conditions.Stuck.Count + blocked.Count;
+        var disks = conditions.OpenLedger(snapshot);
         _pressure = conditions.Disks.Keys.ToDictionary(static broker => broker, broker => disks.PressureOf(broker));
         List<string> problems =
         [
@@ -32,6 +33,9 @@ internal sealed class MoveFindings
     }
 
     public MoveConditions Conditions { get; }
+
+    /// <summary>The moves that cannot continue, and those that are needed but cannot begin.</summary>
+    public int StuckCount { get; }
 
     /// <summary>The stuck, blocked and cancelled moves, for the controller's status.</summary>
     public IReadOnlyList<string> Warnings { get; }

@@ -50,7 +50,8 @@ internal sealed class MoveWatch(ReplicationOptions options, TimeProvider time)
     public MoveConditions Observe(MetadataSnapshot snapshot, MoveConditions conditions)
     {
         Expire(snapshot);
-        var disks = new DiskLedger(snapshot, conditions);
+        conditions = conditions.CountDisks(snapshot);
+        var disks = conditions.OpenLedger(snapshot);
 
         // Largest first, so that a disk with too many arrivals loses as few of them as possible.
         PartitionInfo[] moving =

@@ -113,6 +113,9 @@ internal sealed record BrokerGauges
 
     public bool IsUpgradeHeld { get; init; }
 
+    /// <summary>0 unless this broker is the controller.</summary>
+    public int MovesStuck { get; init; }
+
     public int BrokenPaths { get; init; }
 
     public int GroupsDiverged { get; init; }

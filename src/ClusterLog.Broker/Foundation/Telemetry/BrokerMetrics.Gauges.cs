@@ -152,6 +152,9 @@ internal partial class BrokerMetrics
     private void ObserveMoves(GaugeCache gauges)
     {
         Gauge("moves", "{partition}", "Partition moves in progress in the cluster.", () => gauges.Read().Moves);
+        Gauge(
+            "moves.stuck", "{partition}", "Partition moves that cannot begin or continue. 0 except on the controller.",
+            () => gauges.Read().MovesStuck);
         Gauge("feature.level", "", "Cluster feature level known to this broker.", () => gauges.Read().FeatureLevel);
         Total(
             "catchup.bytes", "By", "Bytes read from disk to fill new replicas.",

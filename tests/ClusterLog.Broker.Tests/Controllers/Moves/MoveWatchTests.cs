@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Controllers.Moves;
+using ClusterLog.Broker.State.Metadata;
 
 namespace ClusterLog.Broker.Tests.Controllers.Moves;
 
@@ -42,6 +43,23 @@ public sealed class MoveWatchTests
     }
 
     [Fact]
+    public void OpenLedger_AfterAnotherHasCountedAMove_DoesNotCountIt()
+    {
+        var scene = new MoveScene(2);
+        var group = scene.Create(1, 1);
+        var conditions = scene.Observe();
+        var planning = conditions.OpenLedger(scene.Snapshot);
+
+        for (var i = 0; i < 10_000 && planning.PressureOf(2) != DiskPressure.AboveLimit; i++)
+        {
+            planning.Move(group, [1], [2]);
+        }
+
+        Assert.Equal(DiskPressure.AboveLimit, planning.PressureOf(2));
+        Assert.Equal(DiskPressure.Low, conditions.OpenLedger(scene.Snapshot).PressureOf(2));
+    }
+
+    [Fact]
     public void Round_TheTargetIsDown_FreesTheSlotAndCancelsAfterTheTimeout()
     {
         var scene = new MoveScene(5) { Down = { 4 } };
@@ -53,6 +71,7 @@ public sealed class MoveWatchTests
         Assert.Equal(other, Assert.Single(scene.Round(movesMax: 1).Moves).Partition.Group);
         var findings = new MoveFindings(scene.Snapshot, scene.Observe(), [], []);
         Assert.Equal(["the move of t00/0 is stuck: broker 4 is down"], findings.Warnings);
+        Assert.Equal(1, findings.StuckCount);
 
         scene.Finish(other);
         Assert.Empty(scene.Round(Timeout - 1).Moves);
