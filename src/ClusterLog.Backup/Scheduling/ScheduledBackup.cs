@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using ClusterLog.Client.Metadata;
+using ClusterLog.Protocol.Threads;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Backup.Scheduling;
@@ -14,6 +15,8 @@ internal sealed class ScheduledBackup(SchedulerOptions options, IBackupHost host
     private const int Transfers = 2;
     private const int ErrorLengthMax = 1000;
 
+    private readonly BlockingCalls<BackupRepository> _opening = new(threadsMax: 1);
+
     /// <summary>Returns the state after the run, with any failure in it. Only a cancellation throws.</summary>
     public async Task<ScheduleState> RunAsync(
         ScheduleState state, DateTimeOffset now, CancellationToken cancellationToken)
@@ -26,11 +29,7 @@ internal sealed class ScheduledBackup(SchedulerOptions options, IBackupHost host
             logger.BackupStarting(options.Location);
 
             // It reads the key file, whose mount may hang.
-            using var repository = await Task.Factory.StartNew(
-                host.OpenRepository,
-                cancellationToken,
-                TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
-                TaskScheduler.Default);
+            using var repository = await _opening.RunAsync(options.Location, host.OpenRepository, cancellationToken);
             var locationId = await IdentifyLocationAsync(repository, state, cancellationToken);
             var writer = new BackupWriter(access, repository, run) { ScheduledAt = now };
             var summary = await FindCurrentAsync(repository, state.ClusterId, now, cancellationToken)

@@ -19,6 +19,7 @@ public sealed class SchedulerTests : BackupTestBase, IBackupHost
     private DateTimeOffset _now = new(2020, 3, 1, 12, 0, 0, TimeSpan.Zero);
     private IBackupHost.ClusterSnapshot? _snapshot;
     private Func<string, Task> _beforeSegment = static _ => Task.CompletedTask;
+    private Action? _beforeOpening;
 
     private ScheduleState State => ScheduleState.Decode(_snapshot!.Entry, _snapshot.ClusterId);
 
@@ -84,6 +85,29 @@ public sealed class SchedulerTests : BackupTestBase, IBackupHost
 
         await RefreshAsync();
         Assert.Equal((0, 0, Assert.Single(Ids())), (State.Runner, State.Failures, State.LastGood!.Id));
+    }
+
+    [Fact]
+    public async Task Schedule_WhenTheKeyFileHangs_CanBeStopped()
+    {
+        using var mount = new ManualResetEventSlim();
+        var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _beforeOpening = () =>
+        {
+            reached.SetResult();
+            mount.Wait(Token);
+        };
+        using var stopping = new CancellationTokenSource();
+        await RefreshAsync();
+        var checking = Start(1).CheckAsync(stopping.Token);
+        await reached.Task.WaitAsync(Token);
+
+        await stopping.CancelAsync();
+
+        await checking.WaitAsync(Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Assert.True(checking.IsCompleted);
+        Assert.Empty(Ids());
+        mount.Set();
     }
 
     [Fact]
@@ -227,7 +251,11 @@ public sealed class SchedulerTests : BackupTestBase, IBackupHost
 
     ClusterLogClient IBackupHost.Connect() => Cluster.CreateClient();
 
-    BackupRepository IBackupHost.OpenRepository() => Intercept(key => _beforeSegment(key));
+    BackupRepository IBackupHost.OpenRepository()
+    {
+        _beforeOpening?.Invoke();
+        return Intercept(key => _beforeSegment(key));
+    }
 
     private BackupScheduler Start(int broker, TimeProvider? time = null) =>
         new(new(broker, Daily, Folder, Keep: 2), this, time ?? _monotonic, NullLogger.Instance);
