@@ -39,15 +39,11 @@ internal sealed class Router(VirtualHost host)
 
         access.Authorize(host.ResourceOf(message.Exchange));
 
-        // The rules of RemoveUnauthorized. An exchange that delays a copy routes it later, and holds it until then.
-        var direct = _queues.Count(queue => queue.DelayMs > 0 || access.PathTo(queue) != CopyPath.Granted);
-        if (direct == 0 && _queues.Count > 0)
+        // An exchange that delays a copy routes it later, and holds it until then.
+        var isHeld = _queues.Exists(static queue => queue.DelayMs > 0);
+        if (!isHeld && FindUnauthorized(message, access)?.Count == _queues.Count)
         {
-            _exchanges.Route(host.Exchanges, host.Name, message.Exchange, _keys, message, access.IsTrusted);
-            if (!_queues.Exists(queue => _exchanges.HasReached(queue.Name)))
-            {
-                access.Authorize(_queues[0].Topic);
-            }
+            access.Authorize(_queues[0].Topic);
         }
     }
 
@@ -100,37 +96,23 @@ internal sealed class Router(VirtualHost host)
     /// <returns>The error for the case that no remaining queue stores the message; null if none was removed.</returns>
     public ClusterLogException? RemoveUnauthorized(Message message, PublishAccess access)
     {
-        List<string>? granted = null;
-        Queue? denied = null;
-        for (var i = _queues.Count - 1; i >= 0; i--)
+        if (FindUnauthorized(message, access) is not { } denied)
         {
-            if (access.PathTo(_queues[i]) != CopyPath.Granted)
-            {
-                continue;
-            }
-
-            granted ??= _exchanges.Route(
-                host.Exchanges, host.Name, message.Exchange, _keys, message, access.IsTrusted);
-            var isReached = _queues[i].DelayedKeys is null
-                ? _exchanges.HasReached(_queues[i].Name)
-                : _exchanges.Delaying.Contains(_queues[i].Name);
-            if (!isReached)
-            {
-                var source = host.ResourceOf(message.Exchange);
-                host.Broker.Routes.ReportDropped(source, _queues[i].Topic, DropReason.Unauthorized);
-                denied = _queues[i];
-                _queues.RemoveAt(i);
-            }
+            return null;
         }
 
-        if (denied is not null && _queues.Count == 0)
+        foreach (var queue in denied)
         {
-            access.Authorize(denied.Topic);
+            host.Broker.Routes.ReportDropped(host.ResourceOf(message.Exchange), queue.Topic, DropReason.Unauthorized);
         }
 
-        return denied is null
-            ? null
-            : new(ErrorCode.AccessDenied, $"The publisher needs Write on topic '{denied.Topic}'.");
+        _queues.RemoveAll(denied.ToHashSet<Queue>(ReferenceEqualityComparer.Instance).Contains);
+        if (_queues.Count == 0)
+        {
+            access.Authorize(denied[0].Topic);
+        }
+
+        return new(ErrorCode.AccessDenied, $"The publisher needs Write on topic '{denied[0].Topic}'.");
     }
 
     /// <summary>The route of a message that names one known queue, to which no new queue or binding can add. Null for any other.</summary>
@@ -169,6 +151,33 @@ internal sealed class Router(VirtualHost host)
         {
             access.Authorize(queue.Topic);
         }
+    }
+
+    /// <summary>The queues that <see cref="RemoveUnauthorized"/> removes; null if there is none.</summary>
+    private List<Queue>? FindUnauthorized(Message message, PublishAccess access)
+    {
+        List<string>? granted = null;
+        List<Queue>? denied = null;
+        foreach (var queue in _queues)
+        {
+            if (access.PathTo(queue) != CopyPath.Granted)
+            {
+                continue;
+            }
+
+            granted ??= _exchanges.Route(
+                host.Exchanges, host.Name, message.Exchange, _keys, message, access.IsTrusted);
+            var isReached = queue.DelayedKeys is null
+                ? _exchanges.HasReached(queue.Name)
+                : _exchanges.Delaying.Contains(queue.Name);
+            if (!isReached)
+            {
+                denied ??= [];
+                denied.Add(queue);
+            }
+        }
+
+        return denied;
     }
 
     private List<Queue> FindQueues(Message message)

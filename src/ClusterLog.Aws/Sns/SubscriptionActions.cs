@@ -77,11 +77,6 @@ internal sealed class SubscriptionActions(PushDestinations destinations, Signing
         ? call.Admin.Queues.DeleteAsync(HttpQueue.NameOf(subscription), call.Aborted)
         : call.ChangeAsync(CatalogChange.Delete(subscription.Entry.Key));
 
-    /// <summary>What <see cref="RemoveAsync"/> does.</summary>
-    public static ChangeStep RemovalOf(Subscription subscription) => subscription.QueueName is null
-        ? new(StepKind.DeleteQueue, HttpQueue.NameOf(subscription))
-        : ChangeStep.AlterCatalog(CatalogChange.Delete(subscription.Entry.Key));
-
     public static Reply List(AwsCall call) => Page.Of(
         call,
         "Subscriptions",

@@ -1,6 +1,7 @@
 using ClusterLog.Aws.Messages;
 using ClusterLog.Aws.Resources;
 using ClusterLog.Aws.Wire;
+using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
@@ -50,14 +51,8 @@ internal static class TopicActions
         var name = Topic.NameIn(call.Input["TopicArn"]);
         call.Authorize(Topic.KeyOf(name).Resource, AclOperation.Delete);
         var detached = SnsSubscriptionDefinition.DetachedQueuesOf(call.Catalog, name).ToList();
-        var steps = detached.ConvertAll(static queue => new ChangeStep(StepKind.DeleteQueue, queue));
-        steps.AddRange(Subscription.OfTopic(call.Catalog, name).Select(SubscriptionActions.RemovalOf));
-        var deadLetters = SnsTopicDefinition.DeadLettersOf(name);
-        if (call.Broker.FindTopic(deadLetters) is not null)
-        {
-            steps.Add(new(StepKind.DeleteTopic, deadLetters));
-        }
-
+        var hasDeadLetters = call.Broker.FindTopic(SnsTopicDefinition.DeadLettersOf(name)) is not null;
+        var steps = RouteAdmin.SnsCleanupSteps(call.Catalog, Topic.KeyOf(name).Resource, name, hasDeadLetters);
         steps.Add(ChangeStep.AlterCatalog(CatalogChange.Delete(Topic.KeyOf(name))));
         await call.Admin.PreviewAsync(steps, call.Aborted);
         foreach (var queue in detached)

@@ -117,21 +117,28 @@ public sealed class RouteAdmin
             return [DeletionOf(entry)];
         }
 
+        var hasDeadLetters = topics.Any(topic => topic.Name == SnsTopicDefinition.DeadLettersOf(name));
+        return [.. SnsCleanupSteps(catalog, resource, name, hasDeadLetters), DeletionOf(entry)];
+    }
+
+    /// <summary>Deletes what belongs to an SNS topic, before its own entry goes.</summary>
+    internal static List<ChangeStep> SnsCleanupSteps(
+        CatalogSnapshot catalog, string resource, string name, bool hasDeadLetters)
+    {
         List<ChangeStep> steps = [.. SnsSubscriptionDefinition.From(catalog, resource).Select(DeletionOf)];
 
         // An entry that is stored under another topic's key has no claim to that name's queues.
         if (resource == SnsTopicDefinition.ResourceOf(name))
         {
-            var deadLetters = SnsTopicDefinition.DeadLettersOf(name);
             steps.AddRange(SnsSubscriptionDefinition.DetachedQueuesOf(catalog, name)
                 .Select(static queue => new ChangeStep(StepKind.DeleteQueue, queue)));
-            if (topics.Any(topic => topic.Name == deadLetters))
+            if (hasDeadLetters)
             {
-                steps.Add(new(StepKind.DeleteTopic, deadLetters));
+                steps.Add(new(StepKind.DeleteTopic, SnsTopicDefinition.DeadLettersOf(name)));
             }
         }
 
-        return [.. steps, DeletionOf(entry)];
+        return steps;
     }
 
     private static void Validate(RouteDefinition route)

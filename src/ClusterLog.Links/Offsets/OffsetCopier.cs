@@ -38,9 +38,7 @@ internal sealed class OffsetCopier(SourceContext context, ILinkSource source) : 
     /// <summary>The offsets here are the source's of this time or later; 0 if unknown. Thread safe.</summary>
     public long OffsetsReadAtMs => Volatile.Read(ref _installedAtMs);
 
-    public IEnumerable<(string Topic, string Group)> WaitingGroups => _tracks.Values
-        .Where(static track => track.AwaitsFirstOffset)
-        .Select(static track => (track.Latest.Topic, track.Latest.Group));
+    public IEnumerable<(string Topic, string Group)> WaitingGroups => OffsetTrack.FindWaiting(_tracks.Values);
 
     private ClientServices Services => context.Services;
 

@@ -36,11 +36,13 @@ internal sealed class OffsetTrack
     /// <summary>The last reading that the safe offset reflects; null if that is the latest one.</summary>
     public long? SafeUntilMs => _waiting.Count > 0 ? _waiting[0].PreviousAtMs : null;
 
-    /// <summary>Whether the group has progress at the source, none of which has been chosen here yet.</summary>
-    public bool AwaitsFirstOffset => !_hasChosenSafe && !Latest.IsUncommitted;
-
     /// <summary>Whether its waiting readings were discarded, and the source has not been read since.</summary>
     public bool IsOutdated { get; private set; }
+
+    /// <summary>The groups that have progress at the source, none of which has been chosen here yet.</summary>
+    public static IEnumerable<(string Topic, string Group)> FindWaiting(IEnumerable<OffsetTrack> tracks) => tracks
+        .Where(static track => !track._hasChosenSafe && !track.Latest.IsUncommitted)
+        .Select(static track => (track.Latest.Topic, track.Latest.Group));
 
     /// <summary>Discards the waiting readings if one is older than this. See <see cref="Rounds.LinkTimes"/>.</summary>
     public void DiscardBefore(long connectedAtMs) =>

@@ -31,9 +31,7 @@ internal sealed class ShareGroupCopier(SourceContext context, BrokerDirectory br
 
     public TimeSpan Interval => TimeSpan.FromSeconds(2);
 
-    public IEnumerable<(string Topic, string Group)> WaitingGroups => _tracks.Values
-        .Where(static track => track.AwaitsFirstOffset)
-        .Select(static track => (track.Latest.Topic, track.Latest.Group));
+    public IEnumerable<(string Topic, string Group)> WaitingGroups => OffsetTrack.FindWaiting(_tracks.Values);
 
     private ClientServices Services => context.Services;
 
