@@ -28,15 +28,18 @@ public sealed class OmittedTopicsTests(TwoSites sites)
     [Fact]
     public async Task Check_KafkaTopicsWithAVendorsPrefix_AreWarningsUnlessNamed()
     {
-        // The source is shared, and another test needs it free of topics that start with two underscores.
+        // Another test needs the shared source free of topics that start with two underscores.
+        await using var source = new Site();
+        await source.InitializeAsync();
         var name = NewName();
-        string[] topics = [$"_confluent.{name}", $"_confluent-{name}", $"_redpanda.{name}", $"_schemas-{name}"];
+        string[] topics =
+            [$"_confluent.{name}", $"__{name}", $"_confluent-{name}", $"_redpanda.{name}", $"_schemas-{name}"];
         foreach (var topic in topics)
         {
-            await sites.Source.Native.Admin.CreateTopicAsync(topic, 1, cancellationToken: Cancelled);
+            await source.Native.Admin.CreateTopicAsync(topic, 1, cancellationToken: Cancelled);
         }
 
-        var planned = sites.Source.LinkTo(LinkProtocol.Kafka, name) with { Topics = [$"*{name}", topics[0]] };
+        var planned = source.LinkTo(LinkProtocol.Kafka, name) with { Topics = [$"*{name}", topics[0]] };
 
         var findings = await sites.Target.Native.Admin.Links.CheckAsync(planned, null, Cancelled);
 
