@@ -99,7 +99,7 @@ internal sealed partial class ReplicaManager
             if (isWhole && MustBeginBlank(storage, departed?.Log))
             {
                 manager._logger.HeadStartAbandoned(identity, info);
-                storage.Discard(info.Group, departed?.Identity.Incarnation ?? 0);
+                storage.Discard(info.Group, departed?.Identity.Incarnation ?? 0, info.Dispute is not null);
             }
 
             var isQuarantined = isWhole && storage.IsQuarantined(info.Group);
@@ -251,7 +251,7 @@ internal sealed partial class ReplicaManager
     }
 
     /// <summary>The partition is held by others by now, who need nothing of what this broker has of it.</summary>
-    private sealed class LeaveWork(ReplicaManager manager, GroupId group) : IShardWork
+    private sealed class LeaveWork(ReplicaManager manager, GroupId group, bool mayHaveDiverged) : IShardWork
     {
         public void Run(Shard shard)
         {
@@ -262,7 +262,7 @@ internal sealed partial class ReplicaManager
                 shard.Release(replica);
             }
 
-            shard.Services.Storage.Remove(group);
+            shard.Services.Storage.Remove(group, mayHaveDiverged);
         }
     }
 

@@ -154,12 +154,12 @@ internal sealed partial class ReplicaManager
             }
             else if (!ReferenceEquals(partition, held.Info) || (isCurrent && !held.IsFollowed))
             {
-                Follow(held, partition, isCurrent);
+                Follow(snapshot, held, partition, isCurrent);
             }
         }
     }
 
-    private void Follow(Held held, PartitionInfo partition, bool isCurrent)
+    private void Follow(MetadataSnapshot snapshot, Held held, PartitionInfo partition, bool isCurrent)
     {
         var placed = partition.RunningOn(_broker);
         if (placed != held.Replica && !placed.IsNone)
@@ -174,7 +174,8 @@ internal sealed partial class ReplicaManager
         if (placed.IsNone && isCurrent)
         {
             _started.Remove(partition.Group);
-            _shards.Post(partition.Group, new LeaveWork(this, partition.Group));
+            var mayHaveDiverged = DivergenceMark.HasDiverged(snapshot, partition);
+            _shards.Post(partition.Group, new LeaveWork(this, partition.Group, mayHaveDiverged));
             return;
         }
 
@@ -212,7 +213,7 @@ internal sealed partial class ReplicaManager
             {
                 _recovered.Remove(group);
                 _logger.ReplicaLeftBehind(group, partition.ToString());
-                _storage.Remove(group);
+                _storage.Remove(group, DivergenceMark.HasDiverged(snapshot, partition));
             }
         }
     }

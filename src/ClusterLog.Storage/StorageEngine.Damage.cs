@@ -81,7 +81,8 @@ internal sealed partial class StorageEngine
     /// The group's owner thread, which uses the old log, if there is one, no more.
     /// </summary>
     /// <param name="incarnation">The highest one that the replica has had here.</param>
-    public void Discard(GroupId group, uint incarnation)
+    /// <param name="mayHaveDiverged">If that replica is fenced, its segments go to the damaged folder.</param>
+    public void Discard(GroupId group, uint incarnation, bool mayHaveDiverged = false)
     {
         var progress = Progress.Of(group);
         lock (progress)
@@ -94,6 +95,8 @@ internal sealed partial class StorageEngine
             progress.IsQuarantined = true;
         }
 
+        var setsAside =
+            Lost.Find(group)?.LostFrom == GroupSalvage.AllAside || (mayHaveDiverged && HasUnsavedRecords(group));
         var why = Lost.Find(group)?.Damage ?? new GroupDamage(
             SegmentSnapshot.FolderOf(group), 0, "the current replica's log", "a previous replica's log");
         Lost.Add(new LostIdentity(
@@ -101,7 +104,7 @@ internal sealed partial class StorageEngine
             Math.Max(incarnation, Math.Max(progress.Incarnation, IncarnationOf(group))),
             LostIdentity.Unrepaired,
             why,
-            Lost.Find(group)?.LostFrom == GroupSalvage.AllAside ? GroupSalvage.AllAside : GroupSalvage.Nothing));
+            setsAside ? GroupSalvage.AllAside : GroupSalvage.Nothing));
         SegmentWriter.Enqueue(new SegmentWrite(progress, Step: Lost.Save));
     }
 
@@ -137,4 +140,8 @@ internal sealed partial class StorageEngine
             reopened(log);
         }).Start();
     }
+
+    // A diverged replica that runs is saved, and then fenced with nothing to keep. One that was fenced first is not.
+    private bool HasUnsavedRecords(GroupId group) =>
+        Lost.Find(group) is { } lost && lost.LostFrom != GroupSalvage.Nothing;
 }

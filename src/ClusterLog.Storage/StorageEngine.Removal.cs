@@ -17,7 +17,8 @@ internal sealed partial class StorageEngine
     /// the background; a restart in between goes on with it. Does nothing where it is removed already. The group's owner thread,
     /// which uses its log no more.
     /// </summary>
-    public void Remove(GroupId group)
+    /// <param name="mayHaveDiverged">If its replica is fenced, its segments go to the damaged folder instead.</param>
+    public void Remove(GroupId group, bool mayHaveDiverged = false)
     {
         var progress = Progress.Of(group);
         if (progress.Removed)
@@ -26,6 +27,7 @@ internal sealed partial class StorageEngine
             return;
         }
 
+        progress.SetsSegmentsAside = mayHaveDiverged && HasUnsavedRecords(group);
         progress.Removed = true;
         if (_logs.TryRemove(group, out var log))
         {
@@ -72,6 +74,16 @@ internal sealed partial class StorageEngine
     private void DeleteFiles(GroupProgress progress)
     {
         progress.WhenDeleted(() => Progress.Forget(progress));
-        SegmentWriter.Enqueue(new SegmentWrite(progress, Step: () => Lost.ForgetDurably(progress.Group), IsRemoval: true));
+        SegmentWriter.Enqueue(new SegmentWrite(progress, Step: BeforeDeleting, IsRemoval: true));
+
+        void BeforeDeleting()
+        {
+            if (progress.SetsSegmentsAside)
+            {
+                Salvage.SetSegmentsAside(progress.Group);
+            }
+
+            Lost.ForgetDurably(progress.Group);
+        }
     }
 }

@@ -78,7 +78,8 @@ internal sealed partial class StorageSet : IAsyncDisposable
     public bool Holds(GroupId group) => HomeOf(group)?.Holds(group) ?? false;
 
     /// <inheritdoc cref="StorageEngine.Discard"/>
-    public void Discard(GroupId group, uint incarnation) => HomeFor(group).Discard(group, incarnation);
+    public void Discard(GroupId group, uint incarnation, bool mayHaveDiverged = false) =>
+        HomeFor(group).Discard(group, incarnation, mayHaveDiverged);
 
     /// <inheritdoc cref="StorageEngine.Reopen"/>
     public void Reopen(GroupId group, Action<PartitionLog> reopened) => HomeFor(group).Reopen(group, reopened);
@@ -112,9 +113,9 @@ internal sealed partial class StorageSet : IAsyncDisposable
     }
 
     /// <summary>Forgets a group, as <see cref="StorageEngine.Remove"/> does, wherever it is.</summary>
-    public void Remove(GroupId group)
+    public void Remove(GroupId group, bool mayHaveDiverged = false)
     {
-        (HomeOf(group) ?? Engines[0]).Remove(group);
+        (HomeOf(group) ?? Engines[0]).Remove(group, mayHaveDiverged);
         Forget(group);
     }
 

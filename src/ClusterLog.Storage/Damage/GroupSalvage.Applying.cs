@@ -1,3 +1,4 @@
+using ClusterLog.Raft;
 using ClusterLog.Storage.Disk;
 using ClusterLog.Storage.Foundation;
 using ClusterLog.Storage.Segments;
@@ -42,6 +43,14 @@ internal sealed partial class GroupSalvage
         }
 
         return plan.Cut is null || copy is not null ? plan : WithoutCut(plan);
+    }
+
+    /// <summary>Moves the segments of a group whose folder is about to be deleted to the damaged folder.</summary>
+    public void SetSegmentsAside(GroupId group)
+    {
+        var folder = SegmentSnapshot.FolderOf(group);
+        var segments = SegmentName.Current(_disk.ListFiles(folder), superseded: []);
+        _damaged.Take(segments.ConvertAll(segment => $"{folder}/{segment.FileName}"));
     }
 
     private static SalvagePlan WithoutCut(SalvagePlan plan)

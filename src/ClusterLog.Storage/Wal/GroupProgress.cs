@@ -144,6 +144,9 @@ internal sealed class GroupProgress
         set => _replacements = value;
     }
 
+    /// <summary>Its removal moves its segments to the damaged folder. Set by the owner before it.</summary>
+    public bool SetsSegmentsAside { get; set; }
+
     /// <summary>Nothing of the removed group is left in the segments folder. Any thread.</summary>
     public bool FolderDeleted => _folderDeleted;
 

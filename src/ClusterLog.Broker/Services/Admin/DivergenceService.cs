@@ -43,9 +43,14 @@ internal sealed class DivergenceService(ClientServices services)
         var pages = await AskAsync(request, partition, offset: long.MaxValue);
         if (!pages.Any(page => page.Broker == broker))
         {
-            throw new BrokerException(
-                ErrorCode.InvalidArgument,
-                $"Broker {broker} has no running replica of {partition}, so it cannot be kept.");
+            var message = $"Broker {broker} has no running replica of {partition}, so it cannot be kept.";
+            if (!partition.RunningOn(broker).IsNone)
+            {
+                message += " If the broker is down, start it. A replica that is corrupt or has lost its WAL can never "
+                    + "be kept: choose another. If its intact records differ, they are then saved in damaged/.";
+            }
+
+            throw new BrokerException(ErrorCode.InvalidArgument, message);
         }
 
         var askedAt = services.Time.GetUtcNow().ToUnixTimeMilliseconds();

@@ -18,6 +18,10 @@ internal static class DivergenceMark
     public static byte[] Read(MetadataSnapshot snapshot, PartitionInfo partition) =>
         snapshot.Catalog.Find(KeyOf(partition)) is { } entry ? BitConverter.GetBytes(entry.Version) : [];
 
+    /// <summary>Whether the partition is disputed, or has ever been.</summary>
+    public static bool HasDiverged(MetadataSnapshot snapshot, PartitionInfo partition) =>
+        partition.Dispute is not null || snapshot.Catalog.Find(KeyOf(partition)) is not null;
+
     private static CatalogKey KeyOf(PartitionInfo partition) =>
         new(Kind, AclResourceType.Cluster, SecurityNames.Any) { Name = $"{partition.Topic}/{partition.Partition}" };
 }
