@@ -398,4 +398,8 @@ public enum ErrorCode : short
 
     /// <summary>The subscriptions to channels have reached the limit of the broker or of the tenant.</summary>
     ChannelLimitExceeded = 217,
+
+    /// <summary>The partition has reached its limit of cancelled or of rescheduled records.</summary>
+    /// <remarks>Wait until older ones are delivered or deleted, or use more partitions.</remarks>
+    TooManyDelayChanges = 220,
 }

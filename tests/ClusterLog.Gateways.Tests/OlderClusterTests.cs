@@ -36,6 +36,8 @@ public sealed class OlderClusterTests
             var error = await Assert.ThrowsAsync<ClusterLogException>(one.Call);
             Assert.Matches($"^{ErrorCode.FeatureLevelTooLow} .*{Explanation}", $"{error.Code} {error.Message}");
         });
+        var cancel = client.Admin.Delays.CancelAsync(DelayedRecord.At(new("t", 0), new(0)), Token);
+        Assert.Equal(ErrorCode.FeatureLevelTooLow, (await Assert.ThrowsAsync<ClusterLogException>(() => cancel)).Code);
         await Assert.AllAsync<Func<GatewayCluster, Task>>(
             [CheckRedisAsync, CheckPubSubAsync, CheckKinesisAsync], check => check(cluster));
 

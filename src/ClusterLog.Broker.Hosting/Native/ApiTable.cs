@@ -31,6 +31,7 @@ internal sealed class ApiTable
             .. ProduceRoutes.Of(new(services)),
             .. Records(new(services), new(services), new(services)),
             .. LogRoutes.Of(new(services), new(services)),
+            .. DelayRoutes.Of(new(services)),
             .. Groups(new(services), new(services)),
             .. Subscriptions(new(services), new(services)),
             .. CatalogRoutes.Of(new(services), new(services), new(services)),

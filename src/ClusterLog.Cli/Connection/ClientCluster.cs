@@ -23,6 +23,9 @@ internal sealed class ClientCluster : ICluster
     public RecordLog GetLog(string topic, int partition) => _client.GetLog(topic, partition);
 
     /// <inheritdoc/>
+    public DelayAdmin Delays => _client.Admin.Delays;
+
+    /// <inheritdoc/>
     public Task<TopicDescription> CreateTopicAsync(
         string name, CreateTopicOptions options, CancellationToken cancellationToken) =>
         _client.Admin.CreateTopicAsync(name, options, cancellationToken);

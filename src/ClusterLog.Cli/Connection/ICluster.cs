@@ -19,6 +19,9 @@ internal interface ICluster : IAsyncDisposable
     /// <summary>A partition's records by id.</summary>
     RecordLog GetLog(string topic, int partition);
 
+    /// <summary>Cancels and reschedules delayed records.</summary>
+    DelayAdmin Delays { get; }
+
     /// <summary>Creates a topic.</summary>
     Task<TopicDescription> CreateTopicAsync(
         string name, CreateTopicOptions options, CancellationToken cancellationToken);

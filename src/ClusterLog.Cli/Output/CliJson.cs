@@ -19,6 +19,7 @@ namespace ClusterLog.Cli.Output;
 [JsonSerializable(typeof(TopicTrimmedJson))]
 [JsonSerializable(typeof(RecordLogJson))]
 [JsonSerializable(typeof(RecordsHiddenJson))]
+[JsonSerializable(typeof(DelayResultJson))]
 [JsonSerializable(typeof(TopicDeletedJson))]
 [JsonSerializable(typeof(MovesJson))]
 [JsonSerializable(typeof(TopicResizedJson))]

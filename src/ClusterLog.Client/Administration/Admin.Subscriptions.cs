@@ -11,6 +11,9 @@ public sealed partial class Admin
     /// <summary>Saves the progress of subscriptions, and returns to it.</summary>
     public SnapshotAdmin Snapshots => new(_access, this);
 
+    /// <summary>Cancels and reschedules delayed records.</summary>
+    public DelayAdmin Delays => new(_access);
+
     /// <summary>
     /// Creates a subscription: a work queue over one or more topics, in which each record goes to one worker at a time
     /// until it is acknowledged. Also creates the dead-letter topic if it does not exist.

@@ -95,11 +95,7 @@ internal sealed class ImportService(ClientServices services)
         var command = state.IsEmpty ? null
             : PartitionCommandCodec.Decode(state.ToArray(), out var error) is ImportCommand read && sortedFrom >= 0 ? read.For(topic) with { SortedFrom = sortedFrom }
             : throw new BrokerException(ErrorCode.InvalidArgument, $"The state of {target} is invalid. {error}");
-        if (command is { Queues.HasPending: true })
-        {
-            FeatureGate.Require(FeatureLevel.Streams, "restoring named consumers", services.Metadata);
-        }
-
+        RequireLevelOfQueues(command);
         if (command is not null && (!keepsAges || services.Metadata.Snapshot.FeatureLevel < FeatureLevel.Resilience))
         {
             command = command with { Times = null };
@@ -153,6 +149,19 @@ internal sealed class ImportService(ClientServices services)
         {
             FeatureGate.Require(FeatureLevel.Operations, "restoring a paused group", services.Metadata);
             await new PauseLink(services).AskAsync(new(group, PauseAction.Pause, TimeoutMs: 0), request.Caller.Closed);
+        }
+    }
+
+    private void RequireLevelOfQueues(ImportCommand? command)
+    {
+        if (command is { Queues.HasPending: true })
+        {
+            FeatureGate.Require(FeatureLevel.Streams, "restoring named consumers", services.Metadata);
+        }
+
+        if (command?.Queues.Delays is not null)
+        {
+            FeatureGate.Require(FeatureLevel.Letters, "restoring cancelled or rescheduled records", services.Metadata);
         }
     }
 

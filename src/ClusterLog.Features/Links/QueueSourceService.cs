@@ -77,7 +77,7 @@ internal sealed class QueueSourceService(ClientServices services)
     {
         var address = services.FindPartition(new(known.Topic, known.Partition, known.TopicId));
         var wanted = known.Parts.DistinctBy(static part => part.Subscription)
-            .Where(part => part.Subscription is "" or ProgressCommand.IdsPart
+            .Where(part => part.Subscription is "" or ProgressCommand.IdsPart or ProgressCommand.DelaysPart
                 || access.CanSee(AclResourceType.Subscription, part.Subscription))
             .ToList();
 
@@ -122,7 +122,8 @@ internal sealed class QueueSourceService(ClientServices services)
         var state = new CopiedState((long)indexes ^ ((long)wanted.Count << 48), []);
         foreach (var part in state.Version == knownVersion ? [] : wanted)
         {
-            if (part.Subscription is "")
+            var hasDelays = partition.ExistingQueues?.Table.Delays is not null;
+            if (part.Subscription is "" || (part.Subscription is ProgressCommand.DelaysPart && hasDelays))
             {
                 state.Parts.Add((part, ProgressCommand.OfShared(partition)));
             }

@@ -51,7 +51,7 @@ internal sealed class PartitionProgress(PartitionInfo partition, Guid sourceTopi
     {
         var parts = partition.Subscriptions.Select(one =>
             new KnownPart(one.Name, DefinitionHash.OfFilter(one.Settings), _hashes.GetValueOrDefault(one.Name)));
-        parts = partition.Subscriptions.IsEmpty ? parts : parts.Prepend(Named(""));
+        parts = parts.Prepend(Named(partition.Subscriptions.IsEmpty ? ProgressCommand.DelaysPart : ""));
         parts = CopiesIds ? parts.Append(Named(ProgressCommand.IdsPart)) : parts;
         return new(partition.Topic, partition.Partition, sourceTopicId, _version, [.. parts]);
 
@@ -91,7 +91,7 @@ internal sealed class PartitionProgress(PartitionInfo partition, Guid sourceTopi
         foreach (var part in parts)
         {
             var command = Decode(part.State);
-            if (part.Subscription.Length == 0)
+            if (part.Subscription is "" or ProgressCommand.DelaysPart)
             {
                 shared = command;
             }
@@ -113,7 +113,11 @@ internal sealed class PartitionProgress(PartitionInfo partition, Guid sourceTopi
         // A replica that cannot decode an entry stops, so the entry itself is decoded first.
         var bytes = new ProgressCommand(ProgressCommand.Combine(shared, queues).State with { Ids = ids }).Encode();
         var decoded = Decode(bytes);
-        return new(bytes, decoded.EndOffsetMin, readAtMs) { HasNamedConsumers = decoded.State.Queues.HasPending };
+        return new(bytes, decoded.EndOffsetMin, readAtMs)
+        {
+            HasNamedConsumers = decoded.State.Queues.HasPending,
+            HasChangedDelays = decoded.State.Queues.Delays is not null,
+        };
     }
 
     private static ProgressCommand Decode(ReadOnlyMemory<byte> bytes) =>
@@ -125,4 +129,6 @@ internal sealed class PartitionProgress(PartitionInfo partition, Guid sourceTopi
 internal sealed record PendingProgress(ReadOnlyMemory<byte> Command, long EndOffsetMin, long ReadAtMs)
 {
     public bool HasNamedConsumers { get; init; }
+
+    public bool HasChangedDelays { get; init; }
 }

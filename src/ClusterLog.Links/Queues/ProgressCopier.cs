@@ -253,6 +253,11 @@ internal sealed class ProgressCopier(
             FeatureGate.Require(FeatureLevel.Streams, "copying named consumers", services.Metadata);
         }
 
+        if (pending.HasChangedDelays)
+        {
+            FeatureGate.Require(FeatureLevel.Letters, "copying cancelled or rescheduled records", services.Metadata);
+        }
+
         var group = progress.Partition.Group;
         await services.AskLeaderAsync<Partition, bool>(progress.Partition, static _ => true, (partition, proposal) =>
         {

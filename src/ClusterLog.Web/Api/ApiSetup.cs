@@ -46,6 +46,7 @@ internal static class ApiSetup
         SearchRoutes.Map(api);
         SearchRoutes.MapDownload(application);
         RecordIdRoutes.Map(api);
+        DelayRoutes.Map(api);
         SubscriptionRoutes.Map(api);
         SnapshotRoutes.Map(api);
         QueueAdminRoutes.Map(api);

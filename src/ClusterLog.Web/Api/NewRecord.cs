@@ -69,7 +69,7 @@ internal sealed record NewRecord(
         : json.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null ? default(ReadOnlyMemory<byte>?)
         : JsonMarshal.GetRawUtf8Value(json).ToArray();
 
-    private static DateTimeOffset? TimeOf(string? text, string name) => text is null ? null
+    public static DateTimeOffset? TimeOf(string? text, string name) => text is null ? null
         : TimeParser.TryParseAbsolute(text, out var time) ? time
         : throw new ArgumentException($"{name} must be {ExpectedTime}.");
 

@@ -10,6 +10,8 @@ internal sealed partial class MemoryCluster
 
     public RecordLog GetLog(string topic, int partition) => throw new NotSupportedException("Ids need a real broker.");
 
+    public DelayAdmin Delays => throw new NotSupportedException("Delays need a real broker.");
+
     public LinkAdmin Links => throw new NotSupportedException("Links need a real broker.");
 
     /// <summary>The records that workers are done with, in that order.</summary>

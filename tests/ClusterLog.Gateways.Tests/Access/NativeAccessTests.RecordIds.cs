@@ -16,5 +16,7 @@ public sealed partial class NativeAccessTests
         Of(n => new HideRecordsRequest(new(n, 0, default), [new(1, 0)]), "Delete Topic b-shop"),
         Of(n => new TrimLogRequest(new(n, 0, default), 99, default, false, 99), "Delete Topic b-shop"),
         Of(n => new TrimPartitionRequest(n, 0, 0, 0), "Delete Topic b-shop"),
+        Of(n => new FindDelayedRequest(new(n, 0, default), "id", 0), "Delete Topic b-shop"),
+        Of(n => new ChangeDelayRequest(new(n, 0, default), 0, 0), "Delete Topic b-shop"),
     ];
 }

@@ -22,6 +22,10 @@ internal static partial class GoldenMessages
             Response(ApiKey.TrimLog, 232, new TrimLogResponse(7)),
             new GoldenRequest<AwaitRecordsRequest>("AwaitRecordsRequest", 233, new(log, 3, 4)),
             Response(ApiKey.AwaitRecords, 233, new AwaitRecordsResponse(5)),
+            new GoldenRequest<FindDelayedRequest>("FindDelayedRequest", 140, new(log, "id", 3)),
+            Response(ApiKey.FindDelayed, 140, new FindDelayedResponse([new(4, 5)], 6, 7, Guid.Empty, 8)),
+            new GoldenRequest<ChangeDelayRequest>("ChangeDelayRequest", 141, new(log, 3, 4)),
+            Response(ApiKey.ChangeDelay, 141, new ChangeDelayResponse(DelayOutcome.TooLate)),
             new GoldenRequest<ProduceRequest>(
                 "ProduceRequest.Backlog.Ids.Transaction.RecordIds",
                 1,

@@ -419,6 +419,10 @@ FRAMES["TrimLogRequest"] = [232, 1, 232, ["t", 2, bytes(16)], 3, [4, 5], True, 6
 FRAMES["TrimLogResponse"] = [232, 0, 7]
 FRAMES["AwaitRecordsRequest"] = [233, 1, 233, ["t", 2, bytes(16)], 3, 4]
 FRAMES["AwaitRecordsResponse"] = [233, 0, 5]
+FRAMES["FindDelayedRequest"] = [140, 1, 140, ["t", 2, bytes(16)], "id", 3]
+FRAMES["FindDelayedResponse"] = [140, 0, [[4, 5]], 6, 7, bytes(16), 8]
+FRAMES["ChangeDelayRequest"] = [141, 1, 141, ["t", 2, bytes(16)], 3, 4]
+FRAMES["ChangeDelayResponse"] = [141, 0, 3]
 FRAMES["ProduceRequest.Backlog.Ids.Transaction.RecordIds"] = [
     5, 1, 1, TOPIC, 3, 2, 5, ONE, False, bytes(16), False, True]
 FRAMES["ProduceResponse.Duplicate.Backlog.Offsets.Others.RecordIds"] = [7, 0, 42, False, None, [], [], [9]]

@@ -68,6 +68,11 @@ internal sealed class UndeliveredLeases(IShards shards, TimeProvider time, Func<
             expired.Add(batch.First);
         }
 
+        if (expiry.Rescheduled is { } rescheduled)
+        {
+            expired.Younger.Add(rescheduled);
+        }
+
         foreach (var lease in read.Leases.Where(lease => lease.First < expiry.TtlEnd))
         {
             var end = Math.Min(expiry.TtlEnd, lease.First + lease.Count);

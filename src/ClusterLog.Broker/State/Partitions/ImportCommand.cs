@@ -1,6 +1,7 @@
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Queues.Rescheduling;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
@@ -30,7 +31,7 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
     /// <summary>The log must reach this offset first.</summary>
     public long EndOffsetMin => Math.Max(
         new[] { StartOffset, ExpiredTo, Queues.Freed.End, TimesEnd, Mirror?.Origin ?? 0, Mirror?.Offset ?? 0 }.Max(),
-        Ids?.EndOffsetMin ?? 0);
+        Math.Max(Ids?.EndOffsetMin ?? 0, Queues.Delays?.End ?? 0));
 
     private long TimesEnd => Math.Max(Times?.TrackedFrom ?? 0, Times?.Marks is [.., var last] ? last.End : 0);
 
@@ -42,11 +43,12 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
             Mirror = partition.MirrorProgress,
         };
 
-    // Hand-written, because the queues take two fields.
+    // Hand-written, because the queues take three fields.
     public static ImportCommand ReadFields(ref WireReader reader, int count)
     {
         var stored = StoredImport.ReadFields(ref reader, count);
         stored.Queues.Freed = reader.Ok ? new([.. stored.Freed]) : FreedOffsets.None;
+        stored.Queues.Delays = stored.Delays;
         return new(stored.StartOffset, stored.ExpiredTo, stored.SizeBytes, stored.Queues)
         {
             SortedFrom = stored.SortedFrom,
@@ -63,7 +65,7 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
     /// <summary>Gives the queues to a restored topic's subscriptions. Leased records become ready, without counting a failure.</summary>
     public ImportCommand For(TopicInfo topic)
     {
-        var table = new QueueTable { Freed = Queues.Freed };
+        var table = new QueueTable { Freed = Queues.Freed, Delays = Queues.Delays };
         foreach (var subscription in topic.Subscriptions)
         {
             // A restore derives the creation ids so that they give the id that the subscription had in the backup.
@@ -116,6 +118,7 @@ internal sealed partial record ImportCommand(long StartOffset, long ExpiredTo, l
         Retention = Times is null ? StoredRetention.None : StoredRetention.Of(expiredTo: 0, Times, expiriesEnd: 0),
         Mirror = Mirror,
         Ids = Ids,
+        Delays = Queues.Delays,
     };
 }
 
@@ -134,6 +137,9 @@ internal sealed partial record StoredImport(
     [WireOptional(IfNull = NullField.WriteNil)]
     public MirrorProgress? Mirror { get; init; }
 
-    [WireOptional]
+    [WireOptional(IfNull = NullField.WriteNil)]
     public StoredIds? Ids { get; init; }
+
+    [WireOptional(IfNull = NullField.WriteNil), WireCodec(typeof(ChangedDelaysCodec))]
+    public ChangedDelays? Delays { get; init; }
 }

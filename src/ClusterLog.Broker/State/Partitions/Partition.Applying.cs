@@ -278,7 +278,8 @@ internal sealed partial class Partition
         ImportIds(import.Ids);
         import.Queues.TrimTo(StartOffset);
         import.Queues.ExpiriesEnd = _queues?.Table.ExpiriesEnd ?? 0;
-        RestoreQueues(import.Queues is { Count: 0, ExpiriesEnd: 0, Freed.IsEmpty: true } ? null : import.Queues);
+        var isUnused = import.Queues is { Count: 0, ExpiriesEnd: 0, Freed.IsEmpty: true, Delays: null };
+        RestoreQueues(isUnused ? null : import.Queues);
 
         // Queues estimate record sizes from this, over all offsets.
         SizeBytes = Math.Max(SizeBytes, import.SizeBytes);

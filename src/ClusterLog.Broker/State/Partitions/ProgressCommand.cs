@@ -10,14 +10,19 @@ namespace ClusterLog.Broker.State.Partitions;
 /// <summary>
 /// Installs queue state that a link has read at its source. It replaces the queues that it has, and leaves the others.
 /// It changes nothing after a fence, or if the log ends before <see cref="EndOffsetMin"/>. Its fields are those of
-/// <see cref="ImportCommand"/>, of which it uses the queues, the freed offsets, the expired offset, the times and
-/// the record ids.
+/// <see cref="ImportCommand"/>, of which it uses the queues, the freed offsets, the expired offset, the times,
+/// the record ids and the changed delays.
 /// </summary>
 [Command(102, Capacity = 256)]
 internal sealed partial record ProgressCommand(ImportCommand State) : IPartitionCommand
 {
     /// <summary>Names the record ids among the parts that a link asks for. No subscription has this name.</summary>
     public const string IdsPart = "#ids";
+
+    /// <summary>
+    /// Stands for the shared part of a partition without subscriptions, which is sent only if it has changed delays.
+    /// </summary>
+    public const string DelaysPart = "#delays";
 
     /// <summary>Between clusters, a queue is known by its subscription's name. This stands for its id.</summary>
     private static readonly LogIndex AnyId = new(1);
@@ -40,11 +45,14 @@ internal sealed partial record ProgressCommand(ImportCommand State) : IPartition
     }
 
     /// <summary>A copy of what all queues of a partition share, which another thread may encode.</summary>
-    public static ProgressCommand OfShared(Partition partition) =>
-        new(new ImportCommand(0, partition.ExpiredTo, 0, new QueueTable { Freed = partition.Freed })
+    public static ProgressCommand OfShared(Partition partition)
+    {
+        var table = new QueueTable { Freed = partition.Freed, Delays = partition.ExistingQueues?.Table.Delays?.Copy() };
+        return new(new ImportCommand(0, partition.ExpiredTo, 0, table)
         {
             Times = partition.Ages.Times is { } times ? Join(times, later: null) : null,
         });
+    }
 
     public static ProgressCommand OfIds(StoredIds ids) => new(new ImportCommand(0, 0, 0, new()) { Ids = ids });
 
@@ -54,6 +62,7 @@ internal sealed partial record ProgressCommand(ImportCommand State) : IPartition
     public static ProgressCommand Combine(ProgressCommand? shared, IReadOnlyDictionary<LogIndex, PartitionQueue> queues)
     {
         var table = new QueueTable { Freed = shared?.State.Queues.Freed ?? FreedOffsets.None };
+        table.Delays = shared?.State.Queues.Delays;
         foreach (var (id, queue) in queues)
         {
             table.Add(queue.CopyFor(id));

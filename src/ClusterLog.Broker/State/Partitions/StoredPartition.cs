@@ -1,6 +1,7 @@
 using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Queues.Rescheduling;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Protocol.Serialization;
@@ -62,8 +63,11 @@ internal sealed partial record StoredPartition(
     [WireOptional(IfNull = NullField.WriteNil)]
     public StoredIds? Ids { get; init; }
 
-    [WireOptional]
+    [WireOptional(IfNull = NullField.WriteNil)]
     public TermHistory? Terms { get; init; }
+
+    [WireOptional(IfNull = NullField.WriteNil), WireCodec(typeof(ChangedDelaysCodec))]
+    public ChangedDelays? Delays { get; init; }
 
     /// <summary>Always written. Only the oldest stored states lack the horizon.</summary>
     private bool HasHorizon { get; } = true;
@@ -93,17 +97,19 @@ internal sealed partial record StoredPartition(
             Mirror = state.Mirror,
             Ids = state.Ids,
             Terms = state.Terms,
+            Delays = state.Queues?.Delays,
         };
 
     public PartitionState ToState()
     {
-        // Both outlast the partition's last queue.
+        // These outlast the partition's last queue.
         Queues.Freed = Freed.Count > 0 ? new([.. Freed]) : FreedOffsets.None;
         Queues.ExpiriesEnd = Retention.ExpiriesEnd;
+        Queues.Delays = Delays;
         return new(HighWatermark, StartOffset, Checksum, SizeBytes, Producers, Horizon, AssignedAt)
         {
             Durability = new(DurabilityAt, Durability),
-            Queues = HasQueues || Freed.Count > 0 || Retention.ExpiriesEnd > 0 ? Queues : null,
+            Queues = HasQueues || Freed.Count > 0 || Retention.ExpiriesEnd > 0 || Delays is not null ? Queues : null,
             DeliveriesFrom = DeliveriesFrom,
             MessageIds = MessageIds?.ToSpan(),
             ExpiredTo = Retention.ExpiredTo,

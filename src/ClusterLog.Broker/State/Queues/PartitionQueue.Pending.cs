@@ -55,7 +55,7 @@ internal sealed partial class PartitionQueue
         Runs.Peek(first, end, runs);
         var unfinished = runs.Select(static run => (run.First, run.End)).Concat(Aside.RangesIn(first, end)).Order();
         var done = OffsetRanges.Except(OffsetRanges.Except([(first, end)], unfinished), Freed.Ranges);
-        foreach (var range in done.ToList())
+        foreach (var range in Delays?.WithoutCancelled(done) ?? [.. done])
         {
             Runs.Add(new QueueRun(range.First, range.End, RunState.Waiting) { At = 1, Deliveries = deliveries });
             _counts += new QueueCounts(Released: range.End - range.First);

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.State.Queues.Rescheduling;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Broker.State.Queues;
@@ -20,6 +21,9 @@ internal sealed partial class PartitionQueue
     /// <summary>Records below <see cref="Next"/> that were never delivered, and are in no run.</summary>
     public OffsetSet Aside { get; } = new();
 
+    /// <summary>The partition's cancelled and rescheduled records; null for none.</summary>
+    public ChangedDelays? Delays { get; set; }
+
     /// <summary>How many more records may be set aside.</summary>
     public long AsideRoom => Aside.Chunks.Count < AsideChunksMax ? AsideMax - Aside.Count : 0;
 
@@ -37,6 +41,7 @@ internal sealed partial class PartitionQueue
 
         // The leader may have read records that are freed, where it still has them.
         var ranges = Next < Freed.End ? [.. OffsetRanges.Except(change.Kept, Freed.Ranges)] : change.Kept;
+        ranges = Delays?.WithoutCancelled(ranges) ?? ranges;
         var kept = ranges.Sum(static range => range.End - range.First);
         if (kept > AsideRoom)
         {
@@ -52,6 +57,9 @@ internal sealed partial class PartitionQueue
         _counts += new QueueCounts(Filtered: Math.Max(0, CountRecords(change.First, change.End) - kept));
         return ErrorCode.None;
     }
+
+    private IEnumerable<QueuePick> DuePicks(IReadOnlyList<QueuePick> picks, long now) =>
+        Delays is { DueTimes.Count: > 0 } ? Delays.WithoutPostponed(picks, now) : picks;
 
     /// <summary>Takes picked records as far as they are aside still, their key is free, and there is room for them.</summary>
     /// <param name="keys">With key batches: the keys of earlier picks, and whether more of each may follow.</param>

@@ -83,7 +83,7 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
             token, now + Math.Max(1, change.LeaseMs), leases, IsIsolated: isZero, change.Rules, change.Session);
         long room = change.RecordsMax;
         var keys = change.Rules.HasFlag(LeaseRules.KeyBatches) ? new Dictionary<ulong, bool>() : null;
-        foreach (var pick in change.Picks ?? [])
+        foreach (var pick in DuePicks(change.Picks ?? [], now))
         {
             room -= LeaseDue(change.IsStrict ? pick.Priority : 0, room, change, now, grant);
             room -= LeasePick(pick, Math.Min(room, change.Limits.RoomForNew(Runs)), keys, grant);

@@ -208,10 +208,13 @@ internal sealed partial class PartitionQueues
     }
 
     /// <summary>What the reader of a lease must check, so that it delivers no expired record.</summary>
-    public LeaseExpiry ExpiryOf(SubscriptionInfo subscription) => new(
+    public LeaseExpiry ExpiryOf(SubscriptionInfo subscription, IReadOnlyList<QueueLease> leases) => new(
         _shedder.TtlEnd(subscription),
         Table.ExpiriesEnd > 0 && Replica.Services.FeatureLevel() >= FeatureLevel.Gateways ? Table.ExpiriesEnd : 0,
-        DueTtlOf(subscription));
+        DueTtlOf(subscription))
+    {
+        Rescheduled = FindRescheduled(subscription, leases),
+    };
 
     /// <inheritdoc cref="LeaseExpiry.DueTtlMs"/>
     public long DueTtlOf(SubscriptionInfo subscription) =>

@@ -51,7 +51,7 @@ internal sealed partial class PartitionQueues
         {
             // It may know a record twice, or one that was handed out by now.
             return backlog.PeekDelayed(recordsMax, UnixNow)
-                .Where(record => queue.Aside.Contains(record.Offset))
+                .Where(record => queue.Aside.Contains(record.Offset) && record == record.Rescheduled(queue))
                 .Select(static record => new QueueRun(record.Offset, record.Offset + 1, RunState.Waiting) { At = record.NotBefore })
                 .Distinct();
         }

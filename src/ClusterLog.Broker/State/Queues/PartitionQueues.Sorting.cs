@@ -41,6 +41,7 @@ internal sealed partial class PartitionQueues
     /// <summary>Whether an offset holds a committed record, or held one before it was deleted.</summary>
     public bool MayBePending(long offset) =>
         offset < _partition.StableOffset && !HasUncommitted(offset, offset + 1)
+        && Table.Delays?.Cancelled.Contains(offset) != true
         && _partition.Records.Empty?.CountIn(offset, offset + 1) is null or 0;
 
     /// <summary>Picks records of a sorted queue, until <see cref="Settle"/>; null where the queue is none.</summary>

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Queues.Pending;
+using ClusterLog.Broker.State.Queues.Rescheduling;
 using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -98,6 +99,10 @@ internal sealed partial class PartitionQueues : IPartitionFeature
             {
                 // The metadata said so while this was under way.
                 LookSoon();
+            }
+            else if (command.Changes[i] is DelayChange delay)
+            {
+                OnDelayChanged(delay, Outcomes[i].Delay);
             }
         }
     }
@@ -268,7 +273,7 @@ internal sealed partial class PartitionQueues : IPartitionFeature
 
         Propose(proposal, changes);
         if (changes.Exists(static change => change is SeekChange or SettleChange { Verb: SettleVerb.Redeliver }
-            or PositionChange or ClaimChange { Claim.Forces: true }))
+            or PositionChange or ClaimChange { Claim.Forces: true } or DelayChange { Cancels: false }))
         {
             // One that was refused stands nowhere, and leaves those before it under way.
             _goesBackAt = LogIndex.Max(_goesBackAt, proposal.Index);

@@ -11,4 +11,7 @@ internal readonly record struct QueueOutcome(ErrorCode Error, IReadOnlyList<Queu
 {
     /// <summary>The result of a <see cref="PendingChange"/>.</summary>
     public PendingReceipt? Receipt { get; init; }
+
+    /// <summary>The result of a <see cref="Rescheduling.DelayChange"/>.</summary>
+    public DelayOutcome Delay { get; init; }
 }

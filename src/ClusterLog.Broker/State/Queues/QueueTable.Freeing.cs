@@ -88,6 +88,10 @@ internal sealed partial class QueueTable
         }
 
         Expire(LogIndex.Zero, copy.Freed.From(start).Ranges);
+        if (copy.Delays is { } delays)
+        {
+            InstallDelays(delays);
+        }
     }
 
     /// <summary>Frees records, as far as all queues are done with them still: some may have gone back, or begun, since that was seen.</summary>

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Queues.Pending;
+using ClusterLog.Broker.State.Queues.Rescheduling;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 
@@ -50,6 +51,7 @@ internal sealed partial class QueueTable
     {
         _queues.Add(queue.Subscription, queue);
         (queue.Freed, queue.Records) = (Freed, Records);
+        queue.Delays = Delays;
     }
 
     /// <summary>Applies a committed command.</summary>
@@ -62,7 +64,13 @@ internal sealed partial class QueueTable
         Forget();
         for (var i = 0; i < command.Changes.Count; i++)
         {
-            outcomes.Add(Change(index, command.Changes[i], command.Now, bounds));
+            outcomes.Add(command.Changes[i] switch
+            {
+                DelayChange delay => DelayRules.Apply(this, delay, command.Now, bounds),
+                SettleChange settle when RedeliversCancelled(settle) => new(ErrorCode.OffsetOutOfRange, []),
+                DiscardChange discard => Change(index, WithoutCancelled(discard), command.Now, bounds),
+                var other => Change(index, other, command.Now, bounds),
+            });
         }
     }
 
@@ -77,6 +85,7 @@ internal sealed partial class QueueTable
         }
 
         Freed = Freed.From(start);
+        Delays?.TrimTo(start);
     }
 
     private QueueOutcome Change(LogIndex index, QueueChange change, long now, in QueueBounds bounds)

@@ -249,7 +249,7 @@ internal sealed class ReceiveWork(
             HasUndelivered = _leases.Count == 0 && (_sawUndelivered || _queues!.HasUndelivered),
             LostPicks = _leases.Count == 0 && _picks is { Picks.Count: > 0 }
                 && !IsHeldBack && _queues.HasReady(subscription, Isolation),
-            Expiry = _leases.Count > 0 ? _queues!.ExpiryOf(subscription) : default,
+            Expiry = _leases.Count > 0 ? _queues!.ExpiryOf(subscription, _leases) : default,
         });
     }
 

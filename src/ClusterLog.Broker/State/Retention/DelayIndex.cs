@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Shards;
@@ -47,7 +48,13 @@ internal sealed class DelayIndex(IRetentionHost partition)
         _wanted = Math.Max(_wanted, end);
         Read();
         var known = _ranges.DueSince(first, end, since);
-        return _readTo < end ? known.Append((_readTo, end)) : known;
+        if (partition.Queues.Table.Delays is { DueTimes.Count: > 0 } changed)
+        {
+            // A rescheduled record counts as delayed until the later of its two times.
+            known = known.Concat(OffsetRanges.Except(changed.DueSince(first, end, since), known)).Order();
+        }
+
+        return _readTo < end ? known.TakeWhile(range => range.First < _readTo).Append((_readTo, end)) : known;
     }
 
     private static Piece Parse(IReadOnlyList<LogEntry> entries)

@@ -19,9 +19,9 @@ internal sealed class ExcessDeleter(IRetentionHost partition)
     /// <summary>Whether it is possible, and cheap enough, to delete right after a commit.</summary>
     public bool CanDeleteNow => CanPropose && _sparedRanges <= ScheduledWork.RangesPerCommitMax;
 
-    // A redrive that is not applied yet may name records that look done.
+    // A redrive that is not applied yet may name records that look done, and a reschedule some that look overdue.
     private bool CanPropose =>
-        partition.IsServing && _proposal is not { IsAnswered: false } && (partition.OpenQueues.Count == 0 || !partition.Queues.IsGoingBack);
+        partition.IsServing && _proposal is not { IsAnswered: false } && partition.ExistingQueues?.IsGoingBack != true;
 
     private Replica Replica => partition.Replica;
 

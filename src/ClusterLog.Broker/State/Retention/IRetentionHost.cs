@@ -18,6 +18,9 @@ internal interface IRetentionHost : IQueueHost
     /// <summary>Created on first use.</summary>
     DueLength DueLength { get; }
 
+    /// <summary>The queues if they exist, without creating them.</summary>
+    PartitionQueues? ExistingQueues { get; }
+
     /// <summary>The existing queues; creates none.</summary>
     IReadOnlyCollection<PartitionQueue> OpenQueues { get; }
 

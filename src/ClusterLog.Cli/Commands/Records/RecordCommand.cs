@@ -13,13 +13,15 @@ internal static class RecordCommand
 
     public static Command Create(CliHost host) => new CliCommand(
         "record",
-        "List, count and hide the records of a partition by their ids",
+        "List and hide records by their ids, and cancel or reschedule delayed ones",
         new("Print the newest 10 records with their ids", "clusterlog record list orders --reverse --max 10"),
         new("Print the length and the last id", "clusterlog record describe orders"))
     {
         CreateList(host),
         CreateDescribe(host),
         CreateHide(host),
+        DelayCommands.CreateCancel(host),
+        DelayCommands.CreateReschedule(host),
     };
 
     private static CliCommand CreateList(CliHost host)

@@ -1,6 +1,8 @@
 using System.Diagnostics;
+using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Amqp.Clusters;
 using ClusterLog.Gateways.Tests.Clusters;
+using ClusterLog.Protocol;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 
@@ -44,6 +46,22 @@ public sealed class ExchangeTypeTests(SharedCluster shared) : AmqpTest(shared)
 
         Assert.Equal("m", (await inbox.NextAsync()).Body);
         Assert.True(watch.ElapsedMilliseconds >= 7_400, $"It arrived after {watch.ElapsedMilliseconds} ms.");
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Delayed_PostponedBeyondTheQueuesTtl_StartsTheTtlAtItsNewTime()
+    {
+        await One.DeclareAsync("work", ("x-message-ttl", 6_000));
+        await using var producer = Cluster.Client.CreateProducer();
+        var sent = await producer.ProduceAsync(
+            new ProducerRecord(QueueNames.Of("work", Host), "m"u8.ToArray()) { DeliverAfter = TimeSpan.Zero });
+
+        var result = await Cluster.Client.Admin.Delays.RescheduleAsync(
+            DelayedRecord.At(sent.Partition, sent.Offset), TimeSpan.FromSeconds(7.5));
+
+        Assert.Equal(DelayOutcome.Rescheduled, result.Outcome);
+        Assert.Equal("m", (await (await Two.ListenAsync("work")).NextAsync()).Body);
     }
 
     [Fact]

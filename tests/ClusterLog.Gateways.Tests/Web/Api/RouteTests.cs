@@ -104,6 +104,8 @@ public sealed class RouteTests(SecureCluster secure)
     [InlineData("GET topics/x/tail?cursor=5", null, "cursor")]
     [InlineData("GET topics/x/records?from=soon", null, "earliest")]
     [InlineData("GET topics/x/latest", null, "keyBase64")]
+    [InlineData("POST topics/x/delayed/cancel", "{'offset':1}", "a partition and an offset")]
+    [InlineData("POST topics/x/delayed/reschedule", "{'messageId':'a'}", "deliverAt or delayMs")]
     [InlineData("DELETE topics/x?dryRun=true", null, "dryRun")]
     [InlineData("DELETE subscriptions/x/dead-letters", "{'offsets':[1]}", "no body")]
     [InlineData("DELETE users/x/roles/..", null, "'..'")]
@@ -135,6 +137,8 @@ public sealed class RouteTests(SecureCluster secure)
         "trimTopic" => "{'before':'latest'}",
         "trimLog" => "{'keep':0}",
         "hideRecords" => "{'ids':['1-0']}",
+        "cancelDelayed" => "{'messageId':'x'}",
+        "rescheduleDelayed" => "{'partition':0,'offset':0,'delayMs':1}",
         "createSnapshot" => "{'name':'x','subscription':'vault'}",
         "seekToSnapshot" => "{'subscription':'vault'}",
         "movePartition" => "{'brokers':[1]}",

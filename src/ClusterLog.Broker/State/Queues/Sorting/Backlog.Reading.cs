@@ -61,7 +61,7 @@ internal sealed partial class Backlog
 
             if (record.Offset < end && queue.Aside.Contains(record.Offset))
             {
-                Fill(record);
+                Fill(record.Rescheduled(queue));
             }
         }
 

@@ -178,6 +178,7 @@ internal sealed partial class Backlog
     {
         while (window.TryPeek(out var first))
         {
+            first = first.Rescheduled(queue);
             var isHere = queue.Aside.Contains(first.Offset) && !_picked.ContainsKey(first.Offset);
             if (isHere && first.NotBefore <= now && !_busy.Keep(first, queue.Runs))
             {
@@ -188,7 +189,7 @@ internal sealed partial class Backlog
             window.TryTake(out _);
             if (isHere && first.NotBefore > now)
             {
-                // The clock was set back.
+                // The clock was set back, or the record was postponed.
                 _delayed.Add(first);
             }
 

@@ -11,4 +11,8 @@ internal readonly record struct SortedRecord(long Offset, long NotBefore = 0, by
 {
     /// <summary>Its place among delayed records.</summary>
     public DueRank Rank => new(NotBefore, Offset);
+
+    /// <summary>The record with the due time that it has now, which differs if it was rescheduled.</summary>
+    public SortedRecord Rescheduled(PartitionQueue queue) =>
+        queue.Delays?.DueAtOf(Offset) is { } dueAt ? this with { NotBefore = dueAt } : this;
 }
