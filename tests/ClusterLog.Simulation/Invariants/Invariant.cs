@@ -286,4 +286,12 @@ internal enum Invariant
 
     /// <summary>A record that is sent again to a child is a duplicate of its original below the split.</summary>
     IdsSurviveGrowth,
+
+    /// <summary>
+    /// No subscription leases a record whose cancellation was answered as in time, before or after that answer.
+    /// </summary>
+    CancelledIsNeverDelivered,
+
+    /// <summary>A record that was rescheduled in time is not leased before its new due time.</summary>
+    RescheduledKeepsItsNewTime,
 }

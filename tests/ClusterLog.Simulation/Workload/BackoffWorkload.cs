@@ -13,7 +13,8 @@ namespace ClusterLog.Simulation.Workload;
 
 /// <summary>
 /// A short world in which every lease expires, on a queue with <c>lease.backoff</c>. Checks that all replicas agree on
-/// each lease, that no record returns before its backoff has passed, and that records do return.
+/// each lease, that no record returns before its backoff has passed, and that records do return. A second topic
+/// has the <see cref="DelayRace"/>.
 /// </summary>
 internal sealed class BackoffWorkload(World world) : IWorkload
 {
@@ -28,6 +29,7 @@ internal sealed class BackoffWorkload(World world) : IWorkload
     private readonly Dictionary<(long Offset, int Delivery), long> _leaseEnds = [];
     private readonly TransactionCalls _calls = new(world, ClusterWorkload.RandomOf(world, 0));
     private readonly SimulatedRandom _random = ClusterWorkload.RandomOf(world, 1);
+    private readonly DelayRace _delays = new(world);
     private int _deliveriesMax;
     private bool _hasQueue;
     private string? _missing = "the queue is not created";
@@ -37,6 +39,7 @@ internal sealed class BackoffWorkload(World world) : IWorkload
 
     public async void Start(World world)
     {
+        _delays.Start();
         while (!_hasQueue)
         {
             await _calls.PauseAsync(600);
@@ -55,8 +58,10 @@ internal sealed class BackoffWorkload(World world) : IWorkload
 
     public void OnStep(SimulatedBroker broker)
     {
+        _delays.OnStep(broker);
         var leased =
             from partition in broker.Replicas.Select(static replica => replica.Machine).OfType<Partition>()
+            where partition.Address.Topic == Queue
             from queue in partition.Queues.Table.Queues
             from run in queue.Runs.InOrder
             where run.State == RunState.Leased
@@ -70,7 +75,7 @@ internal sealed class BackoffWorkload(World world) : IWorkload
         }
     }
 
-    public string? MissingForLiveness(World world) => _missing;
+    public string? MissingForLiveness(World world) => _missing ?? _delays.Missing;
 
     private void Check(long offset, QueueRun run)
     {
