@@ -9,6 +9,9 @@ internal sealed record QueueArgument(string Name, ArgumentRule Rule)
     /// <summary>Chooses between the declared value and a policy's. Null if policies cannot set it.</summary>
     public Func<QueueDefinition, Field, Field, Field>? Merge { get; init; }
 
+    /// <summary>Whether a policy's value reaches classic queues.</summary>
+    public bool HasPolicyForClassic { get; init; } = true;
+
     public bool IsForQueues { get; init; } = true;
 
     public bool IsForStreams { get; init; }

@@ -15,6 +15,11 @@ internal static class QueueArguments
     /// <summary>The most replicas that a partition can have.</summary>
     private const int ReplicasMax = 7;
 
+    /// <summary>RabbitMQ takes any value. A longer delay could only be cut short.</summary>
+    private static readonly ArgumentRule RetryMinimum = new(
+        $"at most {DelayedRetry.DelayMsMax} (12 hours)",
+        static value => value.Integer is null or <= DelayedRetry.DelayMsMax);
+
     public static IReadOnlyList<QueueArgument> All { get; } =
     [
         new(QueueType, Choice("classic", "quorum", "stream", "undefined"))
@@ -81,6 +86,29 @@ internal static class QueueArguments
             IsForStreams = true,
             IsCompared = false,
         },
+
+        // Streams take these without effect, because releases accepted them as unknown arguments.
+        new(DelayedRetry.TypeArgument, Any)
+        {
+            Apply = static (queue, value) => queue with { RetryType = value.Text },
+            Merge = static (_, _, policy) => policy,
+            HasPolicyForClassic = false,
+            IsForStreams = true,
+        },
+        new(DelayedRetry.MinArgument, RetryMinimum)
+        {
+            Apply = static (queue, value) => queue with { RetryMin = value.Integer },
+            Merge = Lower,
+            HasPolicyForClassic = false,
+            IsForStreams = true,
+        },
+        new(DelayedRetry.MaxArgument, Any)
+        {
+            Apply = static (queue, value) => queue with { RetryMax = value.Integer },
+            Merge = Lower,
+            HasPolicyForClassic = false,
+            IsForStreams = true,
+        },
         new("x-quorum-initial-group-size", Integer(1)) { Apply = ApplyReplicas },
         new("x-initial-cluster-size", Integer(1)) { Apply = ApplyReplicas, IsForQueues = false, IsForStreams = true },
         new("x-max-age", new(StreamAge.Expected, static value => StreamAge.Parse(value.Text) is not null))
@@ -107,6 +135,7 @@ internal static class QueueArguments
         new("x-max-in-memory-length", Integer(0)),
         new("x-max-in-memory-bytes", Integer(0)),
         new("x-queue-master-locator", Any),
+        new("x-consumer-disconnected-timeout", Any) { IsForStreams = true, IsCompared = false },
         new("x-queue-leader-locator", Choice("balanced", "client-local", "random", "least-leaders", "min-masters"))
         {
             IsForStreams = true,
@@ -135,6 +164,7 @@ internal static class QueueArguments
     /// <summary>Validates the keys of a policy's definition that change a queue.</summary>
     public static void ValidatePolicy(FieldTable policy)
     {
+        DelayedRetry.ValidatePolicy(policy);
         foreach (var argument in All.Where(static argument => argument.Merge is not null))
         {
             argument.Rule.Read(policy, argument.PolicyKey);

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
 
@@ -60,6 +61,20 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
 
     public long? ConsumerTimeout { get; init; }
 
+    // The three are stored only if set, so that other queues keep the bytes that links compare.
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RetryType { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? RetryMin { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? RetryMax { get; init; }
+
+    /// <summary>Null if requeued messages are delivered again at once.</summary>
+    [JsonIgnore]
+    public DelayedRetry? Retry => IsStream ? null : DelayedRetry.Of(RetryType, RetryMin, RetryMax);
+
     public bool SingleActiveConsumer { get; init; }
 
     public int Replicas { get; init; }
@@ -111,6 +126,28 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
     /// <remarks>Policies do not change streams.</remarks>
     public QueueDefinition WithPolicy(FieldTable policy) => Apply(DeclaredArguments(), IsStream ? [] : policy);
 
+    /// <summary>Puts the retry arguments into effect that release 0.4.0 and earlier ones only stored.</summary>
+    public QueueDefinition WithStoredRetry()
+    {
+        if (RetryType is not null || ArgumentTable is null)
+        {
+            return this;
+        }
+
+        var arguments = FieldTable.Decode(ArgumentTable);
+        if (arguments.Find(DelayedRetry.TypeArgument).Text is not { } type)
+        {
+            return this;
+        }
+
+        return this with
+        {
+            RetryType = type,
+            RetryMin = arguments.Find(DelayedRetry.MinArgument).Integer,
+            RetryMax = arguments.Find(DelayedRetry.MaxArgument).Integer,
+        };
+    }
+
     /// <summary>Returns a new table with every argument of the declaration.</summary>
     public FieldTable DeclaredArguments()
     {
@@ -152,7 +189,8 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
         foreach (var argument in QueueArguments.All)
         {
             var (value, preset) = (arguments.Find(argument.Name), policy.Find(argument.PolicyKey));
-            if (argument.Merge is { } merge && preset.Type is not ('\0' or 'V'))
+            var takesPolicy = argument.HasPolicyForClassic || Type != Classic;
+            if (argument.Merge is { } merge && takesPolicy && preset.Type is not ('\0' or 'V'))
             {
                 value = value.Type is '\0' or 'V' ? preset : merge(queue, value, preset);
             }

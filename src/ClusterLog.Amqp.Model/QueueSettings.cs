@@ -18,9 +18,15 @@ internal static class QueueSettings
         var ttl = queue is { HasNoRoom: true, RejectsPublish: false, IsStream: false }
             ? declared.TtlOf(AmqpValues.ZeroTtlMs)
             : declared.MessageTtl;
+
+        // The gateway sends the delay with each requeue. The backoff is for lost brokers and other protocols' workers.
+        var backoff = queue.Retry is { DelaysFailed: true } ? queue.Retry : null;
         return Present(
             (SubscriptionSetting.Requeue, "offset"),
-            (SubscriptionSetting.Backoff, 0),
+            (SubscriptionSetting.Backoff, Milliseconds(backoff?.MinMs) ?? "0"),
+            (SubscriptionSetting.BackoffMax, Milliseconds(backoff?.MaxMs)),
+            (SubscriptionSetting.BackoffJitter, backoff is null ? null : "0"),
+            (SubscriptionSetting.LeaseBackoff, backoff is null ? null : "true"),
             (SubscriptionSetting.CrashIsolation, "false"),
             (SubscriptionSetting.FailuresMax, failuresMax),
             (SubscriptionSetting.AutoDelete, queue.AutoDelete ? "true" : null),

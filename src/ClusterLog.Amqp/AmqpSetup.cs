@@ -20,6 +20,7 @@ internal static class AmqpSetup
     public static void AddServices(IServiceCollection services, AmqpOptions options) => services
         .AddSingleton(options)
         .AddSingleton<MemoryBudget>()
+        .AddSingleton<IgnoredArguments>()
         .AddSingleton<TopologyCache>()
         .AddSingleton<ExchangePublisher>()
         .AddSingleton(CreateGateway)

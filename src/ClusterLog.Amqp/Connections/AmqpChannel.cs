@@ -44,9 +44,16 @@ internal sealed class AmqpChannel(ConnectionState connection, int number, Virtua
             case Method.BasicAck or Method.BasicNack or Method.BasicReject:
                 var (tag, (first, second, _, _, _)) = (reader.LongLong(), reader.Bits());
                 var (isMultiple, requeues) = method == Method.BasicReject ? (false, first) : (first, second);
+                var verb = method switch
+                {
+                    Method.BasicAck => SettleVerb.Ack,
+                    _ when !requeues => SettleVerb.Reject,
+                    Method.BasicReject => SettleVerb.Fail,
+                    _ => SettleVerb.Release,
+                };
                 lock (connection.Gate)
                 {
-                    _consumers.Deliveries.Settle(tag, isMultiple, method == Method.BasicAck ? SettleVerb.Ack : requeues ? SettleVerb.Release : SettleVerb.Reject);
+                    _consumers.Deliveries.Settle(tag, isMultiple, verb);
                 }
 
                 return Task.CompletedTask;
@@ -183,7 +190,7 @@ internal sealed class AmqpChannel(ConnectionState connection, int number, Virtua
                 connection.Send(number, Method.AccessRequestOk, static frames => frames.Short(1));
                 return;
             case Method.BasicRecover or Method.BasicRecoverAsync:
-                Update(static deliveries => deliveries.Recover());
+                Update(static deliveries => deliveries.Recover(SettleVerb.Release));
                 break;
             case Method.ConfirmSelect:
                 _publisher.Confirms.IsEnabled = _transaction is null ? true : throw AmqpException.Precondition("cannot switch from tx to confirm mode");

@@ -3,6 +3,7 @@ using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Tracking;
 
@@ -85,6 +86,7 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
         connection.CountConsumers(1);
         connection.Reply(noWait, channel, Method.BasicConsumeOk, writer => writer.Text(tag));
         consumer.Start();
+        host.Ignored.OfConsumer(name, table);
     }
 
     /// <summary>Its unacknowledged messages stay with the channel. An unknown tag is no error.</summary>
@@ -166,7 +168,7 @@ internal sealed class ChannelConsumers(ConnectionState connection, int channel, 
         lock (connection.Gate)
         {
             Deliveries.Rollback();
-            Deliveries.Recover();
+            Deliveries.Recover(SettleVerb.Fail);
             Deliveries.Timeout.Dispose();
         }
 

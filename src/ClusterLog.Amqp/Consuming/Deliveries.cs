@@ -15,7 +15,7 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
 
     private readonly LinkedList<Entry> _unacked = [];
     private readonly Dictionary<long, LinkedListNode<Entry>> _byTag = [];
-    private readonly Dictionary<(QueueSource, SettleVerb), List<LeasedRecord>> _unsent = [];
+    private readonly Dictionary<(QueueSource, SettleVerb, int DelayMs), List<LeasedRecord>> _unsent = [];
     private readonly List<Entry> _decided = [];
     private TaskCompletionSource? _credited;
     private ConsumerTurns? _turns;
@@ -92,10 +92,11 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
     }
 
     /// <summary>Requeues all unacknowledged messages, also during a transaction.</summary>
-    public void Recover()
+    /// <param name="verb">Fail or Release, which only a queue with delayed retry tells apart.</param>
+    public void Recover(SettleVerb verb)
     {
         var open = IsTransactional ? _decided.Count : 0;
-        Settle(0, isMultiple: true, SettleVerb.Release);
+        Settle(0, isMultiple: true, verb);
         Commit(open);
     }
 
@@ -107,13 +108,14 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
         for (var i = from; i < _decided.Count; i++)
         {
             var entry = _decided[i];
-            AddUnsent(entry.Source, entry.Leased, VerbOf(entry));
+            var (verb, delayMs) = SettlementOf(entry);
+            AddUnsent(entry.Source, entry.Leased, verb, delayMs);
             Count(entry, -1);
         }
 
-        foreach (var ((source, verb), records) in _unsent)
+        foreach (var ((source, verb, delayMs), records) in _unsent)
         {
-            source.Receiver.Settle(records, verb, reason: verb == SettleVerb.Reject ? Deaths.Rejected : "");
+            source.Receiver.Settle(records, verb, delayMs, reason: verb == SettleVerb.Reject ? Deaths.Rejected : "");
         }
 
         _unsent.Clear();
@@ -144,6 +146,13 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
     {
         // A queue without a type may be a quorum queue of release 0.2.0.
         var count = queue.Type == QueueDefinition.Classic ? leased.Failures : leased.Deliveries - 1;
+        if (queue.Retry is not null && leased.Deliveries > 1)
+        {
+            // RabbitMQ 4.3 counts returns and failures separately.
+            (message.Headers ??= [])["x-acquired-count"] = Field.Of(leased.Deliveries - 1);
+            count = FailuresOf(queue, leased);
+        }
+
         if (queue.IsStream)
         {
             (message.Headers ??= [])[StreamReaders.Offset] = Field.Of(leased.Record.Offset.Value);
@@ -154,14 +163,35 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
         }
     }
 
-    /// <summary>A stream never delivers a message to the same consumer again, whatever the answer.</summary>
-    private static SettleVerb VerbOf(Entry entry) => entry.Source.Queue.Definition switch
+    private static (SettleVerb Verb, int DelayMs) SettlementOf(Entry entry)
     {
-        { IsStream: true } => SettleVerb.Ack,
-        var queue when entry.Verb == SettleVerb.Release && queue.CountsRequeue(entry.Leased.Deliveries) =>
-            SettleVerb.Fail,
-        _ => entry.Verb,
-    };
+        var queue = entry.Source.Queue.Definition;
+        if (queue.IsStream)
+        {
+            // A stream never delivers a message to the same consumer again, whatever the answer.
+            return (SettleVerb.Ack, 0);
+        }
+
+        if (entry.Verb is not (SettleVerb.Fail or SettleVerb.Release))
+        {
+            return (entry.Verb, 0);
+        }
+
+        var counts = queue.CountsRequeue(entry.Leased.Deliveries);
+        if (queue.Retry is not { } retry)
+        {
+            return (counts ? SettleVerb.Fail : SettleVerb.Release, 0);
+        }
+
+        // As in RabbitMQ 4.3, only failures count. Without a limit they count too, because the delay grows with them.
+        var hasFailed = entry.Verb == SettleVerb.Fail;
+        var verb = hasFailed && (counts || queue.DeliveryLimit is null) ? SettleVerb.Fail : SettleVerb.Release;
+        return (verb, retry.DelayMs(hasFailed, FailuresOf(queue, entry.Leased)));
+    }
+
+    /// <summary>Under a very high delivery limit the first failures are not counted, so all requeues are.</summary>
+    private static int FailuresOf(QueueDefinition queue, in LeasedRecord leased) =>
+        queue.DeliveryLimit > QueueDefinition.CountedDeliveriesMax ? leased.Deliveries - 1 : leased.Failures;
 
     private void Count(Entry entry, int change)
     {
@@ -173,8 +203,15 @@ internal sealed class Deliveries(ConnectionState connection, int channel)
         }
     }
 
-    private void AddUnsent(QueueSource source, in LeasedRecord leased, SettleVerb verb) =>
-        (_unsent.TryGetValue((source, verb), out var records) ? records : _unsent[(source, verb)] = []).Add(leased);
+    private void AddUnsent(QueueSource source, in LeasedRecord leased, SettleVerb verb, int delayMs = 0)
+    {
+        if (!_unsent.TryGetValue((source, verb, delayMs), out var records))
+        {
+            _unsent[(source, verb, delayMs)] = records = [];
+        }
+
+        records.Add(leased);
+    }
 
     private sealed record Entry(long Tag, QueueSource Source, LeasedRecord Leased, Credit? Credit)
     {

@@ -103,8 +103,10 @@ internal sealed class PolicyResource(bool isOperator)
     private async Task<ManagementReply> PutAsync(ManagementCall call)
     {
         var policy = Read(new(call["name"], call.Host.Name), isOperator, call.Body, ReadDefinition(call.Body));
+        policy.RequireSupport(call.Broker);
         var isNew = call.Broker.Catalog.Find(policy.Key) is null;
         await ChangeAsync(call, CatalogChange.Put(policy.ToEntry()));
+        call.Host.Ignored.OfPolicy(policy.Name, policy.Table.Keys.Where(PolicyKeys.Hints.Contains));
         return isNew ? ManagementReply.Created : ManagementReply.NoContent;
     }
 

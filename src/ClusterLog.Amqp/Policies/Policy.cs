@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
+using ClusterLog.Gateways.Sessions;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Patterns;
 using ClusterLog.Protocol.Routing;
@@ -93,6 +94,15 @@ internal sealed class Policy
     public Policy Admit() => _pattern.CanMatch(QueueNameLengthMax)
         ? this
         : throw AmqpException.Precondition("'pattern' repeats groups too often, or in a way that cannot be bounded");
+
+    /// <summary>Fails while an older broker would pass over this policy, and so undo its other keys.</summary>
+    public void RequireSupport(ILocalBroker broker)
+    {
+        if (!broker.HasRetryPolicies && Table.Keys.FirstOrDefault(PolicyKeys.DelayedRetry.Contains) is { } key)
+        {
+            throw AmqpException.Precondition($"'{key}' needs feature level 38; upgrade all brokers first");
+        }
+    }
 
     /// <param name="name">The name that the user gave a queue or exchange.</param>
     /// <param name="kind">The narrowest value of <see cref="ApplyTo"/> that includes it.</param>

@@ -9,12 +9,16 @@ internal static class PolicyKeys
     public const string DeadLetterExchange = "dead-letter-exchange";
     public const string DeadLetterRoutingKey = "dead-letter-routing-key";
     public const string DeliveryLimit = "delivery-limit";
+    public const string RetryMin = "delayed-retry-min";
+
+    /// <summary>Older brokers pass over a policy with one of these.</summary>
+    public static FrozenSet<string> DelayedRetry { get; } = ["delayed-retry-type", RetryMin, "delayed-retry-max"];
 
     /// <summary>They change what is delivered, kept or deleted.</summary>
     public static FrozenSet<string> Honoured { get; } =
     [
         AlternateExchange, DeadLetterExchange, DeadLetterRoutingKey, DeliveryLimit,
-        "message-ttl", "expires", "max-length", "max-length-bytes", "overflow", "consumer-timeout",
+        "message-ttl", "expires", "max-length", "max-length-bytes", "overflow", "consumer-timeout", .. DelayedRetry,
     ];
 
     /// <summary>Those of classic queue mirroring, which RabbitMQ 4 no longer accepts.</summary>
@@ -38,17 +42,14 @@ internal static class PolicyKeys
         ["federation-upstream", "federation-upstream-set", "federation-upstream-pattern"];
 
     /// <summary>Ignoring them would lose messages, or deliver them differently.</summary>
-    public static FrozenSet<string> Refused { get; } =
-    [
-        .. Federation, "shards-per-node", "routing-key", "delayed-retry-type", "delayed-retry-min", "delayed-retry-max",
-    ];
+    public static FrozenSet<string> Refused { get; } = [.. Federation, "shards-per-node", "routing-key"];
 
     /// <summary>Those that an operator policy can have.</summary>
     public static FrozenSet<string> OfOperators { get; } =
     [
         DeliveryLimit, "expires", "message-ttl", "max-length", "max-length-bytes", "overflow", "queue-version",
         "max-in-memory-length", "max-in-memory-bytes", "queue-master-locator", "target-group-size",
-        "member-placement-tag", "ha-mode", "ha-params", "ha-sync-mode",
+        "member-placement-tag", "ha-mode", "ha-params", "ha-sync-mode", .. DelayedRetry,
     ];
 
     /// <summary>RabbitMQ passes over the whole policy if one of its keys does not suit the queue's type.</summary>

@@ -16,7 +16,7 @@ internal readonly record struct QueuePolicies(StoredPolicy? Regular, StoredPolic
         DeadLetterBuffer = queue.DeadLetterBuffer,
     };
 
-    /// <summary>Of two limits the lower counts. Otherwise the operator's value does.</summary>
+    /// <summary>Of two limits the stricter counts. Otherwise the operator's value does.</summary>
     public FieldTable Merge()
     {
         var merged = FieldTable.Decode(Regular?.Policy.Definition ?? default);
@@ -26,6 +26,11 @@ internal readonly record struct QueuePolicies(StoredPolicy? Regular, StoredPolic
             var keepsOwn = key != "queue-version"
                 && merged.Find(key).Integer is >= 0 and var own
                 && (own < value.Integer || value.Integer < 0);
+            if (key == PolicyKeys.RetryMin)
+            {
+                keepsOwn = merged.Find(key).Integer > value.Integer;
+            }
+
             if (!keepsOwn)
             {
                 merged[key] = value;

@@ -41,6 +41,7 @@ internal sealed class ExchangeDeclarations(VirtualHost host)
                 var compared = definition with { ArgumentTable = existing.Definition.ArgumentTable };
                 Definitions.RequireEquivalent(
                     host.Describe("exchange", definition.Name), compared, existing.Definition.AsDeclared(), HideNames);
+                host.Ignored.OfExchange(definition);
                 return Task.CompletedTask;
             }
 
@@ -121,6 +122,7 @@ internal sealed class ExchangeDeclarations(VirtualHost host)
         CatalogSnapshot catalog, ExchangeDefinition definition, CancellationToken cancellationToken)
     {
         await ApplyAsync(ExchangeChanges.Declare(catalog, definition), cancellationToken);
+        host.Ignored.OfExchange(definition);
         await host.WaitForPoliciesAsync(definition.Key, cancellationToken);
     }
 

@@ -57,6 +57,7 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
                 ? queue.Definition with { Durable = definition.Durable }
                 : queue.Definition;
             QueueArguments.RequireEquivalent(host.Describe("queue", name), definition, current, HideNames);
+            host.Ignored.OfQueue(name, definition, current);
             return RecordNameAsync(name, token);
         },
         cancellationToken);
@@ -162,6 +163,7 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
             try
             {
                 await CreateAsync(name, definition with { Replicas = replicas }, cancellationToken);
+                host.Ignored.OfQueue(name, definition);
                 return;
             }
             catch (ClusterLogException error) when (error.Code == ErrorCode.InvalidReplicaCount && replicas > 1)

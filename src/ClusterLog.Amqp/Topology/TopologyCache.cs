@@ -7,7 +7,7 @@ using ClusterLog.Protocol.Routing;
 namespace ClusterLog.Amqp.Topology;
 
 /// <summary>Resolves names in the local broker's metadata, and keeps what it finds until that changes. Thread safe.</summary>
-internal sealed class TopologyCache(ILocalBroker broker)
+internal sealed class TopologyCache(ILocalBroker broker, IgnoredArguments ignored)
 {
     private volatile Generation _generation = new(-1);
 
@@ -15,13 +15,16 @@ internal sealed class TopologyCache(ILocalBroker broker)
 
     public ExchangeTable Exchanges => Current.Exchanges ??= ExchangeTable.Of(broker.Catalog);
 
+    public IgnoredArguments Ignored => ignored;
+
     public Queue? FindQueue(string host, string name)
     {
         var queues = Current.Queues;
         if (!queues.TryGetValue((host, name), out var queue) && QueueNames.Of(name, host) is var resource && broker.FindSubscription(resource) is var (topic, id))
         {
             var definition = Definitions.Decode<QueueDefinition>(broker.Catalog.Find(QueueDefinition.KeyOf(resource)));
-            queues[(host, name)] = queue = new(name, resource, topic, id, definition ?? QueueDefinition.Native);
+            definition = definition?.WithStoredRetry() ?? QueueDefinition.Native;
+            queues[(host, name)] = queue = new(name, resource, topic, id, definition);
         }
 
         return queue;

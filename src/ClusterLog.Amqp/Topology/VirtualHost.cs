@@ -24,6 +24,8 @@ internal sealed class VirtualHost(string name, ClientLease lease, ILocalBroker b
 
     public ExchangeTable Exchanges => cache.Exchanges;
 
+    public IgnoredArguments Ignored => cache.Ignored;
+
     public string DefaultQueueType => VirtualHostDefinition.DefaultQueueTypeOf(broker.Catalog, name);
 
     /// <summary>Only for the code that handles the connection's frames.</summary>

@@ -41,6 +41,9 @@ internal interface ILocalBroker
     /// <summary>Whether the feature level lets a transaction trim a partition.</summary>
     bool HasTransactionalTrims { get; }
 
+    /// <summary>Whether the feature level allows AMQP policies with the keys of delayed retry.</summary>
+    bool HasRetryPolicies { get; }
+
     /// <summary>The delivery limit of new AMQP quorum queues that declare none; null for no limit.</summary>
     int? DefaultDeliveryLimit { get; }
 

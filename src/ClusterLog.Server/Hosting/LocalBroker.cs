@@ -50,6 +50,8 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
 
     public bool HasTransactionalTrims => Services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Failover;
 
+    public bool HasRetryPolicies => Services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Letters;
+
     public int? DefaultDeliveryLimit => broker.Options.Amqp.DefaultDeliveryLimit is >= 0 and var limit ? limit : null;
 
     public CatalogSnapshot Catalog => Services.Metadata.Snapshot.Catalog;

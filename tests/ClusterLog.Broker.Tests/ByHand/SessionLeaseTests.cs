@@ -72,6 +72,31 @@ public sealed class SessionLeaseTests
     }
 
     [Fact]
+    public void SessionEnd_WithLeaseBackoff_DelaysItsRecords()
+    {
+        var settings = new SubscriptionSettings
+        {
+            BackoffMs = 60_000,
+            JitterMs = 0,
+            BacksOffAfterExpiry = true,
+            Policy = new() { SkipsIsolation = true },
+        };
+        using var rig = new DispatchRig(settings: settings) { Session = Dead };
+        rig.Produce(1);
+        Assert.Single(rig.Ask(room: 1).Leases);
+        var leasedAt = rig.UnixNow;
+
+        rig.Cluster.EndedSessions.Add(Dead);
+        rig.Produce(1);
+        rig.Cluster.Tick(5);
+
+        var queues = ((IQueueHost)rig.Cluster[rig.Leader].Replica(rig.Info.Group).Machine).Queues;
+        var run = Assert.Single(Assert.Single(queues.Table.Queues).Runs.InOrder);
+        Assert.Equal((RunState.Waiting, 1), (run.State, run.Failures));
+        Assert.InRange(run.At, leasedAt + 60_000, rig.UnixNow + 60_000);
+    }
+
+    [Fact]
     public void Encode_OfALeaseInASession_AppendsIt()
     {
         QueueChange[] changes = [new LeaseChange(new(300), 64, 0, 5, new(100, LeasedMax: 7)) { Session = Dead }];

@@ -76,6 +76,11 @@ internal sealed class DefinitionsImport(Func<string, VirtualHost> hostOf, Import
             ImportItem.Of,
             static policy => [CatalogChange.Put(policy.ToEntry())],
             cancellationToken);
+        foreach (var policy in policies)
+        {
+            host.Ignored.OfPolicy(policy.Name, policy.Table.Keys.Where(PolicyKeys.Hints.Contains));
+        }
+
         if (!await host.WaitForPoliciesAsync(target: null, cancellationToken))
         {
             report.Warn($"vhost '{host.Name}'", "some queues do not have their policies yet; the brokers log why");

@@ -137,6 +137,7 @@ internal sealed class ImportCheck(Func<string, VirtualHost> hostOf, DefinitionsF
     {
         var host = hostOf(policy.VirtualHost);
         RequireWhole(host);
+        policy.RequireSupport(host.Broker);
         if (policy.IsOperator)
         {
             host.Authorize(Action, SecurityNames.Any, AclOperation.Alter, AclResourceType.Cluster);

@@ -63,12 +63,15 @@ internal sealed class SessionLeases(IQueueHost partition)
     {
         // Without crash isolation every lost lease is a failure, so that a delivery limit counts it.
         var verb = subscription.Settings.Policy.SkipsIsolation is true ? SettleVerb.Fail : SettleVerb.Release;
+
+        // A lost lease waits as an expired one does. The delay -1 stands for the subscription's backoff.
+        var delayMs = verb == SettleVerb.Fail && subscription.Settings.BacksOffAfterExpiry ? -1 : 0;
         return
         [
             .. queue.Runs.InOrder
                 .Where(run => partition.Queues.HasEnded(run.Session) && run.At != HeldAck.Until)
                 .Take(PartitionQueues.ChangesMax)
-                .Select(run => new SettledItem(run.First, (int)run.Count, run.Token, verb, DelayMs: 0, Reason: "")),
+                .Select(run => new SettledItem(run.First, (int)run.Count, run.Token, verb, delayMs, Reason: "")),
         ];
     }
 }

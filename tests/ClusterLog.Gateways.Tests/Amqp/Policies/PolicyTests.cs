@@ -35,8 +35,11 @@ public sealed class PolicyTests
                 continue;
             }
 
-            var applied = Plain.WithPolicy(PolicyOf(definition).Table);
-            var isChanged = applied with { ArgumentTable = null } != Plain with { ArgumentTable = null };
+            // Delayed retry is for quorum queues, and its type needs a minimum.
+            var queue = PolicyKeys.DelayedRetry.Contains(key) ? QueueOf("x-queue-type=quorum") : Plain;
+            var needed = key == "delayed-retry-type" ? " delayed-retry-min=1" : "";
+            var applied = queue.WithPolicy(PolicyOf(definition + needed).Table);
+            var isChanged = applied with { ArgumentTable = null } != queue with { ArgumentTable = null };
             Assert.Equal(PolicyKeys.Honoured.Contains(key) && key != PolicyKeys.AlternateExchange, isChanged);
         }
     }
@@ -46,6 +49,10 @@ public sealed class PolicyTests
     [InlineData("message-ttl=soon", "", "message-ttl")]
     [InlineData("delivery-limit=many", "", "delivery-limit")]
     [InlineData("alternate-exchange=1", "", "alternate-exchange")]
+    [InlineData("delayed-retry-type=all", "", "delayed-retry-min is required when delayed-retry-type is all")]
+    [InlineData("delayed-retry-type=some delayed-retry-min=1", "", "delayed-retry-type")]
+    [InlineData("delayed-retry-min=0", "", "delayed-retry-min")]
+    [InlineData("delayed-retry-min=2 delayed-retry-max=1", "", "must not be smaller than delayed-retry-min (2)")]
     [InlineData("expires=1", "*", "'pattern'")]
     [InlineData("expires=1", "^[[:alpha:]]+$", "POSIX")]
     public void Constructor_WithAnInvalidPart_NamesIt(string definition, string pattern, string expected) =>

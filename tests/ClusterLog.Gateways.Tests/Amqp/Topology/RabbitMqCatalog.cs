@@ -1,7 +1,7 @@
 namespace ClusterLog.Gateways.Tests.Amqp.Topology;
 
 /// <summary>
-/// What an AMQP 0-9-1 client can send to RabbitMQ 4.2.5, and how ClusterLog treats it. The queue and consumer arguments
+/// What an AMQP 0-9-1 client can send to RabbitMQ 4.3.5, and how ClusterLog treats it. The queue and consumer arguments
 /// are those of <c>capabilities/0</c> in rabbit_classic_queue, rabbit_quorum_queue and rabbit_stream_queue, and of
 /// <c>declare_args/0</c> in rabbit_amqqueue, followed by those that RabbitMQ reads without validating or has retired.
 /// </summary>
@@ -37,6 +37,10 @@ internal static class RabbitMqCatalog
         new("x-stream-max-segment-size-bytes", Accepted, [0, 500_000_000], [-1], "stream"),
         new("x-stream-filter-size-bytes", Accepted, [16], [], "stream") { IsCompared = false },
         new("x-consumer-timeout", Honored, [60_000, -1, "text"], []) { IsCompared = false },
+        new("x-delayed-retry-type", Honored, ["all", "failed", "returned", "disabled", "other", 1], [], "quorum"),
+        new("x-delayed-retry-min", Honored, [1, 43_200_000, 0, "text"], [], "quorum"),
+        new("x-delayed-retry-max", Honored, [1, 1L << 40, -1, "text"], [], "quorum"),
+        new("x-consumer-disconnected-timeout", Accepted, [60_000], [], "quorum") { IsCompared = false },
         new("x-quorum-target-group-size", Accepted, [3], [], "quorum") { IsCompared = false },
         new("x-ha-policy", Accepted, ["all"], []) { IsCompared = false },
         new("x-ha-policy-params", Accepted, [2], []) { IsCompared = false },
@@ -49,7 +53,7 @@ internal static class RabbitMqCatalog
         (Honored, ["alternate-exchange", "x-delayed-type", "hash-header", "hash-property", "x-match"]),
         (Honored, ["x-priority", "x-stream-offset"]),
         (Honored, ["expiration", "priority", "user-id", "reply-to", "headers"]),
-        (Honored, ["CC", "BCC", "x-delay", "x-death", "x-delivery-count"]),
+        (Honored, ["CC", "BCC", "x-delay", "x-death", "x-delivery-count", "x-acquired-count"]),
         (Accepted, ["no-local", "x-cancel-on-ha-failover", "x-credit"]),
         (Accepted, ["x-stream-filter", "x-stream-match-unfiltered", "x-stream-filter-value"]),
         (Accepted, ["delivery-mode", "content-type", "content-encoding", "correlation-id", "message-id", "timestamp"]),
