@@ -186,11 +186,12 @@ internal sealed class ApiTable
         }),
         ApiRoute.Async<SettleRequest>(async (request, body) =>
         {
-            var items = body.DiscardsRejected ? body.Items : await RejectedRecords.PrepareAsync(
-                request, body.Subscription, body.Topic, body.Items, body.TimeoutMs);
+            var items = await RejectedRecords.PrepareAsync(
+                request, body.Subscription, body.Topic, body.Items, body.DiscardsRejected, body.TimeoutMs);
             var result = await settle.SettleAsync(
                 request, body.Subscription, new(body.Topic, body.Partition, body.TopicId), items, body.TimeoutMs,
                 body.Transaction.ToProducer());
+            RejectedRecords.CountDiscarded(request, body.Items, items, result.Errors);
             request.Succeed(new SettleResponse(result.Errors) { Outdated = result.Outdated });
         }),
         ApiRoute.Async<SeekRequest>(async (request, body) => request.Succeed(new SeekResponse(

@@ -26,6 +26,10 @@ internal sealed record SubscriptionJson(
     /// <summary>The name that `queue count` uses. Released scripts read <see cref="Waiting"/>.</summary>
     public long Retrying => Waiting;
 
+    /// <inheritdoc cref="SubscriptionDescription.DeadLetterProblem"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DeadLetterProblem { get; init; }
+
     /// <summary>Takes over what the client told.</summary>
     public static SubscriptionJson From(SubscriptionDescription subscription) => new(
         subscription.Name,
@@ -56,7 +60,10 @@ internal sealed record SubscriptionJson(
                 one.TimeLag?.TotalSeconds,
                 ParentWaitJson.From(one.Wait))),
         ],
-        [.. subscription.Unanswered.Select(static partition => partition.ToString())]);
+        [.. subscription.Unanswered.Select(static partition => partition.ToString())])
+    {
+        DeadLetterProblem = subscription.DeadLetterProblem,
+    };
 }
 
 /// <summary>How far a subscription is in a partition.</summary>

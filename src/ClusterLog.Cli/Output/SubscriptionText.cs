@@ -55,6 +55,11 @@ internal static class SubscriptionText
         }
 
         text.Append("Dead letters: ").Append(Letters(subscription)).Append('\n');
+        if (subscription.DeadLetterProblem is { } problem)
+        {
+            text.Append(palette.Paint(Tone.Warning, PrintableText.Escape(problem))).Append('\n');
+        }
+
         text.Append(Describe(LastMinute(subscription.Partitions))).Append('\n');
         if (subscription.Unanswered.Count > 0)
         {

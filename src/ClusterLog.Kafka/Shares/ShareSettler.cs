@@ -110,10 +110,7 @@ internal sealed class ShareSettler(ClientServices services)
     {
         AcknowledgeType.Renew => ItemOf(lease, SettleVerb.Extend, (int)rules.LeaseMs),
         AcknowledgeType.Release => ItemOf(lease, SettleVerb.Fail, SubscriptionBackoff, "released by a share consumer"),
-        AcknowledgeType.Reject when rules.DeadLetterTopic.Length > 0 =>
-            ItemOf(lease, SettleVerb.Reject, reason: "rejected by a share consumer"),
-
-        // Without a dead-letter topic a rejected record is dropped, as Kafka does.
+        AcknowledgeType.Reject => ItemOf(lease, SettleVerb.Reject, reason: "rejected by a share consumer"),
         _ => ItemOf(lease, SettleVerb.Ack),
     };
 
@@ -175,7 +172,12 @@ internal sealed class ShareSettler(ClientServices services)
         List<ErrorCode> errors = [];
         foreach (var chunk in items.Chunk(PartitionQueues.ChangesMax))
         {
-            var result = await _settler.SettleAsync(call, target.Subscription.Name, partition, chunk, timeoutMs);
+            // Without a dead-letter topic a rejected record is dropped, as Kafka does.
+            var name = target.Subscription.Name;
+            var settled = await RejectedRecords.PrepareAsync(
+                call, name, partition.Topic, chunk, discards: true, timeoutMs);
+            var result = await _settler.SettleAsync(call, name, partition, settled, timeoutMs);
+            RejectedRecords.CountDiscarded(call, chunk, settled, result.Errors);
             errors.AddRange(result.Errors);
         }
 

@@ -11,7 +11,7 @@ internal static class DefinitionDowngrade
 {
     public static QueueDefinitions ToLevel(QueueDefinitions source, int level)
     {
-        if (level >= FeatureLevel.Failover)
+        if (level >= FeatureLevel.Letters)
         {
             return source;
         }
@@ -35,7 +35,14 @@ internal static class DefinitionDowngrade
 
     private static SubscriptionSettings Downgrade(SubscriptionSettings settings, int level)
     {
-        settings = settings with { ReadsUncommitted = false };
+        // Parked records then return to their queue after a promotion.
+        var failuresMax = settings.AwaitsLetterTopic ? 0 : settings.FailuresMax;
+        settings = settings with { LetterRefusal = LetterRefusal.None, FailuresMax = failuresMax };
+        if (level < FeatureLevel.Failover)
+        {
+            settings = settings with { ReadsUncommitted = false };
+        }
+
         return level < FeatureLevel.StreamLifecycle
             ? settings with { BacksOffAfterExpiry = false, RetriesWithoutLetterTopic = false }
             : settings;
@@ -43,6 +50,11 @@ internal static class DefinitionDowngrade
 
     private static IEnumerable<(string Name, int Level)> NewerSettingsOf(SubscriptionSettings settings)
     {
+        if (settings.AwaitsLetterTopic)
+        {
+            yield return ("parking of dead records", FeatureLevel.Letters);
+        }
+
         if (settings.ReadsUncommitted)
         {
             yield return (SubscriptionSetting.ShareIsolationLevel, FeatureLevel.Failover);

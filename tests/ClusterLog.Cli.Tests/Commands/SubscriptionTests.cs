@@ -1,5 +1,7 @@
 using System.Text;
 using System.Text.Json;
+using ClusterLog.Cli.Output;
+using ClusterLog.Cli.Terminal;
 using ClusterLog.Cli.Tests.Support;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
@@ -151,6 +153,18 @@ public sealed class SubscriptionTests
             (Number(partition, "lowWatermark"), Number(partition, "next"), Number(partition, "highWatermark"), Number(partition, "ready")));
 
         static double Number(JsonElement element, string name) => element.GetProperty(name).GetDouble();
+    }
+
+    [Fact]
+    public void Describe_WithParkedDeadRecords_SaysWhyInTextAndJson()
+    {
+        var parked = Mails with { DeadLetterProblem = "Dead records are parked.\u001b" };
+
+        var text = SubscriptionText.Describe(parked, Palette.Plain);
+
+        Assert.Contains("Dead letters: 17\nDead records are parked.\\u001b\n", text, StringComparison.Ordinal);
+        using var json = JsonDocument.Parse(CliJson.Write(SubscriptionJson.From(parked)));
+        Assert.Equal(parked.DeadLetterProblem, json.RootElement.GetProperty("deadLetterProblem").GetString());
     }
 
     [Fact]

@@ -56,15 +56,16 @@ public sealed class NativeRoutingTests(SecureCluster secure)
 
         var rejecting = worker.RejectAsync(await worker.ReceiveAsync(1, cancellationToken: Token), "bad", Token);
 
+        await rejecting;
+        await secure.Cluster.SyncAsync();
         if (isTaken)
         {
-            var error = await Assert.ThrowsAsync<ClusterLogException>(() => rejecting);
-            Assert.Contains("Set dead.letter.topic", error.Message, StringComparison.Ordinal);
+            var parked = await secure.Admin.DescribeSubscriptionAsync(queue, Token);
+            Assert.Contains("may not write to it", parked.DeadLetterProblem, StringComparison.Ordinal);
+            Assert.Contains(new("dead.letter.topic", "none"), parked.Settings);
             return;
         }
 
-        await rejecting;
-        await secure.Cluster.SyncAsync();
         var letter = await owner.ConsumeAsync(new() { Topic = $"{queue}.dead" }, Token).FirstAsync(Token);
         Assert.Equal("bad", letter.GetHeader("clusterlog.failed.reason"));
     }

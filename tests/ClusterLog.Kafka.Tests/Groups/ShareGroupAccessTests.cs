@@ -39,6 +39,37 @@ public sealed class ShareGroupAccessTests(SecureBroker cluster) : IClassFixture<
     }
 
     [Fact]
+    public async Task Consumer_DeniedTheDeadLetterTopic_GetsRecordsAndParksTheDeadOnes()
+    {
+        var (user, topic) = (await cluster.CreateUserAsync(), await cluster.CreateTopicAsync());
+        var admin = cluster.Native.Admin;
+        await GrantReadAsync(user, AclResourceType.Topic, topic);
+        using var group = await OpenAsync(user, NewName());
+        AclEntry deny = new($"User:{user}", AclResourceType.Topic, $"{group.Name}.dead", AclOperation.All);
+        await admin.Security.AddAclsAsync([deny with { IsDeny = true }], Cancelled);
+        await group.UntilAssignedAsync(1, topic);
+        using var producer = cluster.Producer(cluster.Login("admin"));
+        await producer.ProduceAsync(topic, new() { Value = "bad" }, Cancelled);
+        string[] settings = [.. cluster.Login(user), $"group.id={group.Name}", "share.acknowledgement.mode=explicit"];
+        using var consumer = new ShareConsumer(cluster.Config(settings), topic);
+
+        ShareRecord[] records = [];
+        await UntilAsync(() => (records = consumer.Poll(TimeSpan.FromSeconds(1))).Length > 0);
+        consumer.Acknowledge(records.Single(), ShareVerdict.Reject);
+
+        Assert.Equal(Confluent.Kafka.ErrorCode.NoError, consumer.Commit(Patience).Values.Single());
+        await admin.AlterSubscriptionAsync(group.Name, new Dictionary<string, string> { ["lease"] = "1m" }, Cancelled);
+        var parked = await admin.DescribeSubscriptionAsync(group.Name, Cancelled);
+        Assert.Contains("is denied", parked.DeadLetterProblem, StringComparison.Ordinal);
+        Assert.DoesNotContain($"{group.Name}.dead", Metadata.Topics.Keys);
+
+        var letters = await cluster.CreateTopicAsync();
+        var change = new Dictionary<string, string> { ["dead.letter.topic"] = letters };
+        await admin.AlterSubscriptionAsync(group.Name, change, Cancelled);
+        await UntilAsync(async () => (await cluster.ReadNativeAsync(letters)).Length == 1);
+    }
+
+    [Fact]
     public async Task DeadLetterTopic_IsCreatedAndReused_ButNeverAnotherUsersTopic()
     {
         var user = await cluster.CreateUserAsync();

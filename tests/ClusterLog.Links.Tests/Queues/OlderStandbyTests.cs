@@ -42,6 +42,23 @@ public sealed class OlderStandbyTests
         Assert.All(commands, command => Assert.Equal(FeatureLevel.Streams, FeatureGate.Needed(command).Level));
     }
 
+    [Fact]
+    public void ToLevel_OfAShareGroupThatParksDeadRecords_RetriesThemInstead()
+    {
+        var parking = new SubscriptionSettings
+        {
+            ShareGroup = "g", ReadsUncommitted = true, LetterRefusal = LetterRefusal.Denied,
+        };
+        var source = Source with { Subscriptions = [new("g", "a", 1, SubscriptionInfo.NoStarts, parking)] };
+
+        var older = DefinitionDowngrade.ToLevel(source, FeatureLevel.Letters - 1);
+
+        Assert.Equal(
+            parking with { LetterRefusal = LetterRefusal.None, FailuresMax = 0 }, older.Subscriptions[0].Settings);
+        Assert.Contains("needs feature level 38", Assert.Single(older.Findings).Message, StringComparison.Ordinal);
+        Assert.Equal(parking, DefinitionDowngrade.ToLevel(source, FeatureLevel.Letters).Subscriptions[0].Settings);
+    }
+
     [Theory]
     [InlineData(FeatureLevel.Links, "backoff")]
     [InlineData(FeatureLevel.Streams, "backoff snapshot")]

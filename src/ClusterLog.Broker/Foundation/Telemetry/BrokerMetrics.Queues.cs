@@ -5,6 +5,9 @@ namespace ClusterLog.Broker.Foundation.Telemetry;
 /// <content>Work that subscriptions hand out, as the leaders of its partitions count it.</content>
 internal partial class BrokerMetrics
 {
+    /// <summary>Reasons of <see cref="RecordsDiscarded"/>.</summary>
+    public const string Rejected = "rejected", TopicExpired = "topic_expired";
+
     private Counter<long> _queueDelivered = null!;
     private Counter<long> _queueAcked = null!;
     private Counter<long> _queueReleased = null!;
@@ -17,6 +20,11 @@ internal partial class BrokerMetrics
     private Counter<long> _queueDropped = null!;
     private Counter<long> _queueShed = null!;
     private Counter<long> _queueOutlived = null!;
+    private Counter<long> _queueDiscarded = null!;
+
+    /// <summary>Unprocessed records are gone, for a reason that has no counter of its own.</summary>
+    public void RecordsDiscarded(string reason, long records) =>
+        _queueDiscarded.Add(records, new KeyValuePair<string, object?>("reason", reason));
 
     /// <summary>Records of a partition led here have moved on in its queues.</summary>
     public void QueuesChanged(in QueueCounts counts)
@@ -58,6 +66,10 @@ internal partial class BrokerMetrics
             "{record}",
             "Records skipped by a subscription's filter or routing keys, or as hidden.");
         _queueDropped = Counter("queue.dropped", "{record}", "Parked records dropped to unblock their key.");
+        _queueDiscarded = Counter(
+            "queue.discarded",
+            "{record}",
+            "Unprocessed records dropped, by reason: rejected (without a dead-letter topic) or topic_expired.");
         _queueShed = Counter("queue.shed", "{record}", "Unfinished records dropped at a queue depth limit.");
         _queueOutlived = Counter("queue.ttl_expired", "{record}", "Records dropped or dead-lettered at their expiry time or a subscription's TTL.");
     }

@@ -58,7 +58,8 @@ internal sealed class ShareSubscriber(ClientServices services)
         var (group, name) = (subscription.Settings.ShareGroup, subscription.Settings.DeadLetterTopic);
         if (services.Metadata.Snapshot.Topics.ContainsKey(name)
             || name != ShareSubscriptions.DeadLetterTopicOf(subscription.Name)
-            || request.Access.Refuse(AclResourceType.Topic, subscription.Topic, AclOperation.Read) is not null)
+            || request.Access.Refuse(AclResourceType.Topic, subscription.Topic, AclOperation.Read) is not null
+            || AutomaticLetterTopic.Check(request, subscription.Name) != LetterRefusal.None)
         {
             return;
         }
@@ -103,8 +104,16 @@ internal sealed class ShareSubscriber(ClientServices services)
         var name = ChooseName(request, group, topic.Name, isOnlyTopic);
         var (timeout, closed) = (services.AdminTimeout(0), request.Caller.Closed);
         var starts = await FindStartsAsync(topic, settings.ValueOf(GroupSetting.OffsetReset), isAwaited, closed);
+        var created = settings.ToSubscription(group, name, level);
+        if (level >= FeatureLevel.Letters
+            && AutomaticLetterTopic.Check(request, name) is not LetterRefusal.None and var refusal)
+        {
+            // The group still consumes, and its dead records are parked.
+            created = created with { DeadLetterTopic = string.Empty, LetterRefusal = refusal };
+        }
+
         await services.MetadataService.CreateSubscriptionAsync(
-            name, topic.Name, starts, settings.ToSubscription(group, name, level), timeout, closed, topic.Id);
+            name, topic.Name, starts, created, timeout, closed, topic.Id);
         services.Audit.Record(
             request.Caller,
             request.ApiName,

@@ -19,7 +19,10 @@ internal static class QueueDefaults
         var after = existing is null ? Apply(change) : change.ApplyTo(existing.Settings);
         var needsTopic = after.FailuresMax != 0 || after.IsParking || after.Policy.DeadLettersDiscards is true;
         var isDecided = after.DeadLetterTopic != "" || change.Named.Contains(SubscriptionDescriptors.DeadLetterTopic);
-        if (!needsTopic || isDecided || existing?.IsOfLetters is true)
+
+        // A share group that was refused its topic has a failure limit already, and must still take other changes.
+        var wasRefused = existing is { Settings: { AwaitsLetterTopic: true, FailuresMax: not 0 } };
+        if (!needsTopic || isDecided || wasRefused || existing?.IsOfLetters is true)
         {
             return change;
         }

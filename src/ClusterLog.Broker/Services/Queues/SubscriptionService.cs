@@ -129,6 +129,9 @@ internal sealed class SubscriptionService(ClientServices services)
             SubscriptionSettingsText.Format(subscription.Settings),
             subscription.Patterns is null ? [.. topics.SelectMany(static topic => topic.Partitions)] : [])
         {
+            LetterProblem = topics.Any(static topic => topic.Partitions.Any(static partition => partition.Dead > 0))
+                ? AutomaticLetterTopic.Explain(request.Access.Names, services.Metadata.Snapshot, subscription)
+                : string.Empty,
             GatewayConsumers = consumers.Of(subscription.Name, isDirect: false),
             DirectConsumers = consumers.Of(subscription.Name, isDirect: true),
             Topics = subscription.Patterns is null ? [] : [.. topics.Where(topic => request.Access.CanSee(AclResourceType.Topic, topic.Topic))],

@@ -239,7 +239,9 @@ internal sealed partial class PartitionQueues : IPartitionFeature
 
         foreach (var queue in Table.Queues)
         {
-            if (queue.Runs.FirstDead is not null)
+            // Without a topic, the courier would return parked records to their queue.
+            if (queue.Runs.FirstDead is not null
+                && _partition.Address.FindSubscription(queue.Subscription) is not { Settings.AwaitsLetterTopic: true })
             {
                 Replica.Host().OnDeadLetters(Replica.Group, queue.Subscription);
             }

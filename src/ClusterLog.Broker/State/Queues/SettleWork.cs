@@ -155,7 +155,7 @@ internal sealed class SettleWork(
             SettleVerb.Isolate => queues.CanIsolate,
             SettleVerb.Release or SettleVerb.Extend => IsDelay(item.DelayMs),
             SettleVerb.Fail => item.DelayMs == -1 || IsDelay(item.DelayMs),
-            SettleVerb.Reject => subscription.Settings.DeadLetterTopic.Length > 0,
+            SettleVerb.Reject => subscription.Settings.KeepsRejected,
             SettleVerb.Redeliver or SettleVerb.Drop => item.Token == 0,
             _ => false,
         };

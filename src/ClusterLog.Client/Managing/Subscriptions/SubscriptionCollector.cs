@@ -91,6 +91,7 @@ internal static class SubscriptionCollector
         return new SubscriptionDescription(told[0].Name, told[0].Topic, told[0].Settings, partitions)
         {
             Unanswered = FindUnanswered(topics.SelectMany(static topic => PartitionsOf(topic.Topic, topic.PartitionCount)), partitions),
+            DeadLetterProblem = Array.Find(told, static one => one.LetterProblem.Length > 0)?.LetterProblem,
             LetterPlaces = LettersLeft.Merge(told),
             Consumers = told.Sum(static one => one.GatewayConsumers) + told.Max(static one => one.DirectConsumers),
         };

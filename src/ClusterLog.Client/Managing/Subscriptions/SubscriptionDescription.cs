@@ -26,6 +26,12 @@ public sealed record SubscriptionDescription(
     /// </summary>
     public long? DeadLetters { get; init; }
 
+    /// <summary>
+    /// Why dead records are parked instead of being dead-lettered, and the command that moves them on. Null if none
+    /// are. <see cref="SubscriptionProgress.Dead"/> counts them.
+    /// </summary>
+    public string? DeadLetterProblem { get; init; }
+
     /// <summary>Whether delivery is paused; see <see cref="SubscriptionSetting.Paused"/>.</summary>
     public bool IsPaused => Settings.Any(static setting => setting is (SubscriptionSetting.Paused, "true"));
 

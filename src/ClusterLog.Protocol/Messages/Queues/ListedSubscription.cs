@@ -36,4 +36,8 @@ internal sealed partial record ListedSubscription(
     /// <summary>In a list of all: its native and Kafka clients here. Each also connects to the other leaders.</summary>
     [WireOptional]
     public int DirectConsumers { get; init; }
+
+    /// <summary>Why the dead records of these partitions cannot be dead-lettered, and what settles it.</summary>
+    [WireOptional]
+    public string LetterProblem { get; init; } = "";
 }

@@ -18,7 +18,8 @@ internal sealed partial record SettleRequest(
     public TransactionRef? Transaction { get; init; }
 
     /// <summary>
-    /// If the subscription has no dead-letter topic, a Reject fails with InvalidArgument instead of adding one.
+    /// If the subscription has no dead-letter topic, a Reject drops its records instead of adding one. Release 0.4.0
+    /// answers it with InvalidArgument.
     /// </summary>
     [WireOptional]
     public bool DiscardsRejected { get; init; }

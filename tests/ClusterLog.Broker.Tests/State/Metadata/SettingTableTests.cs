@@ -64,6 +64,18 @@ public sealed class SettingTableTests
     }
 
     [Fact]
+    public void Codec_LetterRefusal_KeepsItsBytesAndLevel()
+    {
+        const string Expected = "dc0017cd753000cd03e8cdea60ffa000c2c2a0a0c2940000000096c0c0c0c0c0c0a0c200c200c2c2c202";
+        var settings = new SubscriptionSettings { FailuresMax = 0, LetterRefusal = LetterRefusal.Denied };
+        var reader = new WireReader(Convert.FromHexString(Expected));
+
+        Assert.Equal(Expected, Hex((ref writer) => Subscriptions.Codec.Write(ref writer, settings)));
+        Assert.Equal(settings, Subscriptions.Codec.Read(ref reader));
+        Assert.Equal(38, Subscriptions.Needed(settings).Level);
+    }
+
+    [Fact]
     public void Codec_MirrorLink_KeepsItsBytes() => Assert.Equal(
         "dc001c01ffff00ce05265c00ff9400000000ce000493e0c2ffc2ffffc2ff00ffcbbff000000000000000ffffc29000000000a16c",
         Hex((ref writer) => Topics.Codec.Write(ref writer, new TopicConfig { MirrorLink = "l" })));

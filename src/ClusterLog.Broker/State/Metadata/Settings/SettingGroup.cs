@@ -3,7 +3,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// <summary>Settings that are stored together: either all of them are in the bytes, or none is.</summary>
 internal sealed class SettingGroup<TOwner>(params SettingDescriptor<TOwner>[] settings)
 {
-    public SettingDescriptor<TOwner>[] Settings => settings;
+    public SettingDescriptor<TOwner>[] Settings { get; } = settings;
 
     /// <summary>Whether they are an array of their own instead of fields of the outer array.</summary>
     public bool IsNested { get; init; }
@@ -14,6 +14,9 @@ internal sealed class SettingGroup<TOwner>(params SettingDescriptor<TOwner>[] se
     /// <summary>Whether a setting that has its default is stored as nil.</summary>
     public bool HasNilForDefault { get; init; }
 
+    /// <summary>Whether changes have fields for them. Only brokers make a change of a read-only setting.</summary>
+    public bool IsInChanges { get; init; } = !settings.All(static setting => setting.IsReadOnly);
+
     /// <summary>The number of fields that they take in the outer array.</summary>
-    public int FieldCount => IsNested ? 1 : settings.Length;
+    public int FieldCount => IsNested ? 1 : Settings.Length;
 }

@@ -8,12 +8,11 @@ namespace ClusterLog.Broker.State.Metadata;
 /// The stored form of settings and their changes, in metadata commands and snapshots: one array of the table's groups.
 /// It ends with the last group that has a value other than the default, so brokers of earlier versions can read
 /// whatever does not use a newer setting. A reader skips fields that it does not know.
-/// A change has nil for each setting that it does not name, and has no fields for read-only settings.
+/// A change has nil for each setting that it does not name, and has no fields for most read-only settings.
 /// </summary>
 internal sealed class SettingsCodec<TOwner>(TOwner defaults, SettingGroup<TOwner>[] groups)
 {
-    private readonly SettingGroup<TOwner>[] _changeGroups =
-        [.. groups.Where(static group => !group.Settings.All(static setting => setting.IsReadOnly))];
+    private readonly SettingGroup<TOwner>[] _changeGroups = [.. groups.Where(static group => group.IsInChanges)];
 
     public void Write(ref WireWriter writer, TOwner settings) => Write(ref writer, groups, settings, named: null);
 

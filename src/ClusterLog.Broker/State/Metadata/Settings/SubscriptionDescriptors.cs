@@ -55,7 +55,7 @@ internal static class SubscriptionDescriptors
         SubscriptionSetting.DeadLetterTopic,
         new TextType(RefuseDeadLetterTopic),
         settings => settings.DeadLetterTopic,
-        (settings, value) => settings with { DeadLetterTopic = value })
+        (settings, value) => settings with { DeadLetterTopic = value, LetterRefusal = LetterRefusal.None })
     {
         IsCommon = true,
     };
@@ -275,7 +275,8 @@ internal static class SubscriptionDescriptors
         new(RetentionAcked, KeyRedelivery, SnapshotExpiry),
         new(LeaseBackoff),
         new(DeadLetterMissing),
-        new(Isolation));
+        new(Isolation),
+        new(LetterRefusalSetting.Descriptor) { IsInChanges = true });
 
     private static ChoiceType<bool> Either(string whenFalse, string whenTrue) =>
         new((whenFalse, false), (whenTrue, true));

@@ -110,6 +110,15 @@ internal sealed record SubscriptionSettings
     /// <summary>Whether a share group also gets the records of open and aborted transactions.</summary>
     public bool ReadsUncommitted { get; init; }
 
+    /// <summary>Why it did not get NAME.dead. A change of <see cref="DeadLetterTopic"/> resets it.</summary>
+    public LetterRefusal LetterRefusal { get; init; }
+
+    /// <summary>Whether dead records stay in their partitions until it gets a dead-letter topic.</summary>
+    public bool AwaitsLetterTopic => LetterRefusal != LetterRefusal.None && DeadLetterTopic.Length == 0;
+
+    /// <summary>Whether a rejected record has a place to go, or to wait.</summary>
+    public bool KeepsRejected => DeadLetterTopic.Length > 0 || AwaitsLetterTopic;
+
     /// <summary>Which of the records that are ready comes next.</summary>
     public QueueOrder Order => IsByKey ? QueueOrder.Key : IsWeighted ? QueueOrder.Weighted : QueueOrder.Strict;
 
@@ -143,7 +152,7 @@ internal sealed record SubscriptionSettings
             SubscriptionSetting.BackoffMax,
             $"at least backoff, which is {SettingText.FormatTime(BackoffMs)}",
             SettingText.FormatTime(BackoffMaxMs)),
-        { DeadLetterTopic: "", FailuresMax: not 0 } =>
+        { KeepsRejected: false, FailuresMax: not 0 } =>
             $"failures.max={FailuresMax} needs a dead.letter.topic; set one, or set failures.max=0 to retry forever",
         { ReadsUncommitted: true, ShareGroup: "" } => "share.isolation.level is only for Kafka share groups",
         { SnapshotExpiresAt: > 0, IsPaused: false } => "a snapshot must stay paused",
