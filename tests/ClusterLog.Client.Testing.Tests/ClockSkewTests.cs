@@ -1,6 +1,6 @@
 namespace ClusterLog.Client.Testing.Tests;
 
-/// <summary>Delays from a producer whose clock is wrong, with real brokers.</summary>
+/// <summary>Clients whose clocks are wrong, with real brokers.</summary>
 public sealed class ClockSkewTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
@@ -27,6 +27,25 @@ public sealed class ClockSkewTests
         var read = await client.ConsumeAsync(new ConsumeOptions { Topic = "t", UntilEnd = true }, Cancelled).ToListAsync(Cancelled);
         Assert.Equal((4, due), (read.Count, read[2].DeliverAt));
         Assert.All(read, one => Assert.InRange(one.DeliverAt!.Value, due, due + delay));
+    }
+
+    [Fact]
+    public async Task Respond_WithAClockThatIsAhead_HandlesALiveRequest()
+    {
+        await using var cluster = await TestCluster.StartAsync(new() { Topics = ["t"] }, Cancelled);
+        await using var caller = cluster.CreateClient();
+        await using var ahead = cluster.CreateClient(options => options.TimeProvider = new SkewedTime { Days = 1 });
+        await caller.Admin.CreateSubscriptionAsync("service", "t", cancellationToken: Cancelled);
+        using var stopping = CancellationTokenSource.CreateLinkedTokenSource(Cancelled);
+        var responding = ahead.RespondAsync(
+            "service", static (request, _) => Task.FromResult(request.Record.Value!.Value), null, stopping.Token);
+
+        var patient = new RequestOptions { Timeout = TimeSpan.FromMinutes(1) };
+        var reply = await caller.RequestAsync("t", "a"u8.ToArray(), patient, Cancelled);
+
+        Assert.Equal("a"u8.ToArray(), reply.Value!.Value.ToArray());
+        await stopping.CancelAsync();
+        await responding;
     }
 
     private sealed class SkewedTime : TimeProvider

@@ -28,7 +28,7 @@ internal sealed class Responder(
             return;
         }
 
-        var left = address.LeftAt(access.Time.GetUtcNow());
+        var left = address.LeftAt(EarliestNow());
         if (left == TimeSpan.Zero)
         {
             return;
@@ -51,7 +51,7 @@ internal sealed class Responder(
         var mayRetry = worker.Options.ShouldRetry(error);
         try
         {
-            var left = address.LeftAt(access.Time.GetUtcNow());
+            var left = address.LeftAt(EarliestNow());
             if (left == TimeSpan.Zero)
             {
                 return SettleVerb.Ack;
@@ -73,6 +73,10 @@ internal sealed class Responder(
             return SettleVerb.Fail;
         }
     }
+
+    /// <summary>By the local clock or the brokers', so that a fast clock acknowledges no live request.</summary>
+    private DateTimeOffset EarliestNow() =>
+        access.Time.GetUtcNow().AddMilliseconds(Math.Min(0, access.Connections.Skew.Milliseconds));
 
     private Task<DeliveryReport> ReplyAsync(
         ReplyAddress address, ReadOnlyMemory<byte>? value, RecordHeader[] headers, CancellationToken cancellationToken) =>

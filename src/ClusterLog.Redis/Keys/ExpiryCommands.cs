@@ -40,9 +40,12 @@ internal static class ExpiryCommands
         StreamLookup.Command(name, -3, Writes, async (session, arguments) =>
         {
             var isAllowed = ReadConditions(arguments);
-            var atMs = ((Int128)arguments.Integer(2) * unitMs) + (isRelative ? NowMs(session) : 0);
+
+            // Read once: a short TTL that passes during this command must expire the stream, and not act as DEL.
+            var nowMs = NowMs(session);
+            var atMs = ((Int128)arguments.Integer(2) * unitMs) + (isRelative ? nowMs : 0);
             var isSet = atMs >= long.MinValue && atMs <= long.MaxValue
-                ? await TrySetAsync(session, arguments, (long)atMs, isAllowed)
+                ? await TrySetAsync(session, arguments, (long)atMs, nowMs, isAllowed)
                 : throw new RedisException($"ERR invalid expire time in '{name}' command");
             session.Reply.Integer(isSet ? 1 : 0);
         });
@@ -57,7 +60,7 @@ internal static class ExpiryCommands
         });
 
     private static async Task<bool> TrySetAsync(
-        RedisSession session, Arguments arguments, long atMs, Func<long?, long, bool> isAllowed)
+        RedisSession session, Arguments arguments, long atMs, long nowMs, Func<long?, long, bool> isAllowed)
     {
         var (key, current) = await FindAsync(session, arguments, AclOperation.Delete);
         if (key is null || !isAllowed(current?.AtMs, atMs))
@@ -66,7 +69,7 @@ internal static class ExpiryCommands
         }
 
         KeyCommands.RequireOwn(session, key);
-        var (lease, nowMs) = (session.Lease, NowMs(session));
+        var lease = session.Lease;
         if (atMs <= nowMs)
         {
             await StreamLookup.TryDeleteAsync(lease.Client, key.Topic, session.Closing);

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Retention;
 using ClusterLog.Replication.Foundation.Clocks;
 using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Compaction;
@@ -99,15 +100,26 @@ internal sealed partial class Compactor
         PartitionInfo partition, long from, CompactionStep step, CancellationToken cancellationToken)
     {
         var group = partition.Group;
-        var (stable, aborted) = await _shards.AskAsync(group, shard =>
+        var (stable, aborted, firstDead) = await _shards.AskAsync(group, shard =>
             shard.Find(group)?.Machine is Partition { Trimmer.Holds.IsEmpty: true } state
-                ? (Math.Min(state.StableOffset, CompactionLags.Of(state, partition.Config, from).End), state.Aborted)
+                ? (Math.Min(state.StableOffset, CompactionLags.Of(state, partition.Config, from).End),
+                    state.Aborted,
+                    ScheduledWork.FirstDeadOffset(state))
                 : default).WaitAsync(cancellationToken);
         if (stable == 0 || (step == CompactionStep.Compact && stable <= from))
         {
             PutOff(partition, "An open transaction or a backup blocks it, or its replica is still starting.");
             return null;
         }
+
+        // A dead letter is a copy of its record, so the run must end before that.
+        if (firstDead < from || (firstDead == from && step == CompactionStep.Compact))
+        {
+            PutOff(partition, $"A share group has not stored the dead letter of offset {firstDead} yet.");
+            return null;
+        }
+
+        stable = Math.Min(stable, firstDead);
 
         // The offset is taken first. Settings that hold after that held for all records below it, so a broker with
         // stale metadata never compacts what was written after compaction was turned off.

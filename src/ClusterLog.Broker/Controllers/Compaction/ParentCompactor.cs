@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterLog.Broker.Controllers.Compaction.Horizons;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.State.Retention;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Shards;
 using ClusterLog.Storage.Compaction;
@@ -91,7 +92,9 @@ internal sealed class ParentCompactor(TopicInfo topic, PartitionInfo parent, Log
         // afterwards held when they were written.
         var mayRewrite = await CatchUpAsync(GroupId.Metadata)
             && await CatchUpAsync(parent.Group)
-            && await AskAsync(static partition => partition.Trimmer.Holds.IsEmpty, cancellationToken);
+            && await AskAsync(
+                partition => partition.Trimmer.Holds.IsEmpty && ScheduledWork.FirstDeadOffset(partition) >= _until,
+                cancellationToken);
         if (!mayRewrite)
         {
             return null;

@@ -12,8 +12,9 @@ namespace ClusterLog.Broker.Controllers.Growth;
 /// <summary>
 /// Asks partition leaders for <see cref="PartitionFacts"/>. Answers are in the order of the request. Thread safe.
 /// <code>
-/// request   [11, [group ...]]
-/// response  [[firstOffset ...], [endOffset ...], [resizeObstacle ...], [diskBytes ...]]
+/// request   [11, [group ...], countsQueues?]
+/// response  [[firstOffset ...], [endOffset ...], [resizeObstacle ...], [diskBytes ...],
+///            [dead ...]?, [unfinished ...]?]
 /// </code>
 /// </summary>
 internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup leaders, IPeerRequests peers, int featureLevel)
@@ -24,6 +25,9 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
 
     // A heartbeat's answer may wait for it.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>Whether to count the records of subscriptions. Release 0.4.0 and earlier ones report none.</summary>
+    public bool CountsQueues { get; init; }
 
     /// <summary>Asks each leader once; below feature level 14, only this broker. Partitions whose leader does not answer are left out.</summary>
     public async Task<Dictionary<TopicPartition, PartitionFacts>> AskLeadersAsync(IEnumerable<PartitionInfo> partitions, CancellationToken cancellationToken)
@@ -42,6 +46,8 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
                 ? new PartitionFacts(partition.FirstOffset, partition.HighWatermark, ResizeRules.FindObstacle(partition) ?? string.Empty)
                 {
                     DiskBytes = partition.Replica.Log.DiskBytes,
+                    DeadRecords = request.CountsQueues ? partition.OpenQueues.Sum(static queue => queue.Runs.Dead) : 0,
+                    UnfinishedRecords = request.CountsQueues ? CountUnfinished(partition) : 0,
                 }
                 : new PartitionFacts(-1, -1, string.Empty))));
         return new ProbeResponse(
@@ -50,13 +56,19 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
             Array.ConvertAll(facts, static one => one.ResizeObstacle))
         {
             DiskBytes = Array.ConvertAll(facts, static one => one.DiskBytes),
+            DeadRecords = request.CountsQueues ? Array.ConvertAll(facts, static one => one.DeadRecords) : null,
+            Unfinished = request.CountsQueues ? Array.ConvertAll(facts, static one => one.UnfinishedRecords) : null,
         };
     }
+
+    private static long CountUnfinished(Partition partition) => partition.Address.ServedSubscriptions
+        .Select(partition.Queues.EstimateOf)
+        .Sum(static count => count.Ready + count.Delayed + count.Retrying + count.InFlight);
 
     private async Task<PartitionFacts[]> AskAsync(ReplicaId leader, PartitionInfo[] partitions, CancellationToken cancellationToken)
     {
         var call = new LeaderPaths(brokerId, leaders, peers).For(Call, one => AnswerAsync(shards, one), Timeout);
-        var request = new ProbeRequest([.. partitions.Select(static one => one.Group)]);
+        var request = new ProbeRequest([.. partitions.Select(static one => one.Group)]) { CountsQueues = CountsQueues };
         if (await call.TryAskAsync(leader, request, cancellationToken) is not { } response)
         {
             return [];
@@ -64,19 +76,34 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
 
         var sizes = response.DiskBytes ?? [];
         var facts = response.FirstOffsets.Zip(response.EndOffsets, response.ResizeObstacles).Select((one, i) =>
-            new PartitionFacts(one.First, one.Second, one.Third) { DiskBytes = sizes.ElementAtOrDefault(i) });
+            new PartitionFacts(one.First, one.Second, one.Third)
+            {
+                DiskBytes = sizes.ElementAtOrDefault(i),
+                DeadRecords = response.DeadRecords?.ElementAtOrDefault(i) ?? 0,
+                UnfinishedRecords = response.Unfinished?.ElementAtOrDefault(i) ?? 0,
+            });
         return [.. facts];
     }
 }
 
 [WireRecord]
-internal sealed partial record ProbeRequest(IReadOnlyList<GroupId> Groups) : IPeerMessage<ProbeRequest>;
+internal sealed partial record ProbeRequest(IReadOnlyList<GroupId> Groups) : IPeerMessage<ProbeRequest>
+{
+    [WireOptional]
+    public bool CountsQueues { get; init; }
+}
 
 [WireRecord]
 internal sealed partial record ProbeResponse(
     IReadOnlyList<long> FirstOffsets, IReadOnlyList<long> EndOffsets, IReadOnlyList<string> ResizeObstacles)
     : IPeerMessage<ProbeResponse>
 {
-    [WireOptional]
+    [WireOptional(IfNull = NullField.WriteNil)]
     public IReadOnlyList<long>? DiskBytes { get; init; }
+
+    [WireOptional(IfNull = NullField.WriteNil)]
+    public IReadOnlyList<long>? DeadRecords { get; init; }
+
+    [WireOptional]
+    public IReadOnlyList<long>? Unfinished { get; init; }
 }

@@ -1,5 +1,7 @@
 using System.Net;
 using ClusterLog.Broker.Foundation.Options;
+using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
@@ -37,6 +39,7 @@ internal static class TopicExpiry
     /// Deletes the topic of an authorized entry whose time has passed, unless the entry has changed. The audit event
     /// names the entry's writer.
     /// </summary>
+    /// <exception cref="BrokerException">Transient: a subscription may still owe dead letters.</exception>
     public static async Task DeleteAsync(ClientServices services, CatalogEntry due, CancellationToken cancellationToken)
     {
         var (snapshot, name) = (services.Metadata.Snapshot, due.OwnerTopic);
@@ -47,11 +50,12 @@ internal static class TopicExpiry
 
         var id = snapshot.Topics[name].Id;
         var version = snapshot.FeatureLevel >= FeatureLevel.Failover ? entry.Version : 0;
+        var unfinished = await RequireNothingOwedAsync(services, snapshot.Topics[name], cancellationToken);
         try
         {
             await services.MetadataService.DeleteTopicAsync(
                 name, services.AdminTimeout(0), cancellationToken, id, expiryVersion: version);
-            Audit(AuditOutcome.Succeeded, "");
+            Deleted();
         }
         catch (BrokerException error)
             when (error.Code is ErrorCode.UnknownTopic or ErrorCode.TopicRecreated or ErrorCode.CatalogConflict)
@@ -61,12 +65,18 @@ internal static class TopicExpiry
         catch (OperationCanceledException) when (services.Metadata.Snapshot.Topics.GetValueOrDefault(name)?.Id != id)
         {
             // The deletion removes the entry, which can cancel its job before the result arrives.
-            Audit(AuditOutcome.Succeeded, "");
+            Deleted();
         }
         catch (Exception error) when (error is BrokerException or OperationCanceledException)
         {
             Audit(AuditOutcome.Failed, error is BrokerException known ? $"failed with {known.Code}: " : "cancelled: ");
             throw;
+        }
+
+        void Deleted()
+        {
+            services.Metrics.RecordsDiscarded(BrokerMetrics.TopicExpired, unfinished);
+            Audit(AuditOutcome.Succeeded, "");
         }
 
         void Audit(AuditOutcome outcome, string failure)
@@ -78,5 +88,33 @@ internal static class TopicExpiry
             var writer = new AccessCheck(services, user, host, Action).Caller;
             services.Audit.Record(writer, Action, $"topic:{name}", outcome, $"{failure}delete the expired topic");
         }
+    }
+
+    /// <returns>How many records the topic's subscriptions have not finished.</returns>
+    private static async Task<long> RequireNothingOwedAsync(
+        ClientServices services, TopicInfo topic, CancellationToken cancellationToken)
+    {
+        if (topic.Subscriptions.IsEmpty)
+        {
+            return 0;
+        }
+
+        var facts = await services.NewProbe(countsQueues: true).AskLeadersAsync(topic.Partitions, cancellationToken);
+        if (facts.Count < topic.Partitions.Length && topic.Subscriptions.Any(static one => one.Settings.KeepsRejected))
+        {
+            throw new BrokerException(
+                ErrorCode.LeaderNotAvailable,
+                $"Topic '{topic.Name}' has expired, but is kept until its leaders report no dead records.");
+        }
+
+        if (facts.Values.Sum(static partition => partition.DeadRecords) is > 0 and var dead)
+        {
+            throw new BrokerException(
+                ErrorCode.TooManyRequests,
+                $"Topic '{topic.Name}' has expired, but is kept until {dead} dead records are dead-lettered. "
+                + "If that lasts, clusterlog subscription describe says why.");
+        }
+
+        return facts.Values.Sum(static partition => partition.UnfinishedRecords);
     }
 }

@@ -37,6 +37,12 @@ internal sealed class ExcessDeleter(IRetentionHost partition)
 
         if (CanPropose)
         {
+            // A compacted topic spares no scheduled work, but its share groups may still owe dead letters.
+            if (partition.Address.Config.RefuseQueues() is not null)
+            {
+                end = Math.Min(end, ScheduledWork.FirstDeadOffset(partition));
+            }
+
             var spared = ScheduledWork.FindSpared(partition, LogIndex.Zero, Math.Max(doneTo, partition.StartOffset), excess);
             _sparedRanges = spared.Count;
             Propose(spared.Count > 0 ? spared[0].First : end, end, spared);

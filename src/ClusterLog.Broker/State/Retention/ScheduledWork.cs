@@ -44,6 +44,14 @@ internal static class ScheduledWork
         IRetentionHost partition, LogIndex subscription, long first, long end, long cutoff) =>
         Find(partition, subscription, first, end, cutoff, Rule.BlockByAge);
 
+    /// <summary>The lowest offset whose dead letter is not stored yet; <see cref="long.MaxValue"/> for none.</summary>
+    /// <remarks>Any replica can tell.</remarks>
+    public static long FirstDeadOffset(IRetentionHost partition) => partition.OpenQueues
+        .Where(static queue => queue.Runs.Dead > 0)
+        .Select(static queue => queue.Runs.InOrder.First(static run => run.State == RunState.Dead).First)
+        .DefaultIfEmpty(long.MaxValue)
+        .Min();
+
     /// <summary>The records that are deleted, or that every subscription is done with.</summary>
     public static IEnumerable<(long First, long End)> FindDone(IRetentionHost partition) => partition.Address.ServedSubscriptions.IsEmpty
         ? partition.Freed.Ranges

@@ -201,6 +201,52 @@ public sealed class ScheduledWorkTests : IDisposable
         Assert.True(hand.Cluster[3].Partition(HandSurvivors.Letters).Estimator.TimeAt(0) >= diedAt);
     }
 
+    [Fact]
+    public void DeadRecord_InACompactedTopic_OutlivesRetention_UntilItsLetterIsStored()
+    {
+        var hand = _topic.Hand;
+        _topic.Limit("retention.time");
+        _topic.Send(key: "a");
+        hand.Cluster.Cut(3);
+        _topic.Settle(Assert.Single(_topic.Receive()), SettleVerb.Reject);
+        _topic.Limit("compact retention.time");
+        _topic.Pass(2 * Age);
+        Assert.Equal([0], hand.Kept);
+
+        hand.Cluster.Heal(3);
+        hand.AwaitKept();
+        Assert.Equal(1, hand.Cluster[3].Partition(HandSurvivors.Letters).HighWatermark);
+    }
+
+    [Fact]
+    public void DeadRecord_WithLaterValuesOfItsKey_IsCompactedOnlyAfterItsLetterIsStored()
+    {
+        var hand = _topic.Hand;
+        _topic.Send(key: "a");
+        hand.Cluster.Cut(3);
+        _topic.Settle(Assert.Single(_topic.Receive()), SettleVerb.Reject);
+        _topic.Limit("compact");
+        for (var i = 0; i < 20; i++)
+        {
+            _topic.Send(key: "a");
+        }
+
+        _topic.Pass(0);
+        hand.Thin(hand.Leader);
+        Assert.Contains(HandSurvivors.ValueAt(0), ValuesFromTheStart());
+
+        hand.Cluster.Heal(3);
+        hand.Cluster.TickUntil(() =>
+        {
+            hand.Step();
+            return ScheduledWork.FirstDeadOffset(_topic.Partition) == long.MaxValue;
+        });
+        hand.Thin(hand.Leader);
+        Assert.DoesNotContain(HandSurvivors.ValueAt(0), ValuesFromTheStart());
+
+        List<string> ValuesFromTheStart() => hand.Cluster.Fetch(hand.Leader, hand.Info, 0).Values;
+    }
+
     // Offset 0 backs off for an hour, offset 1 is redriven. Returns when the first is due.
     private long FailOneAndRedriveOne()
     {
