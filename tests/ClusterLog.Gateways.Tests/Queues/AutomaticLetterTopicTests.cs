@@ -1,7 +1,9 @@
+using System.Text.Json.Nodes;
 using ClusterLog.Broker.Hosting.Options;
 using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Replication.Foundation.Features;
 
@@ -91,6 +93,27 @@ public sealed class AutomaticLetterTopicTests(SecureCluster secure)
         Assert.Null(failure);
         Assert.Contains("belongs to another tenant", html, StringComparison.Ordinal);
         Assert.Contains("clusterlog subscription alter bank --config", html, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task DelayedExchange_WithItsBufferInAnotherTenant_DelaysInTheQueueInstead()
+    {
+        const string Name = "alt-delays";
+        await Admin.Tenants.CreateAsync(Name, cancellationToken: Token);
+        await Admin.Queues.CreateAsync($"{Name}-q", cancellationToken: Token);
+        var exchange = new ExchangeDefinition(Name, "x-delayed-message")
+        {
+            Arguments = new Dictionary<string, JsonNode?> { ["x-delayed-type"] = "fanout" },
+        };
+        await Admin.Routes.CreateAsync(exchange, Token);
+        await Admin.Routes.CreateAsync(new BindingDefinition(Name, $"{Name}-q"), Token);
+        await secure.Cluster.SyncAsync();
+
+        var message = new ExchangeMessage(Name, "a"u8.ToArray()) { Headers = { ["x-delay"] = 3_600_000 } };
+        await secure.Cluster.Client.Routes.PublishAsync(message, Token);
+
+        Assert.Equal(1, (await Admin.Queues.CountAsync($"{Name}-q", Token)).Delayed);
+        Assert.DoesNotContain(RouteTopics.DelayedOf(Name), secure.Cluster.Brokers[0].Metadata.Snapshot.Topics.Keys);
     }
 
     [Fact]
