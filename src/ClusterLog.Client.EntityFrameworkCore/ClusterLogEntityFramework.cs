@@ -1,7 +1,7 @@
 using ClusterLog.Client.EntityFrameworkCore.Inboxes;
 using ClusterLog.Client.EntityFrameworkCore.Relaying;
-using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Hosting;
+using ClusterLog.Client.Redrives;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -138,7 +138,7 @@ public static class ClusterLogEntityFramework
 
         builder.Services.ConfigureDbContext<TContext>(QuietPolling.Configure);
         builder.Services.TryAddScoped<THandler>();
-        builder.Services.TryAddSingleton(static _ => new PositionIds());
+        builder.Services.TryAddSingleton(static _ => new RecordIdentities());
         builder.Services.AddScoped(services => new Inbox<TContext, THandler>(
             services, ClusterLogServices.Resolve<ClusterLogClient>(services, builder.Key), consumer));
         builder.Services.AddSingleton<IHostedService>(

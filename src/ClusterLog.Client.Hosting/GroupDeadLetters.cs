@@ -1,5 +1,4 @@
 using ClusterLog.Client.Groups;
-using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -19,11 +18,7 @@ internal sealed class GroupDeadLetters(IServiceProvider services, string? key, s
     {
         var client = ClusterLogServices.Resolve<ClusterLogClient>(services, key);
         var logger = services.GetRequiredService<ILogger<HandlerService>>();
-        var sender = new LetterSender(ClusterLogServices.Resolve<Producer>(services, key), _topic, failed)
-        {
-            Details = FailureText.Of(failed.Error, hasDetails: true).Details,
-        };
-
+        var sender = new LetterSender(ClusterLogServices.Resolve<Producer>(services, key), _topic, failed);
         var isMissing = false;
         for (var failures = 0; ; failures++)
         {

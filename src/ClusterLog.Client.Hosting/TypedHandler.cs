@@ -1,5 +1,6 @@
 using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Redrives;
 
 namespace ClusterLog.Client.Hosting;
 
@@ -71,6 +72,12 @@ internal sealed class TypedHandler<TMessage>(ClusterLogBuilder builder, Type? ha
     // A pattern that matched dead-letter topics would pass a failing record around forever.
     private static bool IsUnwantedLetter(GroupConsumerOptions group, ConsumedRecord record)
     {
+        if (record.Topic.EndsWith(GroupLetters.QueueSuffix, StringComparison.Ordinal))
+        {
+            // Redriven records reach their own group with the topic of their original.
+            return true;
+        }
+
         const string Suffix = RedriveSubscription.TopicSuffix;
         if (!record.Topic.EndsWith(Suffix, StringComparison.Ordinal) || !LetterHeaders.AreOfLetter(record.Headers))
         {

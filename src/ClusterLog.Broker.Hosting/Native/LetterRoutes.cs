@@ -1,4 +1,5 @@
 using ClusterLog.Broker.Services.Queues;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Hosting.Native;
@@ -13,9 +14,10 @@ internal static class LetterRoutes
 
         ApiRoute.Async<DeadLettersRequest>(async (request, body) =>
         {
+            var place = new TopicPartition(body.Topic, body.Partition);
             var (ranges, count, end) = body.Remove.Count == 0
-                ? await letters.ListAsync(request, body.Subscription, body.Topic, body.From, body.SkipsLeased)
-                : ([], await letters.RemoveAsync(request, body.Subscription, body.Topic, body.Remove), 0);
+                ? await letters.ListAsync(request, body.Subscription, place, body.From, body.SkipsLeased)
+                : ([], await letters.RemoveAsync(request, body.Subscription, place, body.Remove), 0);
             request.Succeed(new DeadLettersResponse(ranges, count, end));
         }),
     ];

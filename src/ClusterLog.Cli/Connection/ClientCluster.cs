@@ -173,6 +173,14 @@ internal sealed class ClientCluster : ICluster
         _client.Admin.ListDeadLettersAsync(cancellationToken);
 
     /// <inheritdoc/>
+    public Task<IReadOnlyList<GroupDeadLetterSummary>> ListGroupDeadLettersAsync(CancellationToken cancellationToken) =>
+        _client.Admin.ListGroupDeadLettersAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<string> FindLetterSourceAsync(string name, CancellationToken cancellationToken) =>
+        _client.Admin.FindLetterSourceAsync(name, cancellationToken);
+
+    /// <inheritdoc/>
     public IAsyncEnumerable<ConsumedRecord> ReadDeadLettersAsync(string subscription, CancellationToken cancellationToken) =>
         _client.Admin.ReadDeadLettersAsync(subscription, cancellationToken);
 

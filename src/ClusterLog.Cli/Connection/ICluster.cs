@@ -131,6 +131,12 @@ internal interface ICluster : IAsyncDisposable
     /// <summary>How many dead letters are left, of each subscription.</summary>
     Task<IReadOnlyList<DeadLetterSummary>> ListDeadLettersAsync(CancellationToken cancellationToken);
 
+    /// <summary>The same of each consumer group.</summary>
+    Task<IReadOnlyList<GroupDeadLetterSummary>> ListGroupDeadLettersAsync(CancellationToken cancellationToken);
+
+    /// <summary>The name for the calls below: that of the subscription, or else that of the group's letters.</summary>
+    Task<string> FindLetterSourceAsync(string name, CancellationToken cancellationToken);
+
     /// <summary>The dead letters of a subscription that are left.</summary>
     IAsyncEnumerable<ConsumedRecord> ReadDeadLettersAsync(string subscription, CancellationToken cancellationToken);
 

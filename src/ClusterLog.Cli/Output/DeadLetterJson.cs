@@ -10,13 +10,18 @@ internal sealed record DeadLetterJson(
     long DeadLetters,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? OtherTopics);
 
+/// <summary>The same of a consumer group, and how many redriven records wait for its members.</summary>
+internal sealed record GroupDeadLetterJson(string Name, string Topic, long DeadLetters, long Unhandled);
+
 /// <summary>What `dlq list` writes.</summary>
-internal sealed record DeadLetterListJson(IReadOnlyList<DeadLetterJson> Subscriptions)
+internal sealed record DeadLetterListJson(
+    IReadOnlyList<DeadLetterJson> Subscriptions, IReadOnlyList<GroupDeadLetterJson> Groups)
 {
     /// <summary>Takes over what the client told.</summary>
-    public static DeadLetterListJson From(IEnumerable<DeadLetterSummary> summaries) =>
-        new([.. summaries.Select(
-            static one => new DeadLetterJson(one.Subscription, one.Topic, one.Count, one.OtherTopics))]);
+    public static DeadLetterListJson From(
+        IEnumerable<DeadLetterSummary> summaries, IEnumerable<GroupDeadLetterSummary> groups) => new(
+        [.. summaries.Select(static one => new DeadLetterJson(one.Subscription, one.Topic, one.Count, one.OtherTopics))],
+        [.. groups.Select(static one => new GroupDeadLetterJson(one.Group, one.Topic, one.Count, one.Unhandled))]);
 }
 
 /// <summary>What `dlq redrive` writes: how many records are to be worked on again, and how many are gone.</summary>

@@ -2,7 +2,6 @@ using System.Text;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
 using ClusterLog.Protocol.Naming;
-using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Output;
 
@@ -12,9 +11,10 @@ internal sealed class DeadLetterWriter(OutputBuffer output, NameTranslator? name
     /// <inheritdoc/>
     public void Write(in ConsumedRecord record)
     {
-        var original = $"{Read(record, "topic")}/{Read(record, "partition")}@{Read(record, "offset")}";
+        var original = DeadLetterText.Position(record);
         original = names?.Show(original) ?? original;
-        output.Write(Encoding.UTF8.GetBytes($"{original}\t{Read(record, "failures")}\t{Read(record, "reason")}\t"));
+        var reason = DeadLetterText.Header(record, "reason");
+        output.Write(Encoding.UTF8.GetBytes($"{original}\t{DeadLetterText.Failures(record)}\t{reason}\t"));
         if (record.Value is { } value)
         {
             output.Write(value.Span);
@@ -27,8 +27,4 @@ internal sealed class DeadLetterWriter(OutputBuffer output, NameTranslator? name
     public void Dispose()
     {
     }
-
-    // A reason may have lines of its own.
-    private static string Read(in ConsumedRecord record, string header) =>
-        PrintableText.Escape(record.GetHeader("clusterlog.failed." + header)?.ReplaceLineEndings(" ").Replace('\t', ' ') ?? "-");
 }

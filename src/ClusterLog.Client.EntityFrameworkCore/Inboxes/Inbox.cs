@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using ClusterLog.Client.EntityFrameworkCore.Model;
-using ClusterLog.Client.FrontEnds;
+using ClusterLog.Client.Redrives;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -41,20 +41,6 @@ internal sealed class Inbox<TContext, THandler>
             cancellationToken);
     }
 
-    /// <summary>The message id, else the outbox's copy of it, else null.</summary>
-    private static string? IdOf(ConsumedRecord record)
-    {
-        if (record.MessageId is { } id)
-        {
-            return id;
-        }
-
-        var prefix = record.Topic + "/";
-        return record.GetHeader(OutboxRecords.IdHeader) is { } copy && copy.StartsWith(prefix, StringComparison.Ordinal)
-            ? copy[prefix.Length..]
-            : null;
-    }
-
     /// <summary>
     /// A new scope, because the context still tracks the entities of the attempt that was rolled back.
     /// </summary>
@@ -70,7 +56,7 @@ internal sealed class Inbox<TContext, THandler>
     private async Task AttemptAsync(
         ConsumedRecord record, Handle handle, CancellationToken cancellationToken)
     {
-        var messageId = IdOf(record) ?? await _services.GetRequiredService<PositionIds>()
+        var messageId = await _services.GetRequiredService<RecordIdentities>()
             .GetAsync(_client.Access, record, cancellationToken).ConfigureAwait(false);
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{_consumer}\n{record.Topic}\n{messageId}"));
         var row = new InboxRow

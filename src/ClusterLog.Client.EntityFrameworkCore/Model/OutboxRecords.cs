@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using ClusterLog.Client.Producing;
 using ClusterLog.Client.Records;
+using ClusterLog.Client.Redrives;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Text;
@@ -12,12 +13,6 @@ namespace ClusterLog.Client.EntityFrameworkCore.Model;
 /// <summary>Converts between records and outbox rows.</summary>
 internal static class OutboxRecords
 {
-    /// <summary>
-    /// Repeats the message id as <c>TOPIC/ID</c>, because compacted topics and redriven copies keep only headers. The
-    /// topic shows when an application has copied the header to a record for another topic.
-    /// </summary>
-    public const string IdHeader = "clusterlog.outbox.id";
-
     private static long _lastOrdinal;
 
     /// <summary>Validates a record, and fixes its message id and times.</summary>
@@ -71,8 +66,8 @@ internal static class OutboxRecords
     {
         var headers = RecordHeaders.ToWire(
         [
-            .. (record.Headers ?? []).Where(static header => header.Name != IdHeader),
-            RecordHeader.Text(IdHeader, $"{record.Topic}/{record.MessageId}"),
+            .. (record.Headers ?? []).Where(static header => header.Name != RecordIdentities.Header),
+            RecordHeader.Text(RecordIdentities.Header, $"{record.Topic}/{record.MessageId}"),
         ]);
 
         // The relay checks the topic's own limit. A record above this one fits no topic.

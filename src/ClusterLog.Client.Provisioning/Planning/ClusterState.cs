@@ -2,6 +2,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Naming;
+using ClusterLog.Protocol.Redrives;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
@@ -99,12 +100,13 @@ internal sealed class ClusterState
         topic.Name == ReplyNames.SharedTopic
         || (topic.Name.StartsWith("sns.", StringComparison.Ordinal) && IsDeadLetterTopic(topic.Name))
         || RetiredTopics.IsName(topic.Name)
+        || topic.Name.EndsWith(GroupLetters.QueueSuffix, StringComparison.Ordinal)
         || RouteTopics.SourceOf(topic.Name) is not null
         || OwnsTopic(topic.Name);
 
     /// <summary>Whether a subscription is temporary, or serves a redrive, a gateway or a Kafka share group.</summary>
     public bool IsAutomatic(ListedSubscription queue) =>
-        IsRedrive(queue)
+        IsRedrive(queue) || queue.Name.EndsWith(GroupLetters.QueueSuffix, StringComparison.Ordinal)
         || SnapshotNames.Parse(queue.Name) is not null || RetiredTopics.IsName(queue.Topic)
         || Catalog.OwnerOf(queue.Name) is not null
         || Catalog.Find(DeadLetterRoute.KeyOf(queue.Name)) is not null

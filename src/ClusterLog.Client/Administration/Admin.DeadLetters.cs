@@ -1,3 +1,4 @@
+using ClusterLog.Client.Administration;
 using ClusterLog.Client.Managing;
 using ClusterLog.Client.Queues;
 using ClusterLog.Client.Redrives;
@@ -5,7 +6,7 @@ using ClusterLog.Protocol;
 
 namespace ClusterLog.Client;
 
-/// <content>Dead letters: copies of records that have failed permanently in a subscription.</content>
+/// <content>Dead letters: copies of records that have failed permanently in a subscription or a group.</content>
 public sealed partial class Admin
 {
     /// <summary>Counts the remaining dead letters of each subscription that can have any, ordered by name.</summary>
@@ -13,10 +14,26 @@ public sealed partial class Admin
         _access.RetryAsync(CountDeadLettersAsync, cancellationToken);
 
     /// <summary>
+    /// Counts the remaining dead letters of each consumer group that has a topic <c>GROUP.dead</c>, ordered by name.
+    /// Empty below feature level 38. To read, redrive or purge them, see <see cref="DeadLetters.OfGroup"/>.
+    /// </summary>
+    public Task<IReadOnlyList<GroupDeadLetterSummary>> ListGroupDeadLettersAsync(
+        CancellationToken cancellationToken = default) =>
+        new GroupLetterCollector(_access).CollectAsync(cancellationToken);
+
+    /// <summary>Gets one item of <see cref="ListGroupDeadLettersAsync"/>, also if the group was deleted.</summary>
+    internal Task<GroupDeadLetterSummary> CountGroupLettersAsync(string group, CancellationToken cancellationToken) =>
+        new GroupLetterCollector(_access).CountAsync(group, cancellationToken);
+
+    /// <inheritdoc cref="GroupLetterCollector.FindSourceAsync"/>
+    internal Task<string> FindLetterSourceAsync(string name, CancellationToken cancellationToken) =>
+        new GroupLetterCollector(_access).FindSourceAsync(name, cancellationToken);
+
+    /// <summary>
     /// Reads a subscription's remaining dead letters without removing them, then completes. Headers that start with
     /// <c>clusterlog.failed.</c> describe the failure.
     /// </summary>
-    /// <param name="subscription">The subscription's name.</param>
+    /// <param name="subscription">The subscription's name, or <see cref="DeadLetters.OfGroup"/>.</param>
     /// <param name="cancellationToken">Cancels the enumeration with <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="ClusterLogException">The subscription does not exist or has no dead-letter topic.</exception>
     public IAsyncEnumerable<ConsumedRecord> ReadDeadLettersAsync(
@@ -37,7 +54,7 @@ public sealed partial class Admin
     /// Discards a subscription's remaining dead letters and returns their count. They are removed from a dead-letter
     /// queue, but stay in a plain topic. Records that they blocked under <c>dead.keys=park</c> are unblocked.
     /// </summary>
-    /// <param name="subscription">The subscription's name.</param>
+    /// <param name="subscription">The subscription's name, or <see cref="DeadLetters.OfGroup"/>.</param>
     /// <param name="cancellationToken">Cancels the call; dead letters already purged stay purged.</param>
     /// <exception cref="ClusterLogException">See <see cref="ReadDeadLettersAsync"/>.</exception>
     public Task<long> PurgeDeadLettersAsync(string subscription, CancellationToken cancellationToken = default) =>
@@ -53,7 +70,7 @@ public sealed partial class Admin
         {
             await LetterRights.RequireAsync(_access, subscription, leases: false, cancellationToken)
                 .ConfigureAwait(false);
-            return await new LetterPurge(waiting, new LetterOriginals(_access, subscription), where, recordsMax)
+            return await new LetterPurge(waiting, LetterOriginals.Of(_access, subscription), where, recordsMax)
                 .RunAsync(topics, cancellationToken).ConfigureAwait(false);
         }
 

@@ -19,7 +19,7 @@ public sealed partial class Admin
     /// It starts a job in the brokers, which continues if this process dies. It runs in this process instead with
     /// <see cref="RedriveOptions.Where"/>, below feature level 22, and if the brokers cannot act as the caller.
     /// </remarks>
-    /// <param name="subscription">The subscription's name.</param>
+    /// <param name="subscription">The subscription's name, or <see cref="DeadLetters.OfGroup"/>.</param>
     /// <param name="options">The dead letters to redrive and the rate limit; default all dead letters.</param>
     /// <param name="cancellationToken">Stops the redrive after its current batch.</param>
     /// <exception cref="ClusterLogException">

@@ -2,6 +2,7 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Protocol.Naming;
+using ClusterLog.Protocol.Redrives;
 using ClusterLog.Protocol.Routing;
 
 namespace ClusterLog.Client.Administration;
@@ -29,7 +30,7 @@ internal static class QueueCollector
         return
         [
             .. subscriptions.Where(one => !helpers.Contains(one.Name) && SnapshotNames.Parse(one.Name) is null)
-                .Where(static one => !RouteTopics.IsDelayed(one.Name))
+                .Where(static one => !RouteTopics.IsDelayed(one.Name) && !GroupLetters.IsTracker(one.Name))
                 .Select(one => Summarize(one, [.. entries[one.Name]]))
                 .OrderBy(static queue => queue.VirtualHost, StringComparer.Ordinal)
                 .ThenBy(static queue => queue.Name, StringComparer.Ordinal),

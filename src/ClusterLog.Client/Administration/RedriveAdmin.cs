@@ -1,5 +1,6 @@
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Queues;
+using ClusterLog.Client.Redrives;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Redrives;
@@ -77,6 +78,11 @@ public sealed class RedriveAdmin
             return jobs;
         }
 
+        if (GroupLetters.GroupOf(subscription) is not null)
+        {
+            return jobs.FindAll(job => job.Subscription == subscription);
+        }
+
         var found = await new SubscriptionLookup(_access).FindAsync(subscription, cancellationToken)
             .ConfigureAwait(false);
         var queues = found.Letters.Where(static one => one.IsQueue).Select(static one => one.Topic).ToHashSet();
@@ -107,7 +113,10 @@ public sealed class RedriveAdmin
 
         var listed = await ListAsync(subscription, cancellationToken).ConfigureAwait(false);
         return listed.FirstOrDefault(job => job.Id == id) ?? throw new ClusterLogException(
-            ErrorCode.InvalidArgument, $"Subscription '{subscription}' has no redrive job {id}.");
+            ErrorCode.InvalidArgument,
+            GroupLetters.GroupOf(subscription) is { } group
+                ? $"Group '{group}' has no redrive job {id}."
+                : $"Subscription '{subscription}' has no redrive job {id}.");
     }
 
     /// <summary>Waits until a job has ended, in whatever state. Cancelling the wait leaves the job running.</summary>
@@ -152,7 +161,7 @@ public sealed class RedriveAdmin
             }
         }
 
-        var key = StoredRedrive.KeyOf(known.Subscription, known.Id);
+        var key = StoredRedrive.KeyOf(GroupLetters.SubscriptionOf(known.Subscription), known.Id);
         return await UpdateAsync(known.Subscription, Cancel, cancellationToken).ConfigureAwait(false);
 
         (RedriveJob, CatalogChange[]) Cancel(List<CatalogEntry> entries)
@@ -176,7 +185,7 @@ public sealed class RedriveAdmin
         }
 
         var id = entries.Count == 0 ? 1 : StoredRedrive.IdOf(entries[0].Key) + 1;
-        var entry = job.ToEntry(StoredRedrive.KeyOf(subscription, id));
+        var entry = job.ToEntry(StoredRedrive.KeyOf(GroupLetters.SubscriptionOf(subscription), id));
         var outdated = entries.Where(static one => StoredRedrive.Of(one) is not { IsActive: true }).Skip(EndedKeptMax);
         var deletions = outdated.Select(static one => CatalogChange.Delete(one.Key));
         return (RedriveJob.Of(entry)!, [CatalogChange.Put(entry, CatalogChange.Absent), .. deletions]);
@@ -191,6 +200,14 @@ public sealed class RedriveAdmin
             return (await _admin.Queues.CountAsync(subscription, cancellationToken).ConfigureAwait(false)).Ready;
         }
 
+        var letters = new WaitingLetters(_access, subscription);
+        if (GroupLetters.GroupOf(subscription) is { } group)
+        {
+            // The group's queue owns the job.
+            await GroupRedrive.PrepareAsync(_access, group, cancellationToken).ConfigureAwait(false);
+            return await letters.CountAllAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         // An older broker would store the job and never run it. It names no letter topics.
         var found = await new SubscriptionLookup(_access).FindAsync(subscription, cancellationToken)
             .ConfigureAwait(false);
@@ -201,14 +218,7 @@ public sealed class RedriveAdmin
                 : new ClusterLogException(ErrorCode.FeatureLevelTooLow, "Redrive jobs need feature level 22.");
         }
 
-        var (letters, count) = (new WaitingLetters(_access, subscription), 0L);
-        foreach (var topic in found.Letters.Where(static topic => !topic.IsBuffer))
-        {
-            var (waiting, _) = await letters.CountAsync(topic.Topic, cancellationToken).ConfigureAwait(false);
-            count += waiting;
-        }
-
-        return count;
+        return await letters.CountAllAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<RedriveJob> UpdateAsync(
@@ -241,9 +251,10 @@ public sealed class RedriveAdmin
         try
         {
             var entries = await _admin.Catalog.ListAsync(StoredRedrive.Kind, cancellationToken).ConfigureAwait(false);
+            var owner = subscription is null ? null : GroupLetters.SubscriptionOf(subscription);
             return
             [
-                .. entries.Where(entry => subscription is null || entry.Key.Resource == subscription)
+                .. entries.Where(entry => owner is null || entry.Key.Resource == owner)
                     .OrderBy(static entry => entry.Key.Resource, StringComparer.Ordinal)
                     .ThenByDescending(static entry => StoredRedrive.IdOf(entry.Key)),
             ];

@@ -99,7 +99,8 @@ internal sealed class RedriveRunner
             // A resumed run examines the letters that stayed again, so it counts them anew.
             OnProgress = done => Report(_job with { Gone = done.Gone }),
         };
-        return new Redriver(access, _run.Subscription, options).RunAsync(_run.Stopping);
+        var source = GroupLetters.SourceOfSubscription(_run.Subscription);
+        return new Redriver(access, source, options).RunAsync(_run.Stopping);
     }
 
     private async Task SaveAsync(StoredRedrive job)

@@ -37,8 +37,17 @@ public sealed partial class GroupConsumer
     /// <param name="record">A record that this consumer has delivered.</param>
     /// <param name="cancellationToken">Cancels the wait; the offset may still be committed.</param>
     /// <exception cref="ClusterLogException">See <see cref="CommitAsync(CancellationToken)"/>.</exception>
-    public Task CommitAsync(ConsumedRecord record, CancellationToken cancellationToken = default) =>
-        CommitAsync(new Dictionary<TopicPartition, Offset> { [record.Partition] = record.Offset + 1 }, record.TopicId, cancellationToken);
+    public Task CommitAsync(ConsumedRecord record, CancellationToken cancellationToken = default)
+    {
+        if (record.IsRedriven)
+        {
+            // Its old offset would move the group back. It is acknowledged when its handler returns.
+            return Task.CompletedTask;
+        }
+
+        var offsets = new Dictionary<TopicPartition, Offset> { [record.Partition] = record.Offset + 1 };
+        return CommitAsync(offsets, record.TopicId, cancellationToken);
+    }
 
     /// <summary>
     /// Commits the given offsets. Each is the offset of the partition's last processed record plus 1.

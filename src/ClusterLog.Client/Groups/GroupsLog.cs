@@ -43,6 +43,10 @@ internal static partial class GroupsLog
         "Group {Group}: topic '{Topic}' does not exist; waiting for it to be created.")]
     public static partial void TopicMissing(ILogger logger, string group, string topic);
 
+    [LoggerMessage(1309, LogLevel.Warning,
+        "Group {Group}: redriven records wait in '{Queue}', because this member cannot take them now: {Reason}")]
+    public static partial void RedriveDelayed(ILogger logger, string group, string queue, string reason);
+
     [LoggerMessage(1330, LogLevel.Warning,
         "Group {Group}: offset {Offset} of {Partition} is still being processed after {Age}. Nothing past it can be committed.")]
     public static partial void Stalled(ILogger logger, string group, TopicPartition partition, long offset, TimeSpan age);

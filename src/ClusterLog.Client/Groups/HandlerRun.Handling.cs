@@ -13,13 +13,31 @@ internal sealed partial class HandlerRun
     private async Task HandleAsync(WorkItem item, ProcessingSlot slot)
     {
         var offset = item.Record.Offset.Value;
-        if (!item.Partition.TryStart(item.Records, offset, _halting.IsCancellationRequested))
+        if (item.Records is { } records)
         {
+            if (item.Partition.TryStart(records, offset, _halting.IsCancellationRequested))
+            {
+                item.Partition.Settle(records, offset, await ProcessAsync(item, slot).ConfigureAwait(false));
+            }
+
             return;
         }
 
         var isProcessed = false;
-        slot.Begin(item.Partition, offset);
+        if (!_halting.IsCancellationRequested && item.Partition.TryStartRedriven())
+        {
+            isProcessed = await ProcessAsync(item, slot).ConfigureAwait(false);
+            item.Partition.EndRedriven();
+        }
+
+        item.Outcome!.SetResult(isProcessed);
+    }
+
+    /// <returns>Whether the record was processed.</returns>
+    private async Task<bool> ProcessAsync(WorkItem item, ProcessingSlot slot)
+    {
+        var isProcessed = false;
+        slot.Begin(item.Partition, item.Record.Offset.Value);
         try
         {
             isProcessed = await TryHandleAsync(item).ConfigureAwait(false);
@@ -35,7 +53,7 @@ internal sealed partial class HandlerRun
         }
 
         slot.End();
-        item.Partition.Settle(item.Records, offset, isProcessed);
+        return isProcessed;
     }
 
     /// <summary>False: the record is to be processed again, by whoever reads the partition next.</summary>
@@ -43,7 +61,8 @@ internal sealed partial class HandlerRun
     {
         if (item.DecodingError is { } undecodable)
         {
-            await _options.OnFailed!(new FailedRecord(item.Record, undecodable, Attempts: 0), item.CancellationToken).ConfigureAwait(false);
+            var malformed = new FailedRecord(item.Record, undecodable, Attempts: 0) { Group = _consumer.Group };
+            await _options.OnFailed!(malformed, item.CancellationToken).ConfigureAwait(false);
             return true;
         }
 
@@ -77,7 +96,7 @@ internal sealed partial class HandlerRun
             catch (Exception error)
             {
                 ClientTracing.Fail(span, error);
-                var failed = new FailedRecord(item.Record, error, attempt);
+                var failed = new FailedRecord(item.Record, error, attempt) { Group = _consumer.Group };
                 if (_options.OnFailed is not { } onFailed)
                 {
                     throw new HandlerFailedException(failed);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ClusterLog.Client.Consuming;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
@@ -9,6 +10,9 @@ internal sealed partial class HandlerRun : IDisposable
 {
     private readonly Dictionary<TopicPartition, PartitionWorker> _workers = [];
     private readonly List<CancellationTokenSource> _handlerTokens = [];
+
+    // Without keyed workers, a partition's own and redriven records take turns.
+    private readonly ConcurrentDictionary<TopicPartition, SemaphoreSlim> _turns = [];
     private readonly CancellationTokenSource _halting = new();
     private readonly CancellationTokenSource _aborting;
     private readonly ClusterAccess _access;
@@ -34,9 +38,15 @@ internal sealed partial class HandlerRun : IDisposable
         _keyed = options.Workers is { } count ? new KeyedWorkers(count, monitor, HandleAsync) : null;
     }
 
+    /// <summary>Only OnFailed writes letters. With manual commits, a handler's return does not finish its record.</summary>
+    private bool TakesRedriven => _options.OnFailed is not null && _consumer.CommitMode != CommitMode.Manual;
+
     /// <summary>Runs until cancelled. When it ends, no handler runs any more.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        var redriving = TakesRedriven
+            ? new RedrivenRecords(_access, _consumer.Group, _assignment, HandleRedrivenAsync).RunAsync(_halting.Token)
+            : Task.CompletedTask;
         using (cancellationToken.Register(Halt))
         {
             try
@@ -55,7 +65,7 @@ internal sealed partial class HandlerRun : IDisposable
         }
 
         Halt();
-        await Task.WhenAll(_workers.Values.Select(static worker => worker.Run)).ConfigureAwait(false);
+        await Task.WhenAll(_workers.Values.Select(static worker => worker.Run).Append(redriving)).ConfigureAwait(false);
         if (_keyed is not null)
         {
             await _keyed.DisposeAsync().ConfigureAwait(false);
@@ -116,8 +126,34 @@ internal sealed partial class HandlerRun : IDisposable
         return _workers[partition.Id] = worker;
     }
 
-    private Task TakeAsync(WorkItem item, ProcessingSlot slot, CancellationToken cancellationToken) =>
-        _keyed?.AddAsync(item, cancellationToken) ?? HandleAsync(item, slot);
+    private Task TakeAsync(WorkItem item, ProcessingSlot slot, CancellationToken cancellationToken)
+    {
+        if (_keyed is not null)
+        {
+            return _keyed.AddAsync(item, cancellationToken);
+        }
+
+        return TakesRedriven ? HandleInTurnAsync(item, slot) : HandleAsync(item, slot);
+    }
+
+    private async Task HandleInTurnAsync(WorkItem item, ProcessingSlot slot)
+    {
+        var turn = _turns.GetOrAdd(item.Partition.Id, static _ => new SemaphoreSlim(1));
+        await turn.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+        await HandleAsync(item, slot).ConfigureAwait(false);
+        turn.Release();
+    }
+
+    /// <returns>Whether the record was processed.</returns>
+    private async Task<bool> HandleRedrivenAsync(GroupPartition partition, ConsumedRecord record)
+    {
+        using var handling = CancellationTokenSource.CreateLinkedTokenSource(partition.Lost, _aborting.Token);
+        using var slot = _monitor.Add();
+        var outcome = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var item = new WorkItem(partition, Records: null, record, handling.Token) { Outcome = outcome };
+        await TakeAsync(item, slot, _halting.Token).ConfigureAwait(false);
+        return await outcome.Task.ConfigureAwait(false);
+    }
 
     private void Fail(Exception error)
     {

@@ -14,6 +14,12 @@ internal static class LetterHeaders
     public const string Subscription = Prefix + "subscription";
     public const string Id = Prefix + "id";
     public const string MessageId = Prefix + "message.id";
+    public const string TopicId = Prefix + "topic.id";
+    public const string Timestamp = Prefix + "timestamp";
+    public const string Exception = Prefix + "exception";
+
+    /// <summary>Present if the value is only these bytes of the record's.</summary>
+    public const string Range = Prefix + "range";
 
     /// <summary>Present if the value is not the record's: <c>batch</c> for a record batch that holds it, or <c>omitted</c>.</summary>
     public const string Content = Prefix + "content";

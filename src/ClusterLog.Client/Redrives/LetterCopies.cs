@@ -15,6 +15,12 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
     /// <summary>An upper bound on what the encoding adds to a record, or to a header.</summary>
     private const int FramingBytesMax = 32;
 
+    private readonly CopyHeaders _headers = new(access, subscription, redrive);
+
+    // Null for a subscription, whose copies go to the topics of their originals.
+    private readonly string? _groupQueue =
+        GroupLetters.GroupOf(subscription) is { } group ? GroupLetters.QueueOf(group) : null;
+
     private IReadOnlyList<SubscriptionDescription>? _subscriptions;
 
     /// <summary>Why the first requested copy that could not be made was left; null if there was none.</summary>
@@ -24,7 +30,7 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
     public bool HasCopied { get; private set; }
 
     /// <summary>False if copies only stand in for missing originals. Then a refused copy is no error.</summary>
-    private bool AreRequested => redrive.Copies || redrive.IsMove;
+    private bool AreRequested => redrive.Copies || redrive.IsMove || _groupQueue is not null;
 
     /// <summary>Copies the letters in their order.</summary>
     /// <exception cref="ClusterLogException">A letter does not say where it came from. Nothing was copied.</exception>
@@ -83,7 +89,7 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
 
     private string? TopicOf(LeasedRecord letter) => redrive.IsMove
         ? redrive.Destination ?? letter.Record.GetHeader(LetterHeaders.Subscription)
-        : LetterOriginals.PartitionOf(letter).Topic;
+        : _groupQueue ?? LetterOriginals.PartitionOf(letter).Topic;
 
     private async Task CopyAsync(
         (Producer Plain, Producer Compressing) producers,
@@ -108,7 +114,8 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
         foreach (var letter in letters[..room])
         {
             var original = ToCopy(letter, target);
-            var copy = redrive.EditCopy?.Invoke(original) ?? original;
+            var edited = Edit(original);
+            var copy = await _headers.AddAsync(letter.Record, edited, cancellationToken).ConfigureAwait(false);
             if (!target.Accepts(copy))
             {
                 batch.Gone++;
@@ -141,8 +148,9 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
 
     private async Task<CopyTarget?> FindTargetAsync(string? topic, CancellationToken cancellationToken)
     {
+        var reader = GroupLetters.SubscriptionOf(subscription);
         var target = string.IsNullOrEmpty(topic) ? null : await CopyTarget
-            .FindAsync(access, redrive.IsMove ? topic : subscription, topic, cancellationToken).ConfigureAwait(false);
+            .FindAsync(access, redrive.IsMove ? topic : reader, topic, cancellationToken).ConfigureAwait(false);
         if (target is null || AreRequested)
         {
             return target;
@@ -162,7 +170,9 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
     private ProducerRecord ToCopy(LeasedRecord letter, CopyTarget target)
     {
         var record = letter.Record;
-        var partition = redrive.IsMove ? int.MaxValue : LetterOriginals.PartitionOf(letter).Partition;
+        var partition = redrive.IsMove || _groupQueue is not null
+            ? int.MaxValue
+            : LetterOriginals.PartitionOf(letter).Partition;
 
         // Only a leased letter is safe from concurrent redrives. Others need the id that identifies their letter.
         var id = redrive.IsMove || letter.Deliveries == 0 ? null : record.GetHeader(LetterHeaders.MessageId);
@@ -178,13 +188,22 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
         };
     }
 
+    private ProducerRecord Edit(ProducerRecord original)
+    {
+        var edited = redrive.EditCopy?.Invoke(original) ?? original;
+
+        // Another key can belong to another partition.
+        var isSameKey = edited.Key.GetValueOrDefault().Span.SequenceEqual(original.Key.GetValueOrDefault().Span);
+        return isSameKey ? edited : edited with { Partition = null };
+    }
+
     /// <returns>Null once the copy is stored.</returns>
     private async Task<ClusterLogException?> TrySendAsync(
         Producer producer, LeasedRecord letter, ProducerRecord copy, CancellationToken cancellationToken)
     {
-        if (letter.Record.GetHeader(LetterHeaders.Content) is not null)
+        if (LetterOrigin.FindDefect(subscription, letter.Record) is { } defect)
         {
-            return new(ErrorCode.InvalidArgument, "it contains no copy of the original record.");
+            return new(ErrorCode.InvalidArgument, defect);
         }
 
         // Schema validation lets an unchanged copy back into its topic. Any other is a new record.

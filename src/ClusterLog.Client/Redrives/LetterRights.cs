@@ -2,6 +2,7 @@ using ClusterLog.Client.Managing;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Redrives;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Steps;
 
@@ -20,6 +21,12 @@ internal static class LetterRights
     public static async Task RequireAsync(
         ClusterAccess access, string subscription, bool leases, CancellationToken cancellationToken)
     {
+        if (GroupLetters.GroupOf(subscription) is { } group)
+        {
+            await StepPreview.RequireAsync(access, StepsOfGroup(group), cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
         var found = await new SubscriptionLookup(access).FindAsync(subscription, cancellationToken)
             .ConfigureAwait(false);
         List<ChangeStep> steps =
@@ -54,5 +61,18 @@ internal static class LetterRights
         }
 
         await StepPreview.RequireAsync(access, steps, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>What it takes to remove a group's letters.</summary>
+    public static ChangeStep[] StepsOfGroup(string group)
+    {
+        var (topic, queue) = (GroupLetters.TopicOf(group), GroupLetters.QueueOf(group));
+        return
+        [
+            ChangeStep.Use(AclResourceType.Group, group, AclOperation.Read),
+            ChangeStep.Use(AclResourceType.Topic, topic, AclOperation.Read),
+            DeadLetterQueue.TrackingStep(queue, topic),
+            ChangeStep.Use(AclResourceType.Subscription, RedriveSubscription.NameOf(queue), AclOperation.Describe),
+        ];
     }
 }

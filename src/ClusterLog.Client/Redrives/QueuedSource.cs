@@ -3,7 +3,7 @@ using ClusterLog.Client.Queues;
 namespace ClusterLog.Client.Redrives;
 
 /// <summary>
-/// A subscription's letters in dead-letter queues that have consumers of their own. They are read without leases,
+/// A group's letters, or a subscription's in dead-letter queues that have consumers. They are read without leases,
 /// which would count as receives of other sources' letters. Those that a consumer holds are left to it.
 /// </summary>
 internal sealed class QueuedSource(WaitingLetters waiting, RedriveOptions options) : ILetterSource
@@ -22,7 +22,7 @@ internal sealed class QueuedSource(WaitingLetters waiting, RedriveOptions option
         var source = new QueuedSource(waiting, options);
         foreach (var topic in topics.Where(static topic => !topic.IsBuffer))
         {
-            var (_, end) = await waiting.CountAsync(topic.Topic, cancellationToken).ConfigureAwait(false);
+            var (_, end) = await waiting.CountAsync(topic, cancellationToken).ConfigureAwait(false);
             source._unread.Enqueue((topic, end));
         }
 
@@ -34,8 +34,7 @@ internal sealed class QueuedSource(WaitingLetters waiting, RedriveOptions option
         while (_unread.TryPeek(out var unread))
         {
             var (taken, bytes) = (new List<LeasedRecord>(), 0L);
-            var letters = waiting.ReadAsync(
-                unread.Topic.Topic, _next, unread.End, skipsLeased: true, cancellationToken);
+            var letters = waiting.ReadAsync(unread.Topic, _next, unread.End, skipsLeased: true, cancellationToken);
             await foreach (var letter in letters.ConfigureAwait(false))
             {
                 (_next, bytes) = (letter.Offset.Value + 1, bytes + letter.PayloadBytes);

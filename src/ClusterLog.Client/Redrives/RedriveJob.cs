@@ -5,7 +5,9 @@ using ClusterLog.Protocol.Redrives;
 namespace ClusterLog.Client;
 
 /// <summary>A redrive that runs, or ran, in the brokers. Its counts lag by up to a second while it runs.</summary>
-/// <param name="Subscription">The subscription whose dead letters it redrives; for a move task, its queue.</param>
+/// <param name="Subscription">
+/// The subscription whose dead letters it redrives, or <see cref="DeadLetters.OfGroup"/>; for a move task, its queue.
+/// </param>
 /// <param name="Id">Its number among the jobs of that subscription.</param>
 /// <param name="State">Its state.</param>
 /// <param name="Total">
@@ -52,7 +54,13 @@ public sealed record RedriveJob(string Subscription, long Id, RedriveState State
 
     /// <summary>Null if the entry is malformed.</summary>
     internal static RedriveJob? Of(CatalogEntry entry) => StoredRedrive.Of(entry) is { } job
-        ? new(entry.Key.Resource, StoredRedrive.IdOf(entry.Key), job.State, job.Total, job.Redriven, job.Gone)
+        ? new(
+            GroupLetters.SourceOfSubscription(entry.Key.Resource),
+            StoredRedrive.IdOf(entry.Key),
+            job.State,
+            job.Total,
+            job.Redriven,
+            job.Gone)
         {
             LacksSource = job.LacksSource,
             Held = job.Held,

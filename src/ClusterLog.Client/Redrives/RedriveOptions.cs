@@ -66,6 +66,13 @@ public sealed record RedriveOptions
     internal bool HasDelegates =>
         Where != All || EditCopy is not null || OnCopied is not null || OnProgress is not null;
 
+    /// <summary>Selects one letter. Its time tells it from a letter at the same offset of a recreated topic.</summary>
+    internal static RedriveOptions Of(ConsumedRecord letter)
+    {
+        var place = (letter.Partition, letter.Offset, letter.Timestamp);
+        return new() { Where = other => (other.Partition, other.Offset, other.Timestamp) == place, RecordsMax = 1 };
+    }
+
     internal bool Selects(ConsumedRecord letter) =>
         Where(letter) && Headers.All(header => letter.GetHeader(header.Key) == header.Value);
 

@@ -1,6 +1,7 @@
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Redrives;
 
 namespace ClusterLog.Client.Redrives;
 
@@ -15,7 +16,7 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
     // Task.Delay takes no more than 49 days.
     private const double PauseSecondsMax = 86_400;
 
-    private readonly LetterOriginals _originals = new(access, subscription);
+    private readonly LetterOriginals? _originals = LetterOriginals.Of(access, subscription);
     private readonly LetterCopies _copies = new(access, subscription, options);
 
     // An interrupted run counted these letters, and may not have removed them.
@@ -79,6 +80,12 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
     private async Task<ILetterSource> OpenAsync(CancellationToken cancellationToken)
     {
         var waiting = new WaitingLetters(access, subscription);
+        if (GroupLetters.GroupOf(subscription) is { } group)
+        {
+            var places = await GroupRedrive.PrepareAsync(access, group, cancellationToken).ConfigureAwait(false);
+            return await QueuedSource.OpenAsync(waiting, places, options, cancellationToken).ConfigureAwait(false);
+        }
+
         var topics = options.IsMove
             ? null
             : await waiting.FindAsync(forRemoval: true, cancellationToken).ConfigureAwait(false);
@@ -144,7 +151,7 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
         using var grace = new CancellationTokenSource(Timeout.InfiniteTimeSpan, access.Time);
         using var link = cancellationToken.Register(() => grace.CancelAfter(access.Options.RequestTimeout));
         letters = await source.ConfirmAsync(letters, grace.Token).ConfigureAwait(false);
-        if (letters.Count > 0 && !options.Copies && !options.IsMove)
+        if (letters.Count > 0 && _originals is not null && !options.Copies && !options.IsMove)
         {
             var requeued = await _originals.RedeliverAsync(letters, grace.Token).ConfigureAwait(false);
             await FinishAsync(source, requeued, gone: 0, grace.Token).ConfigureAwait(false);
@@ -157,7 +164,7 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
         }
 
         var batch = await _copies.ProduceAsync(letters, grace.Token).ConfigureAwait(false);
-        if (!options.IsMove)
+        if (_originals is not null && !options.IsMove)
         {
             // A parked original would hold back its copy.
             await _originals.DropAsync(batch.Copied, grace.Token).ConfigureAwait(false);

@@ -1,12 +1,13 @@
 using System.Globalization;
 using ClusterLog.Client;
+using ClusterLog.Protocol.Redrives;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using LetterTrail = ClusterLog.Protocol.Batches.LetterTrail;
 
 namespace ClusterLog.Web.Api;
 
-/// <summary>Dead letters. Brokers write them to one partition, so an offset identifies one.</summary>
+/// <summary>Dead letters. Brokers write a subscription's to one partition, so an offset identifies one.</summary>
 internal static class DeadLetterRoutes
 {
     public static void Map(IEndpointRouteBuilder api)
@@ -19,9 +20,10 @@ internal static class DeadLetterRoutes
         RedriveRoutes.Map(letters);
         letters.MapDelete("", PurgeAsync)
             .Named("purgeDeadLetters", "Discard all dead letters");
+        GroupLetterRoutes.Map(all);
     }
 
-    private static async Task<Page<RecordJson>> ListAsync(
+    public static async Task<Page<RecordJson>> ListAsync(
         ApiCall call, string subscription, int? limit, string? cursor, bool decode = false)
     {
         List<RecordJson> records = [];
@@ -29,17 +31,22 @@ internal static class DeadLetterRoutes
         var source = call.Read(
             token => call.Admin.ReadDeadLettersFromAsync(subscription, topic, offset, token), decode, call.Aborted);
         var hasMore = await RecordJson.FillAsync(call, records, source, Require.Limit(limit));
-        return new(records, hasMore ? CursorAfter(records[^1].Source) : null);
+        return new(records, hasMore ? CursorAfter(subscription, records[^1].Source) : null);
     }
 
-    private static string CursorAfter(ConsumedRecord letter)
+    private static string CursorAfter(string source, ConsumedRecord letter)
     {
+        if (GroupLetters.GroupOf(source) is not null)
+        {
+            return $"{letter.Partition}:{letter.Offset.Value + 1}";
+        }
+
         // Only letters that passed an exchange can be outside the subscription's dead-letter topic.
         var isRouted = letter.Headers.Any(static header => header.Name == LetterTrail.Header);
         return isRouted ? $"{letter.Topic}:{letter.Offset.Value + 1}" : $"{letter.Offset.Value + 1}";
     }
 
-    private static async Task<PurgeResult> PurgeAsync(ApiCall call, string subscription) => new(
+    public static async Task<PurgeResult> PurgeAsync(ApiCall call, string subscription) => new(
         await call.Admin.PurgeDeadLettersAsync(subscription, call.Aborted),
         await call.Admin.CountHeldLettersAsync(subscription, call.Aborted));
 

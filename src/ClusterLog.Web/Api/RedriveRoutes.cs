@@ -29,7 +29,7 @@ internal static class RedriveRoutes
             .Named("cancelRedrive", "Cancel a redrive job after its current batch");
     }
 
-    private static async Task<RedriveResult> RedriveAsync(ApiCall call, string subscription, RedriveBody body)
+    public static async Task<RedriveResult> RedriveAsync(ApiCall call, string subscription, RedriveBody body)
     {
         var options = new RedriveJobBody(body.Reason, body.Limit, body.Copies, body.Rate).ToOptions();
         if (body.Offsets is null)
@@ -54,7 +54,8 @@ internal static class RedriveRoutes
 
         bool IsNamed(ConsumedRecord letter)
         {
-            var isNamed = (topic is null || letter.Topic == topic) && offsets.Contains(letter.Offset.Value);
+            var isNamed = (topic is null || letter.Topic == topic) && letter.Partition.Partition == body.Partition
+                && offsets.Contains(letter.Offset.Value);
             if (isNamed)
             {
                 missing.Remove(letter.Offset.Value);
@@ -65,13 +66,15 @@ internal static class RedriveRoutes
     }
 
     /// <param name="Topic">Which topic the offsets are of, if the letters wait in several.</param>
+    /// <param name="Partition">Which partition the offsets are of. Only a group's letters can be outside the first.</param>
     internal sealed record RedriveBody(
         long[]? Offsets = null,
         string? Reason = null,
         long? Limit = null,
         bool Copies = false,
         double? Rate = null,
-        string? Topic = null);
+        string? Topic = null,
+        int Partition = 0);
 
     internal sealed record RedriveJobBody(
         string? Reason = null, long? Limit = null, bool Copies = false, double? Rate = null)

@@ -6,7 +6,7 @@ using ClusterLog.Web.Records;
 
 namespace ClusterLog.Web.Queues;
 
-/// <summary>Lists a subscription's dead letters, and redrives or purges single ones.</summary>
+/// <summary>Lists the dead letters of a subscription or group, and redrives or purges single ones.</summary>
 internal sealed class DeadLetterInbox(ClusterLogClient client, string subscription, string topic)
 {
     public const int LettersMax = 1_000;
@@ -27,19 +27,18 @@ internal sealed class DeadLetterInbox(ClusterLogClient client, string subscripti
             .Select(static letter => (Reason: ReasonOf(letter.Record), Row: RecordRow.OfDecoded(letter)))
             .ToListAsync(cancellationToken);
 
-    /// <summary>Delivers the original again, to this subscription only.</summary>
+    /// <summary>Delivers the original again, to this subscription or group only.</summary>
     public Task RedriveAsync(ConsumedRecord letter, CancellationToken cancellationToken) => RedriveOneAsync(letter, new(), cancellationToken);
 
     /// <summary>Produces a copy with another key, value and headers. The letter is removed only after the copy is stored.</summary>
     public async Task<DeliveryReport> RedriveEditedAsync(ConsumedRecord letter, RecordDraft draft, CancellationToken cancellationToken)
     {
         var edited = await draft.ToRecordAsync(client.Admin.Schemas, topic, cancellationToken);
-        var isSameKey = edited.Key.GetValueOrDefault().Span.SequenceEqual(letter.Key.GetValueOrDefault().Span);
         DeliveryReport? stored = null;
         var options = new RedriveOptions
         {
             Copies = true,
-            EditCopy = copy => copy with { Key = edited.Key, Value = edited.Value, Headers = edited.Headers, Partition = isSameKey ? copy.Partition : null },
+            EditCopy = copy => copy with { Key = edited.Key, Value = edited.Value, Headers = edited.Headers },
             OnCopied = report => stored = report,
         };
         try
@@ -81,9 +80,7 @@ internal sealed class DeadLetterInbox(ClusterLogClient client, string subscripti
         }
     }
 
-    // The time tells it from a letter at the same offset of a recreated topic.
-    private static Func<ConsumedRecord, bool> Is(ConsumedRecord letter) =>
-        other => (other.Partition, other.Offset, other.Timestamp) == (letter.Partition, letter.Offset, letter.Timestamp);
+    private static Func<ConsumedRecord, bool> Is(ConsumedRecord letter) => RedriveOptions.Of(letter).Where;
 
     private static ClusterLogException NotWaiting() => new(
         ErrorCode.InvalidArgument, "Nothing changed: this letter was already redriven or purged, or another client is holding it.");

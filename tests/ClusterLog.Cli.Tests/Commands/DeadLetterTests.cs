@@ -40,6 +40,45 @@ public sealed class DeadLetterTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Show_OfAPosition_PrintsTheExceptionAsText()
+    {
+        var exception = RecordHeader.Text("clusterlog.failed.exception", "IOException: \u001b[2J\n   at Send()\n");
+        _cluster.DeadLetters[1] = _cluster.DeadLetters[1] with { Headers = [.. _cluster.DeadLetters[1].Headers, exception] };
+
+        var shown = await RunAsync("dlq", "show", "mails", "orders/1@5");
+
+        Assert.StartsWith("Original: orders/1@5\n", shown, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "Header:   tenant=8\nValue:    v5\nException:\n  IOException: \\u001b[2J\n     at Send()\n",
+            shown,
+            StringComparison.Ordinal);
+        Assert.StartsWith("Original: orders/1@3\n", await RunAsync("dlq", "show", "mails"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Edit_OfAGroupsLetter_RedrivesOnlyThatOneAsAChangedCopy()
+    {
+        Assert.Equal(
+            "Redrove 1 record to group billing.\n",
+            await RunAsync("dlq", "edit", "billing", "orders/1@5", "--group", "--value", "mended"));
+
+        var copy = _cluster.RedriveOptions!.EditCopy!(new("orders", "v5"u8.ToArray()) { Key = "k"u8.ToArray() });
+        Assert.Equal("kmended", Encoding.UTF8.GetString([.. copy.Key!.Value.Span, .. copy.Value!.Value.Span]));
+        Assert.Equal("3", Assert.Single(_cluster.DeadLetters).GetHeader("clusterlog.failed.offset"));
+    }
+
+    [Theory]
+    [InlineData("dlq edit mails orders/1@3", "Give --value or --key")]
+    [InlineData("dlq edit mails orders/1@4 --value x", "No dead letter of mails is waiting for 'orders/1@4'")]
+    public async Task Edit_WithBadInput_ChangesNothing(string line, string expected)
+    {
+        using var runner = new CommandRunner { Cluster = _cluster };
+        Assert.NotEqual(ExitCode.Success, await runner.RunAsync(line.Split(' ')));
+        Assert.Contains(expected, runner.Error, StringComparison.Ordinal);
+        Assert.Equal(2, _cluster.DeadLetters.Count);
+    }
+
+    [Fact]
     public async Task Redrive_ByAHeader_TakesThoseAndTellsWhatIsGone()
     {
         Assert.Equal(

@@ -54,6 +54,11 @@ internal sealed partial class MemoryCluster
         Task.FromResult<IReadOnlyList<DeadLetterSummary>>(
             [.. Subscriptions.Keys.Select(name => new DeadLetterSummary(name, $"{name}.dead", DeadLetters.Count))]);
 
+    public Task<IReadOnlyList<GroupDeadLetterSummary>> ListGroupDeadLettersAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<GroupDeadLetterSummary>>([]);
+
+    public Task<string> FindLetterSourceAsync(string name, CancellationToken cancellationToken) => Task.FromResult(name);
+
     public IAsyncEnumerable<ConsumedRecord> ReadDeadLettersAsync(string subscription, CancellationToken cancellationToken) =>
         DeadLetters.ToAsyncEnumerable();
 

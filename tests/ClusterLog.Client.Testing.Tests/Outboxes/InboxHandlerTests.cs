@@ -88,6 +88,40 @@ public sealed class InboxHandlerTests(OutboxCluster fixture) : IAsyncDisposable
         Assert.Equal(hadCommitted ? 1 : 2, _script.Calls);
     }
 
+    [Theory]
+    [InlineData("order-1")]
+    [InlineData(null)]
+    public async Task EditedCopy_TakesEffectOnlyForTheQueueThatFailed(string? messageId)
+    {
+        await _shop.CreateTopicAsync();
+        var once = new SubscriptionOptions { Settings = new Dictionary<string, string> { ["failures.max"] = "1" } };
+        await _shop.Client.Admin.CreateSubscriptionAsync(_shop.Topic, _shop.Topic, once, Token);
+        await ProduceAsync(_shop.Topic, ("bad", messageId));
+        _script.FailsWorkerOn = "bad";
+        await StartAsync(clusterLog => clusterLog
+            .AddInboxWorker<ShopContext, Worker>(_shop.Topic)
+            .AddInboxConsumer<ShopContext, Consumer>(_shop.Topic, _shop.Topic));
+
+        // The first copy fails too. Each edit also drops all headers.
+        await EditAsync("bad");
+        await EditAsync("mended");
+
+        await _shop.WaitForLogAsync(Skipped, 2);
+        Assert.Equal(["bad", "mended"], await WaitForOrdersAsync(2));
+
+        async Task EditAsync(string value)
+        {
+            var admin = _shop.Client.Admin;
+            await UntilAsync(async () => await admin.ReadDeadLettersAsync(_shop.Topic, Token).AnyAsync(Token));
+            var edit = new RedriveOptions
+            {
+                Copies = true,
+                EditCopy = copy => copy with { Value = Encoding.UTF8.GetBytes(value), Headers = [] },
+            };
+            Assert.Equal(1, (await admin.RedriveAsync(_shop.Topic, edit, Token)).Redriven);
+        }
+    }
+
     [Fact]
     public async Task Cleanup_DeletesOnlyThisConsumersExpiredRowsInBoundedStatements()
     {
@@ -150,6 +184,8 @@ public sealed class InboxHandlerTests(OutboxCluster fixture) : IAsyncDisposable
 
         public string? Destination { get; set; }
 
+        public string? FailsWorkerOn { get; set; }
+
         public Action? AfterSave { get; set; }
 
         public async Task HandleAsync(ShopContext context, ConsumedRecord record)
@@ -172,7 +208,9 @@ public sealed class InboxHandlerTests(OutboxCluster fixture) : IAsyncDisposable
     private sealed class Worker(ShopContext context, Script script) : IWorkHandler
     {
         public Task HandleAsync(LeasedRecord work, CancellationToken cancellationToken) =>
-            script.HandleAsync(context, work.Record);
+            Text(work.Record) == script.FailsWorkerOn
+                ? throw new InvalidOperationException("Injected.")
+                : script.HandleAsync(context, work.Record);
     }
 
     private sealed class Consumer(ShopContext context, Script script) : IRecordHandler

@@ -33,11 +33,15 @@ public sealed class DeadLettersTests : GroupTest
         var letter = Assert.Single(await Text.ReadAsync(Client, new ConsumeOptions { Topic = "t.failed", UntilEnd = true }));
         Assert.Equal(("k", "bad"), (letter.As<string, string>().Key, Text.Value(letter)));
         Assert.Equal((7, null, "orders.eu"), (letter.Priority, letter.DeliverAt, letter.RoutingKey));
+        var original = Assert.Single(await Text.ReadAsync(Client, new ConsumeOptions { Topic = "t", UntilEnd = true }));
+        var exception = letter.GetHeader("clusterlog.failed.exception");
+        Assert.Matches("(?s)^System.FormatException: x{400}\n.*DeadLettersTests", exception);
         Assert.Equal(
             [
                 ("source", "shop"), ("none", null), ("clusterlog.failed.reason", $"FormatException: {new string('x', 983)}"),
                 ("clusterlog.failed.topic", "t"), ("clusterlog.failed.partition", "3"), ("clusterlog.failed.offset", "0"),
-                ("clusterlog.failed.attempts", "2"),
+                ("clusterlog.failed.attempts", "2"), ("clusterlog.failed.timestamp", $"{original.Timestamp.ToUnixTimeMilliseconds()}"),
+                ("clusterlog.failed.group", "g"), ("clusterlog.failed.exception", exception),
             ],
             letter.Headers.Select(header => (header.Name, letter.GetHeader(header.Name))));
         Assert.Equal(1, Group.OffsetOf(Id(3)));

@@ -56,7 +56,7 @@ public sealed class DeadLetterQueueTests : QueueTest
         Assert.Equal(new RedriveResult(2, 0), await Client.Admin.RedriveAsync("s", copies, Cancelled));
         var produced = await Text.ReadAsync(Client, new ConsumeOptions { Topic = "t", Partitions = [0], UntilEnd = true, From = StartPosition.AtOffset(3) });
         Assert.Equal(["0", "1"], produced.Select(Text.Value));
-        Assert.Equal(["kind"], produced[0].Headers.Select(static header => header.Name));
+        Assert.Equal(["kind", "clusterlog.outbox.id"], produced[0].Headers.Select(static header => header.Name));
         Assert.Equal((7, null, "orders.eu"), (produced[0].Priority, produced[0].DeliverAt, produced[0].RoutingKey));
     }
 

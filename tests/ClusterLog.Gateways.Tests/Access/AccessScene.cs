@@ -237,6 +237,7 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
             .. routes.Select(static route => route.ToEntry()),
             Webhook.ToEntry() with { OwnerSubscription = Webhook.Destination },
             job.ToEntry(StoredRedrive.KeyOf("b-shop-work", 1)),
+            job.ToEntry(StoredRedrive.KeyOf("b-shop-team._redriven", 1)),
             (job with { IsMove = true, Destination = "canary-queue" }).ToEntry(StoredRedrive.KeyOf(Own, 1)),
             QueueEntry("sqs.queue", Own, new { Name = Own, Attributes = redrive, Tags = none }),
             QueueEntry("sqs.queue", "b-shop-work", new { Name = "b-shop-work", Attributes = none, Tags = none }),
@@ -346,6 +347,13 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
 
             // This creates the subscription that tracks its dead letters.
             await Admin.RedriveAsync("b-shop-work", null, Token);
+        }
+
+        if (!Snapshot.Topics.ContainsKey("b-shop-team.dead"))
+        {
+            await Admin.CreateTopicAsync("b-shop-team.dead", 1, cancellationToken: Token);
+            await Admin.SetGroupOffsetsAsync("b-shop-team", [At("b-shop-team.dead")], false, Token);
+            await Admin.RedriveAsync(DeadLetters.OfGroup("b-shop-team"), null, Token);
         }
     }
 }

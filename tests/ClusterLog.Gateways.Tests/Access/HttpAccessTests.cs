@@ -24,6 +24,12 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
     private const string RunJobs = "Alter Subscription b-shop-work";
     private const string Drop = RunJobs + ", Read Subscription b-shop-work, Read Topic b-shop-work, "
         + "Read Topic b-shop-work.dead, All Subscription b-shop-work.redrive";
+    private const string GroupLetters = "groups/$-team/dead-letters";
+    private const string SeeGroupJobs = "Describe Subscription b-shop-team._redriven";
+    private const string DropOfGroup =
+        "Read Group b-shop-team, Read Topic b-shop-team.dead, All Subscription b-shop-team._redriven.redrive";
+    private const string RedriveGroup =
+        DropOfGroup + ", All Subscription b-shop-team._redriven, All Topic b-shop-team._redriven";
     private const string Push = "Alter Subscription b-shop-push, Read Subscription b-shop-push, Read Topic b-shop-push";
     private const string Binding = "{'source':'$-x','destination':'$'";
     private const string Acls =
@@ -94,6 +100,14 @@ public sealed class HttpAccessTests(AccessCluster cluster) : IClassFixture<Acces
         Of("listRedrives", $"GET {Letters}/redrives", SeeJobs),
         Of("describeRedrive", $"GET {Letters}/redrives/1", SeeJobs),
         Of("cancelRedrive", $"DELETE {Letters}/redrives/1", SeeJobs),
+        List("countGroupDeadLetters", "dead-letters/groups", "Describe Group b-shop-team, Describe Topic b-shop-team.dead"),
+        Of("listGroupDeadLetters", $"GET {GroupLetters}", "Describe Group b-shop-team, Read Topic b-shop-team.dead"),
+        Of("purgeGroupDeadLetters", $"DELETE {GroupLetters}", DropOfGroup),
+        Of("redriveGroup", $"POST {GroupLetters}/redrive {{}}", RedriveGroup),
+        Of("startGroupRedrive", $"POST {GroupLetters}/redrives {{}}", RedriveGroup),
+        List("listGroupRedrives", $"{GroupLetters}/redrives", SeeGroupJobs),
+        Of("describeGroupRedrive", $"GET {GroupLetters}/redrives/1", SeeGroupJobs) with { NotFound = "400" },
+        Of("cancelGroupRedrive", $"DELETE {GroupLetters}/redrives/1", SeeGroupJobs) with { NotFound = "400" },
         List("listExchanges", "exchanges", "Describe Topic b-shop-x"),
         Of("createExchange", "POST exchanges {'name':'$-new','type':'direct'}", "Create Topic b-shop-new"),
         Route("deleteExchange", "DELETE exchanges/$-x", "Delete Topic b-shop-x"),

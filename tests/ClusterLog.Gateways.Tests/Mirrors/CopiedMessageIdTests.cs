@@ -6,6 +6,7 @@ using ClusterLog.Aws.Sqs;
 using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Records;
+using ClusterLog.Client.Redrives;
 using ClusterLog.Gateways.Messages;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Gateways.Tests.Push;
@@ -196,11 +197,11 @@ public sealed class CopiedMessageIdTests : IAsyncDisposable
     /// <summary>Each kind of id, in the order of the records.</summary>
     private static async Task<Dictionary<string, List<string>>> ReadDerivedAsync(GatewayCluster cluster, int count)
     {
-        var inbox = new PositionIds();
+        var inbox = new RecordIdentities();
         List<string> handled = [];
         await foreach (var record in cluster.Client.ConsumeAsync(new() { Topic = "hook" }, Cancellation).Take(count))
         {
-            handled.Add(await inbox.GetAsync(cluster.Client.Access, record, Cancellation));
+            handled.Add(await inbox.GetOfPositionAsync(cluster.Client.Access, record, Cancellation));
         }
 
         await using var endpoint = await PushEndpoint.StartAsync();

@@ -220,6 +220,8 @@ internal static partial class GoldenMessages
         new GoldenRequest<CountQueueRequest>("CountQueueRequest", 68, new(Mails, Topic, 3, true, 5)),
         Response(ApiKey.CountQueue, 68, new CountQueueResponse(1, 2, 3, 4, 5, 6)),
         new GoldenRequest<DeadLettersRequest>("DeadLettersRequest", 112, new(Mails, Topic, 7, true, [new(1, 3)])),
+        new GoldenRequest<DeadLettersRequest>(
+            "DeadLettersRequest.Partition", 112, new(Mails, Topic, 7, true, [new(1, 3)]) { Partition = 2 }),
         Response(ApiKey.DeadLetters, 112, new DeadLettersResponse([new(1, 3)], 2, 9)),
         Response(
             ApiKey.DescribeSubscriptions,

@@ -296,6 +296,7 @@ FRAMES = {
     "CountQueueRequest": [68, 1, 68, "mails", TOPIC, 3, True, 5],
     "CountQueueResponse": [68, 0, 1, 2, 3, 4, 5, 6],
     "DeadLettersRequest": [112, 1, 112, "mails", TOPIC, 7, True, [[1, 3]]],
+    "DeadLettersRequest.Partition": [112, 1, 112, "mails", TOPIC, 7, True, [[1, 3]], 2],
     "DeadLettersResponse": [112, 0, [[1, 3]], 2, 9],
     "DescribeSubscriptionsResponse.Letters": [30, 0, [["mails", TOPIC, {}, [], [], [["dlq", True, False, 2]]]]],
     "AlterTenantRequest": [124, 1, 124, 7, [1, "a", "a-", ["User:b"], 1, None, 3], 5],

@@ -3,6 +3,8 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Batches;
+using ClusterLog.Protocol.Redrives;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Shards;
@@ -12,7 +14,8 @@ namespace ClusterLog.Broker.Controllers.Queues;
 
 /// <summary>
 /// Finds, counts and removes one source's dead letters in a <see cref="LetterQueue"/> that this broker leads. It takes
-/// no leases, so the other records of a shared queue keep their order and delivery counts. Thread safe.
+/// no leases, so the other records of a shared queue keep their order and delivery counts. A source is named as in
+/// <see cref="GroupLetters"/>. Thread safe.
 /// </summary>
 internal sealed class WaitingLetters(
     int broker, IShards shards, LeaseReader reader, Func<MetadataSnapshot> metadata, TimeProvider time)
@@ -29,14 +32,14 @@ internal sealed class WaitingLetters(
     /// <summary>The ascending offsets of the letters from an offset on, and the partition's end.</summary>
     /// <exception cref="BrokerException">NotLeader, or LeaderNotAvailable while letters are indexed.</exception>
     public Task<(Ranges Letters, long End)> FindAsync(
-        SubscriptionInfo source, LetterQueue queue, long from, bool skipsLeased) =>
+        string source, LetterQueue queue, long from, bool skipsLeased) =>
         FindAsync(source, queue, [(from, long.MaxValue)], skipsLeased, time.GetTimestamp());
 
     /// <summary>
     /// Makes a function that counts a source's letters in one of its queues: null if another broker leads, or they are
     /// still being indexed. Its calls, one at a time, share one time limit and one look at each queue.
     /// </summary>
-    public Func<SubscriptionInfo, LetterQueue, ValueTask<long?>> NewCounter()
+    public Func<string, LetterQueue, ValueTask<long?>> NewCounter()
     {
         var startedAt = time.GetTimestamp();
         Dictionary<(GroupId, LogIndex?, LogIndex?), (long Start, List<(long First, long End)> Waiting)?> looks = [];
@@ -74,11 +77,11 @@ internal sealed class WaitingLetters(
     /// <summary>Removes the source's letters among ascending ranges, except those that a consumer holds.</summary>
     /// <returns>How many were removed.</returns>
     /// <exception cref="BrokerException">Some may have been removed. Repeating the call is safe.</exception>
-    public async Task<long> RemoveAsync(SubscriptionInfo source, LetterQueue queue, Ranges ranges)
+    public async Task<long> RemoveAsync(string source, LetterQueue queue, Ranges ranges)
     {
+        var tracker = RedriveSubscription.NameOf(GroupLetters.SubscriptionOf(source));
         var holder = queue.Queue ?? queue.Progress ?? throw new BrokerException(
-            ErrorCode.MetadataNotAvailable,
-            $"Broker {broker} does not know the subscription '{RedriveSubscription.NameOf(source.Name)}' yet.");
+            ErrorCode.MetadataNotAvailable, $"Broker {broker} does not know the subscription '{tracker}' yet.");
         var (letters, _) = await FindAsync(source, queue, ranges, skipsLeased: true, time.GetTimestamp());
         return await DiscardAsync(queue.Partition, holder, letters);
     }
@@ -94,7 +97,7 @@ internal sealed class WaitingLetters(
             // Offsets below its start were never the redrive subscription's work.
             Ranges tracked = [(Math.Max(state.Start, queue.Progress!.StartOf(queue.Partition)), state.End)];
             var stale = inQueue.Among(inProgress.DoneAmong(tracked));
-            var redriven = await FindOwnAsync(source, queue.Partition, state.Start, stale, time.GetTimestamp());
+            var redriven = await FindOwnAsync(source.Name, queue.Partition, state.Start, stale, time.GetTimestamp());
             await DiscardAsync(queue.Partition, queue.Queue!, redriven);
             await DiscardAsync(queue.Partition, queue.Progress, inProgress.Among(inQueue.DoneAmong(tracked)));
         }
@@ -158,7 +161,7 @@ internal sealed class WaitingLetters(
         new(ErrorCode.LeaderNotAvailable, $"The leader is still reading the dead letters in {partition}.");
 
     private async Task<(Ranges Letters, long End)> FindAsync(
-        SubscriptionInfo source, LetterQueue queue, Ranges within, bool skipsLeased, long startedAt)
+        string source, LetterQueue queue, Ranges within, bool skipsLeased, long startedAt)
     {
         var state = await LookAsync(queue, skipsLeased);
         var waiting = OffsetRanges.Intersect(state.Waiting, within);
@@ -166,7 +169,7 @@ internal sealed class WaitingLetters(
     }
 
     private async Task<Ranges> FindOwnAsync(
-        SubscriptionInfo source, PartitionInfo partition, long start, Ranges ranges, long startedAt)
+        string source, PartitionInfo partition, long start, Ranges ranges, long startedAt)
     {
         // A buffer also holds delayed and retried messages. Which are letters is decided when they are forwarded.
         if (LetterQueues.IsBuffer(metadata(), partition.Topic) || !ranges.Any())
@@ -176,7 +179,7 @@ internal sealed class WaitingLetters(
 
         var index = _indexes.GetOrAdd(partition.Group, static _ => new LetterIndex());
         var (subscriptions, isFirst) = (metadata().Subscriptions, true);
-        var unread = OffsetRanges.Except(ranges, index.Copy(source.Name, start).Read.Ranges);
+        var unread = OffsetRanges.Except(ranges, index.Copy(source, start).Read.Ranges);
         foreach (var offsets in OffsetsOf(unread).Chunk(ScanOffsetsMax))
         {
             if (!isFirst && time.GetElapsedTime(startedAt) > ScanTimeMax)
@@ -186,16 +189,29 @@ internal sealed class WaitingLetters(
 
             await RecordScanner.ScanAsync(reader, partition, offsets, (offset, _, record) =>
             {
-                if (record is { } letter && DeadLetter.SourceOf(letter) is var name && TopicName.IsValid(name))
+                if (record is { } letter)
                 {
-                    index.AddLetter(name, offset, subscriptions.ContainsKey(name));
+                    Add(offset, letter);
                 }
             });
             index.MarkRead(offsets);
             isFirst = false;
         }
 
-        return OffsetRanges.Intersect(ranges, index.Copy(source.Name, start).Letters.Ranges);
+        return OffsetRanges.Intersect(ranges, index.Copy(source, start).Letters.Ranges);
+
+        void Add(long offset, BatchRecord letter)
+        {
+            if (GroupLetters.GroupOfTopic(partition.Topic) is { } group
+                && GroupLetters.IsLetterOf(group, letter.Headers))
+            {
+                index.AddLetter(GroupLetters.SourceOf(group), offset, sourceExists: true);
+            }
+            else if (DeadLetter.SourceOf(letter) is var name && TopicName.IsValid(name))
+            {
+                index.AddLetter(name, offset, subscriptions.ContainsKey(name));
+            }
+        }
     }
 
     private Task<long> PostAsync(

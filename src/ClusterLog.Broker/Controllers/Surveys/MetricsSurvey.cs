@@ -105,11 +105,13 @@ internal sealed class MetricsSurvey(
         var (lags, hidden) = await lagging;
         var (depths, hiddenQueues) = await queueing;
         var letters = await deadLetters.LookAsync();
+        var groupLetters = await deadLetters.LookAtGroupsAsync();
         return replicas with
         {
             GroupLags = [.. lags.Take(BrokerMetrics.ShownMax)],
             GroupLagsHidden = hidden + Math.Max(0, lags.Count - BrokerMetrics.ShownMax),
             LetterDepths = [.. letters.Take(BrokerMetrics.ShownMax)],
+            GroupLetterDepths = [.. groupLetters.Take(BrokerMetrics.ShownMax)],
             QueueDepths = [.. depths.Take(BrokerMetrics.ShownMax)],
             QueueDepthsHidden = hiddenQueues + Math.Max(0, depths.Count - BrokerMetrics.ShownMax),
         };

@@ -83,12 +83,7 @@ internal partial class BrokerMetrics
         Depth("waiting", "Retrying records: not due for their next delivery", static depth => depth.Waiting);
         Depth("dead", "Dead-lettering records: their dead letters are not stored yet", static depth => depth.Dead);
         Depth("parked", "Parked records: dead letters that block their keys", static depth => depth.Parked);
-        _meter.CreateObservableGauge(
-            Prefix + "subscription.dead_letters",
-            () => gauges.Read().Survey.LetterDepths.Select(static depth =>
-                new Measurement<long>(depth.Letters, Tags(depth.Subscription, depth.Topic))),
-            "{record}",
-            "Dead letters neither redriven nor purged, by subscription and topic, for dead-letter topics led here.");
+        ObserveLetters(gauges);
         _meter.CreateObservableGauge(
             Prefix + "subscription.paused",
             () => gauges.Read().Survey.QueueDepths.Select(static depth =>
@@ -130,6 +125,22 @@ internal partial class BrokerMetrics
             () => gauges.Read().Survey.QueueDepths.Select(depth => new Measurement<long>(value(depth), Tags(depth))),
             "{record}",
             $"{description} in the last minute, by subscription and topic, for partitions led here.");
+    }
+
+    private void ObserveLetters(GaugeCache gauges)
+    {
+        _meter.CreateObservableGauge(
+            Prefix + "subscription.dead_letters",
+            () => gauges.Read().Survey.LetterDepths.Select(static depth =>
+                new Measurement<long>(depth.Letters, Tags(depth.Subscription, depth.Topic))),
+            "{record}",
+            "Dead letters neither redriven nor purged, by subscription and topic, for dead-letter topics led here.");
+        _meter.CreateObservableGauge(
+            Prefix + "group.dead_letters",
+            () => gauges.Read().Survey.GroupLetterDepths.Select(static depth =>
+                new Measurement<long>(depth.Letters, new KeyValuePair<string, object?>("group", depth.Group))),
+            "{record}",
+            "Dead letters neither redriven nor purged, by consumer group, for partitions of GROUP.dead led here.");
     }
 
     private static KeyValuePair<string, object?>[] Tags(in QueueDepth depth) => Tags(depth.Subscription, depth.Topic);

@@ -26,6 +26,9 @@ internal sealed record SurveyFigures
     /// <summary>The dead letters that wait in topics led here, the subscriptions with the most first.</summary>
     public IReadOnlyList<LetterDepth> LetterDepths { get; init; } = [];
 
+    /// <summary>The same for consumer groups.</summary>
+    public IReadOnlyList<GroupLetterDepth> GroupLetterDepths { get; init; } = [];
+
     /// <summary>The age of the oldest open or ending transaction that this broker coordinates.</summary>
     public TimeSpan OldestTransaction { get; init; }
 
@@ -38,6 +41,9 @@ internal sealed record SurveyFigures
 
 /// <summary>How many dead letters of a subscription to a topic were neither redriven nor purged.</summary>
 internal readonly record struct LetterDepth(string Subscription, string Topic, long Letters);
+
+/// <summary>How many dead letters of a consumer group wait in the partitions led here.</summary>
+internal readonly record struct GroupLetterDepth(string Group, long Letters);
 
 /// <summary>Bytes of a topic's segments on this broker.</summary>
 internal readonly record struct TopicSize(string Topic, long Bytes);

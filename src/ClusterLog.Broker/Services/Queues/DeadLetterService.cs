@@ -1,6 +1,7 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Redrives;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Replication.Foundation;
@@ -8,7 +9,7 @@ using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Services.Queues;
 
-/// <summary>Counts, lists and removes a subscription's dead letters in the queues that this broker leads.</summary>
+/// <summary>Counts, lists and removes a subscription's or a group's dead letters in the queues that this broker leads.</summary>
 internal sealed class DeadLetterService(ClientServices services)
 {
     /// <summary>
@@ -39,7 +40,7 @@ internal sealed class DeadLetterService(ClientServices services)
             var queues = LetterQueues.Of(snapshot, source);
             foreach (var queue in queues)
             {
-                var count = await countAsync(source, queue);
+                var count = await countAsync(source.Name, queue);
                 var isOptional = isList && queues.Count > ListedPlacesMax && !queue.IsBuffer && queue != queues[0];
                 if (!isOptional || count > 0 || (count is null && !IsLedElsewhere(queue.Partition)))
                 {
@@ -61,26 +62,45 @@ internal sealed class DeadLetterService(ClientServices services)
     }
 
     public async Task<(LetterRange[] Ranges, long Count, long End)> ListAsync(
-        ServiceRequest request, string name, string topic, long from, bool skipsLeased)
+        ServiceRequest request, string name, TopicPartition place, long from, bool skipsLeased)
     {
-        request.Access.Subscription(name, AclOperation.Describe);
-        if (SubscriptionFilter.ApplyToTopic(request.Access.Names, name, topic) == NameFilter.Hidden)
+        if (GroupLetters.GroupOf(name) is { } group)
         {
-            request.Access.Topic(topic, AclOperation.Describe);
+            request.Access.Group(group, AclOperation.Describe);
+            request.Access.Topic(place.Topic, AclOperation.Describe);
+        }
+        else
+        {
+            request.Access.Subscription(name, AclOperation.Describe);
+            if (SubscriptionFilter.ApplyToTopic(request.Access.Names, name, place.Topic) == NameFilter.Hidden)
+            {
+                request.Access.Topic(place.Topic, AclOperation.Describe);
+            }
         }
 
-        var (source, queue) = await FindAsync(name, topic);
-        var (letters, end) = await services.WaitingLetters.FindAsync(source, queue, Math.Max(0, from), skipsLeased);
+        // Only a redrive or a purge skips leased letters.
+        var queue = await FindAsync(name, place, forRemoval: skipsLeased);
+        var (letters, end) = await services.WaitingLetters.FindAsync(name, queue, Math.Max(0, from), skipsLeased);
         var page = letters.Take(LetterRange.CountMax).Select(static one => new LetterRange(one.First, one.End));
         return ([.. page], letters.Sum(static range => range.End - range.First), end);
     }
 
     /// <returns>How many letters were removed.</returns>
     public async Task<long> RemoveAsync(
-        ServiceRequest request, string name, string topic, IReadOnlyList<LetterRange> ranges)
+        ServiceRequest request, string name, TopicPartition place, IReadOnlyList<LetterRange> ranges)
     {
-        request.Access.Queue(name, topic);
-        request.Access.Subscription(name, AclOperation.Alter);
+        if (GroupLetters.GroupOf(name) is { } group)
+        {
+            // As for a commit, which also decides what the group never handles.
+            request.Access.Group(group, AclOperation.Read);
+            request.Access.Topic(place.Topic, AclOperation.Read);
+        }
+        else
+        {
+            request.Access.Queue(name, place.Topic);
+            request.Access.Subscription(name, AclOperation.Alter);
+        }
+
         var isAscending = ranges.All(static range => range.First >= 0 && range.First < range.End)
             && ranges.Zip(ranges.Skip(1)).All(static pair => pair.First.End <= pair.Second.First);
         if (!isAscending || ranges.Count > LetterRange.CountMax)
@@ -90,9 +110,9 @@ internal sealed class DeadLetterService(ClientServices services)
                 $"Expected up to {LetterRange.CountMax} ascending, non-empty offset ranges.");
         }
 
-        var (source, queue) = await FindAsync(name, topic);
+        var queue = await FindAsync(name, place, forRemoval: true);
         return await services.WaitingLetters.RemoveAsync(
-            source, queue, ranges.Select(static one => (one.First, one.End)));
+            name, queue, ranges.Select(static one => (one.First, one.End)));
     }
 
     private bool IsLedElsewhere(PartitionInfo partition) =>
@@ -100,30 +120,50 @@ internal sealed class DeadLetterService(ClientServices services)
         && leader.Value != services.Options.BrokerId
         && services.Peers.IsConnected(leader);
 
-    private async Task<(SubscriptionInfo Source, LetterQueue Queue)> FindAsync(string name, string topic)
+    private async Task<LetterQueue> FindAsync(string name, TopicPartition place, bool forRemoval)
     {
         services.RequireCaughtUp();
-        if (Find(name, topic) is null)
+        if (Find(name, place) is null)
         {
             // The client may have asked a broker with newer metadata.
             await services.MetadataBarrier.TryPassAsync();
         }
 
         FeatureGate.Require(FeatureLevel.QueueModel, "listing dead letters", services.Metadata);
-        var found = Find(name, topic) ?? throw new BrokerException(
+        var group = GroupLetters.GroupOf(name);
+        var queue = Find(name, place) ?? throw new BrokerException(
             ErrorCode.UnknownSubscription,
-            $"Topic '{PrintableText.Shorten(topic)}' is not the dead-letter topic of subscription "
-            + $"'{PrintableText.Shorten(name)}'.");
-        await LeaderRead.ConfirmAsync(services, found.Queue.Partition);
-        return found;
+            $"Topic '{PrintableText.Shorten(place.Topic)}' is not the dead-letter topic of "
+            + $"{(group is null ? "subscription" : "group")} '{PrintableText.Shorten(group ?? name)}'.");
+        if (group is not null)
+        {
+            FeatureGate.Require(FeatureLevel.Letters, "listing a group's dead letters", services.Metadata);
+            if (forRemoval && queue.Partition.Config is { IsReadOnly: true } config)
+            {
+                var message = config.IsDemoted
+                    ? HeldLetters.DescribeDemoted(group, config.Demotion)
+                    : HeldLetters.DescribeMirrored(group, config.MirrorLink);
+                throw new BrokerException(ErrorCode.ReadOnlyMirror, message);
+            }
+        }
+
+        await LeaderRead.ConfirmAsync(services, queue.Partition);
+        return queue;
     }
 
-    private (SubscriptionInfo Source, LetterQueue Queue)? Find(string name, string topic)
+    private LetterQueue? Find(string name, TopicPartition place)
     {
         var snapshot = services.Metadata.Snapshot;
-        return snapshot.Subscriptions.GetValueOrDefault(name) is { } source
-            && LetterQueues.Of(snapshot, source).FirstOrDefault(one => one.Partition.Topic == topic) is { } queue
-                ? (source, queue)
+        if (GroupLetters.GroupOf(name) is { } group)
+        {
+            var partition = snapshot.FindPartition(GroupLetters.TopicOf(group), place.Partition);
+            return partition is not null && partition.Topic == place.Topic
+                ? LetterQueues.OfGroup(group, partition)
                 : null;
+        }
+
+        return snapshot.Subscriptions.GetValueOrDefault(name) is { } source
+            ? LetterQueues.Of(snapshot, source).FirstOrDefault(one => one.Partition.Topic == place.Topic)
+            : null;
     }
 }

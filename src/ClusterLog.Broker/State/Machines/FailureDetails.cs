@@ -1,12 +1,10 @@
-using ClusterLog.Broker.State.Queues;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Machines;
 
 /// <summary>
-/// Finds the exceptions of dead records, for their letters. A queue replicates them with its runs, but only from
-/// feature level 38 and up to <see cref="ExplainChange.PartitionBytesMax"/>. For the others, the leader keeps the
-/// latest ones here. When full, the oldest go. Thread safe.
+/// The latest exceptions of dead records, in the leader's memory. They serve the letters whose exceptions are not
+/// replicated: those below feature level 38, and beyond a partition's limit. When full, the oldest go. Thread safe.
 /// </summary>
 internal sealed class FailureDetails
 {
@@ -43,15 +41,8 @@ internal sealed class FailureDetails
         }
     }
 
-    /// <param name="id">The letter.</param>
-    /// <param name="dead">The run that has the letter's record.</param>
-    public string? Find(LetterId id, QueueRun dead)
+    public string? FindRecent(LetterId id)
     {
-        if (dead.Details.Length > 0)
-        {
-            return dead.Details;
-        }
-
         lock (_gate)
         {
             return _texts.GetValueOrDefault(id);

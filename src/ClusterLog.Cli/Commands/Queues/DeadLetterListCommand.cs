@@ -11,38 +11,43 @@ internal static class DeadLetterListCommand
     /// <summary>Builds the command.</summary>
     public static Command Create(CliHost host)
     {
-        var subscription = SubscriptionArgument.Existing(host);
-        subscription.Arity = ArgumentArity.ZeroOrOne;
+        var source = new LetterSourceArgument(host, isOptional: true);
         var command = new CliCommand(
             "list",
             "Count dead letters that are neither redriven nor purged",
             new("Print a table", "clusterlog dlq list"),
             new("For an alert", "clusterlog dlq list mails -o json | jq '.subscriptions[0].deadLetters'"))
         {
-            subscription,
+            source.Name, source.IsGroup,
         };
+        command.Details = "Lists subscriptions, and then consumer groups that have a topic GROUP.dead. UNHANDLED counts "
+            + "a group's redriven records that no member has handled yet.";
         command.Aliases.Add("ls");
-        command.SetAction((parse, cancellationToken) =>
-            RunAsync(new CommandContext(host, parse), parse.GetValue(subscription), cancellationToken));
+        command.SetAction((parse, cancellationToken) => RunAsync(
+            new CommandContext(host, parse),
+            parse.GetValue(source.Name),
+            parse.GetValue(source.IsGroup),
+            cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(CommandContext context, string? name, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        CommandContext context, string? name, bool onlyGroups, CancellationToken cancellationToken)
     {
         await using var cluster = context.Connect();
-        DeadLetterSummary[] found =
-        [
-            .. (await cluster.ListDeadLettersAsync(cancellationToken)).Where(one => name is null || one.Subscription == name),
-        ];
-        if (name is not null && found.Length == 0)
+        var subscriptions = onlyGroups ? [] : await cluster.ListDeadLettersAsync(cancellationToken);
+        DeadLetterSummary[] found = [.. subscriptions.Where(one => name is null || one.Subscription == name)];
+        var allGroups = await cluster.ListGroupDeadLettersAsync(cancellationToken);
+        GroupDeadLetterSummary[] groups = [.. allGroups.Where(group => name is null || group.Group == name)];
+        if (name is not null && found.Length == 0 && groups.Length == 0)
         {
             throw new ClusterLogException(
-                ErrorCode.UnknownSubscription, $"There is no subscription '{name}' that has dead letters.");
+                ErrorCode.UnknownSubscription, $"There is no subscription or group '{name}' that has dead letters.");
         }
 
         var text = context.Format == OutputFormat.Json
-            ? CliJson.Write(DeadLetterListJson.From(found))
-            : DeadLetterText.List(found, context.Console.Palette);
+            ? CliJson.Write(DeadLetterListJson.From(found, groups))
+            : DeadLetterText.List(found, groups, context.Console.Palette);
         await context.Console.WriteAsync(text, cancellationToken);
         return ExitCode.Success;
     }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ClusterLog.Cli.Connection;
 using ClusterLog.Cli.Output;
 
 namespace ClusterLog.Cli.Commands;
@@ -11,7 +12,7 @@ internal static class DeadLetterPeekCommand
     /// <summary>Builds the command.</summary>
     public static Command Create(CliHost host)
     {
-        var subscription = SubscriptionArgument.Existing(host);
+        var source = new LetterSourceArgument(host);
         var limit = Options.Long("--limit", $"Stop after N dead letters. Default: {LimitDefault}", 1).WithAlias("--max");
         var decode = new DecodeOptions();
         var command = new CliCommand(
@@ -20,24 +21,30 @@ internal static class DeadLetterPeekCommand
             new("Show failed records", "clusterlog dlq peek mails"),
             new("Include headers", "clusterlog dlq peek mails --limit 1 --output json"))
         {
-            subscription, limit, decode.Decode, decode.NoDecode,
+            source.Name, source.IsGroup, limit, decode.Decode, decode.NoDecode,
         };
         command.Details =
             "Each line has the original's position (TOPIC/PARTITION@OFFSET), failure count, last failure reason "
             + "and value, separated by tabs. JSON output is that of `consume`.";
-        command.SetAction((parse, cancellationToken) =>
+        command.SetAction(async (parse, cancellationToken) =>
         {
             var context = new CommandContext(host, parse);
-            var (name, decodes) = (parse.GetRequiredValue(subscription), decode.IsWanted(parse, context));
-            return RunAsync(context, name, parse.GetValue(limit), decodes, cancellationToken);
+            var decodes = decode.IsWanted(parse, context);
+            await using var cluster = context.Connect();
+            var name = await source.ResolveAsync(parse, cluster, cancellationToken);
+            return await RunAsync(context, cluster, name, parse.GetValue(limit), decodes, cancellationToken);
         });
         return command;
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, string name, long? limit, bool decodes, CancellationToken cancellationToken)
+        CommandContext context,
+        ICluster cluster,
+        string name,
+        long? limit,
+        bool decodes,
+        CancellationToken cancellationToken)
     {
-        await using var cluster = context.Connect();
         using var output = new RecordOutput(context, cluster, decodes, buffer => context.Format == OutputFormat.Json
             ? new JsonRecordWriter(buffer)
             : new DeadLetterWriter(buffer, context.Names.Translator));

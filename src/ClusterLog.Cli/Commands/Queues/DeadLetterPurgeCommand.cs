@@ -10,39 +10,46 @@ internal static class DeadLetterPurgeCommand
     /// <summary>Builds the command.</summary>
     public static Command Create(CliHost host)
     {
-        var subscription = SubscriptionArgument.Existing(host);
+        var source = new LetterSourceArgument(host);
         var yes = Confirmation.Option();
         var command = new CliCommand(
             "purge",
-            "Discard a subscription's dead letters",
+            "Discard the dead letters of a subscription or group",
             new("Ask for confirmation", "clusterlog dlq purge mails"),
             new("In a script", "clusterlog dlq purge mails --yes"))
         {
-            subscription, yes,
+            source.Name, source.IsGroup, yes,
         };
         command.Details =
             "Purged dead letters are no longer listed or redriven, and their parked keys are released. They stay "
             + "in their topic until retention deletes them.";
-        command.SetAction((parse, cancellationToken) => RunAsync(
-            new CommandContext(host, parse), parse.GetRequiredValue(subscription), parse.GetValue(yes), cancellationToken));
+        command.SetAction((parse, cancellationToken) =>
+            RunAsync(new CommandContext(host, parse), source, parse, parse.GetValue(yes), cancellationToken));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, string name, bool confirmed, CancellationToken cancellationToken)
+        CommandContext context,
+        LetterSourceArgument source,
+        ParseResult parse,
+        bool confirmed,
+        CancellationToken cancellationToken)
     {
+        var given = parse.GetRequiredValue(source.Name);
+        var whose = parse.GetValue(source.IsGroup) ? $"group '{given}'" : $"'{given}'";
         if (!await Confirmation.IsGivenAsync(
-            context, confirmed, $"Purging the dead letters of '{name}'", $"Purge the dead letters of '{name}'",
+            context, confirmed, $"Purging the dead letters of {whose}", $"Purge the dead letters of {whose}",
             "Nothing was purged.", cancellationToken))
         {
             return ExitCode.Failed;
         }
 
         await using var cluster = context.Connect();
+        var name = await source.ResolveAsync(parse, cluster, cancellationToken);
         var count = await cluster.PurgeDeadLettersAsync(name, cancellationToken);
         var text = context.Format == OutputFormat.Json
             ? CliJson.Write(new DeadLettersPurgedJson(name, count))
-            : $"Purged {HumanFormat.Count(count, "dead letter")} of {name}.\n";
+            : $"Purged {HumanFormat.Count(count, "dead letter")} of {DeadLetterText.Source(name)}.\n";
         await context.Console.WriteAsync(text, cancellationToken);
         if (await cluster.CountHeldLettersAsync(name, cancellationToken) is > 0 and var held)
         {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ClusterLog.Cli.Connection;
 using ClusterLog.Cli.Output;
 using ClusterLog.Client;
 using ClusterLog.Protocol.Text;
@@ -11,7 +12,7 @@ internal static class DeadLetterRedriveCommand
     /// <summary>Builds the command.</summary>
     public static Command Create(CliHost host)
     {
-        var subscription = SubscriptionArgument.Existing(host);
+        var source = new LetterSourceArgument(host);
         var rate = Options.Rate("Maximum records per second. Default: unlimited");
         var where = Options.Create<KeyValuePair<string, string>?>(
             "--where", "HEADER=VALUE", "Only dead letters with this header", "HEADER=VALUE, such as tenant=7", TryParseHeader);
@@ -24,19 +25,20 @@ internal static class DeadLetterRedriveCommand
         var detach = new Option<bool>("--detach") { Description = "Start the job and return without waiting for it" };
         var command = new CliCommand(
             "redrive",
-            "Redeliver dead-lettered records to this subscription only",
+            "Redeliver dead-lettered records to this subscription or group only",
             new("Redrive all at a limited rate", "clusterlog dlq redrive mails --rate 100"),
             new("Redrive by header", "clusterlog dlq redrive mails --where tenant=7"))
         {
-            subscription, rate, where, limit, copies, detach,
+            source.Name, source.IsGroup, rate, where, limit, copies, detach,
         };
         command.Details =
             "Starts a job in the brokers and waits for it. Ctrl+C cancels the job. The original records are delivered "
             + "again with their failure counts reset. A deleted or expired original is replaced by a copy if its topic "
-            + "has cleanup=acked and no other subscription; otherwise its dead letter stays.";
+            + "has cleanup=acked and no other subscription; otherwise its dead letter stays. A group's records wait in "
+            + "the queue GROUP._redriven until its members have handled them.";
         command.SetAction((parse, cancellationToken) => RunAsync(
             new CommandContext(host, parse),
-            parse.GetRequiredValue(subscription),
+            cluster => source.ResolveAsync(parse, cluster, cancellationToken),
             new RedriveOptions
             {
                 Rate = parse.GetValue(rate),
@@ -57,9 +59,14 @@ internal static class DeadLetterRedriveCommand
     }
 
     private static async Task<int> RunAsync(
-        CommandContext context, string name, RedriveOptions options, bool detaches, CancellationToken cancellationToken)
+        CommandContext context,
+        Func<ICluster, Task<string>> resolveAsync,
+        RedriveOptions options,
+        bool detaches,
+        CancellationToken cancellationToken)
     {
         await using var cluster = context.Connect();
+        var name = await resolveAsync(cluster);
         var isJson = context.Format == OutputFormat.Json;
         string text;
         if (detaches)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ClusterLog.Cli.Connection;
 using ClusterLog.Cli.Output;
 using ClusterLog.Client;
 
@@ -9,15 +10,14 @@ internal static class RedriveJobCommands
 {
     public static Command CreateList(CliHost host)
     {
-        var subscription = SubscriptionArgument.Existing(host);
-        subscription.Arity = ArgumentArity.ZeroOrOne;
+        var source = new LetterSourceArgument(host, isOptional: true);
         var command = new CliCommand(
             "jobs",
             "List redrive jobs and their progress",
             new("List all", "clusterlog dlq jobs"),
             new("State of the newest job", "clusterlog dlq jobs mails -o json | jq -r '.jobs[0].state'"))
         {
-            subscription,
+            source.Name, source.IsGroup,
         };
         command.Details = "Shows active jobs and the last ten that have ended, newest first. SQS move tasks are listed "
             + "for their dead-letter queue and its sources.";
@@ -25,7 +25,10 @@ internal static class RedriveJobCommands
         {
             var context = new CommandContext(host, parse);
             await using var cluster = context.Connect();
-            var jobs = await cluster.ListRedrivesAsync(parse.GetValue(subscription), cancellationToken);
+            var name = parse.GetValue(source.Name) is null
+                ? null
+                : await source.ResolveAsync(parse, cluster, cancellationToken);
+            var jobs = await cluster.ListRedrivesAsync(name, cancellationToken);
             var text = RedriveJobText.List(jobs, context.Console.Palette);
             return await WriteAsync(context, jobs, text, cancellationToken);
         });
@@ -34,7 +37,7 @@ internal static class RedriveJobCommands
 
     public static Command CreateCancel(CliHost host)
     {
-        var subscription = SubscriptionArgument.Existing(host);
+        var source = new LetterSourceArgument(host);
         var id = Options.Long("--job", "The job's number. Default: all active jobs of the subscription", 1);
         var command = new CliCommand(
             "cancel",
@@ -42,22 +45,23 @@ internal static class RedriveJobCommands
             new("Cancel all jobs of a subscription", "clusterlog dlq cancel mails"),
             new("Cancel one", "clusterlog dlq cancel mails --job 3"))
         {
-            subscription, id,
+            source.Name, source.IsGroup, id,
         };
         command.Details = "A job stops after its current batch. The remaining dead letters stay. An SQS move task "
             + "on a shared dead-letter queue is cancelled only by that queue's name.";
         command.SetAction((parse, cancellationToken) => CancelAsync(
             new CommandContext(host, parse),
-            parse.GetRequiredValue(subscription),
+            cluster => source.ResolveAsync(parse, cluster, cancellationToken),
             parse.GetValue(id),
             cancellationToken));
         return command;
     }
 
     private static async Task<int> CancelAsync(
-        CommandContext context, string name, long? id, CancellationToken cancellationToken)
+        CommandContext context, Func<ICluster, Task<string>> resolveAsync, long? id, CancellationToken cancellationToken)
     {
         await using var cluster = context.Connect();
+        var name = await resolveAsync(cluster);
         List<RedriveJob> jobs = [];
         if (id is { } one)
         {

@@ -4,4 +4,8 @@ namespace ClusterLog.Client;
 /// <param name="Record">The record.</param>
 /// <param name="Error">The exception from the last attempt.</param>
 /// <param name="Attempts">The number of attempts.</param>
-public sealed record FailedRecord(ConsumedRecord Record, Exception Error, int Attempts);
+public sealed record FailedRecord(ConsumedRecord Record, Exception Error, int Attempts)
+{
+    /// <summary>The group whose handler failed; null if the application made this instance.</summary>
+    internal string? Group { get; init; }
+}

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using ClusterLog.Client.Managing;
 using ClusterLog.Client.Producing;
+using ClusterLog.Client.Queues;
 using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Serialization;
@@ -19,9 +20,6 @@ internal sealed class LetterSender(Producer producer, string topic, FailedRecord
 
     private bool _isCompacted;
     private ClusterLogException? _refusal;
-
-    /// <summary>The exception with its stack trace; null for none. Letters that must be split leave it out.</summary>
-    public string? Details { get; init; }
 
     /// <exception cref="ClusterLogException">The letter was not delivered in any form.</exception>
     public async Task SendAsync(CancellationToken cancellationToken)
@@ -120,7 +118,14 @@ internal sealed class LetterSender(Producer producer, string topic, FailedRecord
         Add("topic.id", record.TopicId == Guid.Empty ? null : record.TopicId.ToString());
         Add("message.id", record.MessageId);
         Add("range", range);
-        Add("exception", range is null ? Details : null);
+        if (range is null)
+        {
+            // Each part of a split letter would repeat these, and parts cannot be redriven.
+            added.Add(LetterOrigin.TimestampOf(record));
+            Add("group", failed.Group);
+            Add("exception", FailureText.Of(failed.Error, hasDetails: true).Details);
+        }
+
         var letter = new ProducerRecord(topic, record.Value) { Key = record.Key, Delivery = record.Delivery.OfCopy() };
         if (_isCompacted)
         {

@@ -9,6 +9,7 @@ internal sealed partial class GroupPartition
     private OpenRecords _records = new();
     private long _committed;
     private volatile bool _isCommitting;
+    private int _redriving;
 
     // The first offset that was handed out since the last seek and is not committed. An aborted transaction rewinds to it.
     private long _firstUncommitted = long.MaxValue;
@@ -23,7 +24,7 @@ internal sealed partial class GroupPartition
         {
             lock (_gate)
             {
-                return _records.IsIdle;
+                return _records.IsIdle && _redriving == 0;
             }
         }
     }
@@ -179,6 +180,34 @@ internal sealed partial class GroupPartition
         }
     }
 
+    /// <summary>Whether a redriven record may be processed now. If so, the partition is not let go before it ends.</summary>
+    public bool TryStartRedriven()
+    {
+        lock (_gate)
+        {
+            if (!_isStarted || _isPaused || IsEnding || _session.IsOver)
+            {
+                return false;
+            }
+
+            _redriving++;
+            return true;
+        }
+    }
+
+    public void EndRedriven()
+    {
+        lock (_gate)
+        {
+            _redriving--;
+        }
+
+        if (IsEnding && IsIdle)
+        {
+            _onIdle();
+        }
+    }
+
     /// <summary>Nobody is at a record any more. To say that it is processed after all, or again, is right too.</summary>
     public void Settle(OpenRecords records, long offset, bool isProcessed)
     {
@@ -194,7 +223,7 @@ internal sealed partial class GroupPartition
                 records.Leave(offset);
             }
 
-            isIdle = IsEnding && _records.IsIdle;
+            isIdle = IsEnding && _records.IsIdle && _redriving == 0;
         }
 
         if (isIdle)

@@ -2,6 +2,7 @@ using System.Globalization;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Redrives;
 using RecordFingerprint = ClusterLog.Protocol.Batches.RecordFingerprint;
 
 namespace ClusterLog.Client.Queues;
@@ -9,6 +10,10 @@ namespace ClusterLog.Client.Queues;
 /// <summary>The records that dead letters are copies of, as work of the subscription whose letters they are. Thread safe.</summary>
 internal sealed class LetterOriginals(ClusterAccess access, string subscription)
 {
+    /// <summary>Null for a group, which cannot get a record of its topics again without moving its offsets.</summary>
+    public static LetterOriginals? Of(ClusterAccess access, string source) =>
+        GroupLetters.GroupOf(source) is null ? new(access, source) : null;
+
     /// <summary>The partition that a letter's original is in.</summary>
     /// <exception cref="ClusterLogException">The letter does not say.</exception>
     public static TopicPartition PartitionOf(LeasedRecord letter) => new(

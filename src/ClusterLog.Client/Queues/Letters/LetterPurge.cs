@@ -1,8 +1,9 @@
 namespace ClusterLog.Client.Queues;
 
 /// <summary>One run that purges the dead letters which meet a condition, up to a count.</summary>
+/// <param name="originals">Null for a group, which parks no keys.</param>
 internal sealed class LetterPurge(
-    WaitingLetters letters, LetterOriginals originals, Func<ConsumedRecord, bool> where, long recordsMax)
+    WaitingLetters letters, LetterOriginals? originals, Func<ConsumedRecord, bool> where, long recordsMax)
 {
     private const int BatchBytesMax = 8 << 20;
 
@@ -30,7 +31,7 @@ internal sealed class LetterPurge(
     {
         List<ConsumedRecord> batch = [];
         var bytes = 0L;
-        var waiting = letters.ReadAsync(topic.Topic, 0, long.MaxValue, skipsLeased: true, cancellationToken);
+        var waiting = letters.ReadAsync(topic, 0, long.MaxValue, skipsLeased: true, cancellationToken);
         await foreach (var letter in waiting.ConfigureAwait(false))
         {
             // Letters share buffers, so those that stay count too.
@@ -62,9 +63,13 @@ internal sealed class LetterPurge(
             return;
         }
 
-        // First, because a parked key cannot be freed once its letter is gone.
-        await originals.DropAsync(batch.Select(static letter => new LeasedRecord(letter, 0, 0, 0)), cancellationToken)
-            .ConfigureAwait(false);
+        if (originals is not null)
+        {
+            // First, because a parked key cannot be freed once its letter is gone.
+            var leased = batch.Select(static letter => new LeasedRecord(letter, 0, 0, 0));
+            await originals.DropAsync(leased, cancellationToken).ConfigureAwait(false);
+        }
+
         var offsets = batch.Select(static letter => letter.Offset.Value);
         _purged += await letters.RemoveAsync(topic, offsets, cancellationToken).ConfigureAwait(false);
     }

@@ -1,17 +1,18 @@
 using System.Runtime.CompilerServices;
 using ClusterLog.Client.Consuming;
 using ClusterLog.Client.Metadata;
-using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Redrives;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Queues;
 
 /// <summary>
-/// Reads and removes a subscription's dead letters, wherever they wait. From feature level 22 it takes no leases, so it
+/// Reads and removes a source's dead letters, wherever they wait. From feature level 22 it takes no leases, so it
 /// disturbs neither a redrive nor the consumers of a dead-letter queue. Thread safe.
 /// </summary>
+/// <param name="subscription">A subscription, or a group as <see cref="GroupLetters"/> names it.</param>
 internal sealed class WaitingLetters(ClusterAccess access, string subscription)
 {
     /// <summary>
@@ -24,6 +25,11 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<IReadOnlyList<LetterTopic>?> FindAsync(bool forRemoval, CancellationToken cancellationToken)
     {
+        if (GroupLetters.GroupOf(subscription) is { } group)
+        {
+            return await FindOfGroupAsync(group, forRemoval, cancellationToken).ConfigureAwait(false);
+        }
+
         var found = await new SubscriptionLookup(access).FindAsync(subscription, cancellationToken)
             .ConfigureAwait(false);
         if (forRemoval && found.Demotion.Length > 0)
@@ -44,10 +50,23 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
     }
 
     /// <summary>How many letters wait in a topic, and its end offset.</summary>
-    public async Task<(long Count, long End)> CountAsync(string topic, CancellationToken cancellationToken)
+    public async Task<(long Count, long End)> CountAsync(LetterTopic topic, CancellationToken cancellationToken)
     {
-        var answer = await AskAsync(new(subscription, topic, 0, false, []), cancellationToken).ConfigureAwait(false);
+        var answer = await AskAsync(topic, 0, false, [], cancellationToken).ConfigureAwait(false);
         return (answer.Count, answer.End);
+    }
+
+    /// <summary>How many letters wait in all topics. Needs feature level 22.</summary>
+    public async Task<long> CountAllAsync(CancellationToken cancellationToken)
+    {
+        var count = 0L;
+        var topics = await FindAsync(forRemoval: false, cancellationToken).ConfigureAwait(false) ?? [];
+        foreach (var topic in topics.Where(static topic => !topic.IsBuffer))
+        {
+            count += (await CountAsync(topic, cancellationToken).ConfigureAwait(false)).Count;
+        }
+
+        return count;
     }
 
     /// <summary>How many letters are leased to the consumers of dead-letter queues.</summary>
@@ -56,9 +75,8 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
         var held = 0L;
         foreach (var topic in topics.Where(static topic => topic is { IsQueue: true, IsBuffer: false }))
         {
-            var (all, _) = await CountAsync(topic.Topic, cancellationToken).ConfigureAwait(false);
-            var free = await AskAsync(new(subscription, topic.Topic, 0, true, []), cancellationToken)
-                .ConfigureAwait(false);
+            var (all, _) = await CountAsync(topic, cancellationToken).ConfigureAwait(false);
+            var free = await AskAsync(topic, 0, true, [], cancellationToken).ConfigureAwait(false);
             held += Math.Max(0, all - free.Count);
         }
 
@@ -67,13 +85,12 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
 
     /// <summary>Reads the letters between two offsets, in order. Letters that arrive meanwhile are left out.</summary>
     public async IAsyncEnumerable<ConsumedRecord> ReadAsync(
-        string topic, long from, long end, bool skipsLeased,
+        LetterTopic topic, long from, long end, bool skipsLeased,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         while (from < end)
         {
-            var page = await AskAsync(new(subscription, topic, from, skipsLeased, []), cancellationToken)
-                .ConfigureAwait(false);
+            var page = await AskAsync(topic, from, skipsLeased, [], cancellationToken).ConfigureAwait(false);
             end = Math.Min(end, page.End);
             from = page.Ranges.Count < LetterRange.CountMax ? end : page.Ranges[^1].End;
             var ranges = new Queue<LetterRange>(
@@ -89,7 +106,8 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
     }
 
     /// <summary>
-    /// Reads topic after topic, from an offset in one of them. Without a topic, an offset is in the last.
+    /// Reads topic after topic, from an offset in one of them; see <see cref="LetterTopic.IsNamed"/>. Without a topic,
+    /// an offset is in the last.
     /// </summary>
     /// <exception cref="ClusterLogException">OffsetOutOfRange: the position is in none of the topics.</exception>
     public async IAsyncEnumerable<ConsumedRecord> ReadAllAsync(
@@ -110,9 +128,9 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
         }
 
         topic ??= topics[offset == 0 ? 0 : topics.Count - 1].Topic;
-        var rest = topics.SkipWhile(one => one.Topic != topic).ToList();
+        var rest = topics.SkipWhile(one => !one.IsNamed(topic)).ToList();
         if (rest.Count == 0
-            || (offset > 0 && offset > (await CountAsync(topic, cancellationToken).ConfigureAwait(false)).End))
+            || (offset > 0 && offset > (await CountAsync(rest[0], cancellationToken).ConfigureAwait(false)).End))
         {
             throw new ClusterLogException(
                 ErrorCode.OffsetOutOfRange, $"The cursor {offset} is past the end of the dead letters in {topic}/0.");
@@ -120,8 +138,8 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
 
         foreach (var one in rest)
         {
-            var from = one.Topic == topic ? offset : 0;
-            var letters = ReadAsync(one.Topic, from, long.MaxValue, skipsLeased: false, cancellationToken);
+            var from = one.IsNamed(topic) ? offset : 0;
+            var letters = ReadAsync(one, from, long.MaxValue, skipsLeased: false, cancellationToken);
             await foreach (var letter in letters.ConfigureAwait(false))
             {
                 yield return letter;
@@ -149,28 +167,55 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
 
         if (ranges.Count > 0 && !topic.IsQueue)
         {
-            await new DeadLetterQueue(access, subscription).TrackAsync(topic.Topic, cancellationToken)
-                .ConfigureAwait(false);
+            await new DeadLetterQueue(access, GroupLetters.SubscriptionOf(subscription))
+                .TrackAsync(topic.Topic, cancellationToken).ConfigureAwait(false);
         }
 
         var removed = 0L;
         foreach (var chunk in ranges.Chunk(LetterRange.CountMax))
         {
-            var request = new DeadLettersRequest(subscription, topic.Topic, 0, true, chunk);
-            removed += (await AskAsync(request, cancellationToken).ConfigureAwait(false)).Count;
+            removed += (await AskAsync(topic, 0, true, chunk, cancellationToken).ConfigureAwait(false)).Count;
         }
 
         return removed;
     }
 
+    private async Task<IReadOnlyList<LetterTopic>> FindOfGroupAsync(
+        string group, bool forRemoval, CancellationToken cancellationToken)
+    {
+        var name = GroupLetters.TopicOf(group);
+        MetadataTopic topic;
+        try
+        {
+            topic = await access.Metadata.GetTopicAsync(name, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.UnknownTopic)
+        {
+            throw new ClusterLogException(
+                error.Code,
+                $"Group '{PrintableText.Shorten(group)}' has no dead letters: "
+                + $"the topic '{PrintableText.Shorten(name)}' does not exist.",
+                error);
+        }
+
+        var first = new LetterTopic(name, IsQueue: false, IsBuffer: false);
+        if (forRemoval)
+        {
+            // The leader refuses this on a mirror and below feature level 38, before anything is created.
+            await AskAsync(first, long.MaxValue, true, [], cancellationToken).ConfigureAwait(false);
+        }
+
+        return [.. Enumerable.Range(0, topic.Partitions.Count).Select(number => first with { Partition = number })];
+    }
+
     /// <summary>Reads and dequeues ranges until there is a wide gap.</summary>
     private async IAsyncEnumerable<ConsumedRecord> FetchAsync(
-        string topic, Queue<LetterRange> ranges, [EnumeratorCancellation] CancellationToken cancellationToken)
+        LetterTopic topic, Queue<LetterRange> ranges, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var options = new ConsumeOptions
         {
-            Topic = topic,
-            Partitions = [0],
+            Topic = topic.Topic,
+            Partitions = [topic.Partition],
             From = StartPosition.AtOffset(ranges.Peek().First),
             UntilEnd = true,
             WhenOutOfRange = OffsetResetPolicy.Earliest,
@@ -180,8 +225,7 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
         {
             var offset = record.Offset.Value;
             DropBelow(offset);
-            if (ranges.TryPeek(out var range) && range.First <= offset
-                && record.GetHeader(LetterHeaders.Subscription) == subscription)
+            if (ranges.TryPeek(out var range) && range.First <= offset && LetterOrigin.IsOf(subscription, record))
             {
                 yield return record;
             }
@@ -205,13 +249,23 @@ internal sealed class WaitingLetters(ClusterAccess access, string subscription)
         }
     }
 
-    private Task<DeadLettersResponse> AskAsync(DeadLettersRequest request, CancellationToken cancellationToken) =>
+    private Task<DeadLettersResponse> AskAsync(
+        LetterTopic topic, long from, bool skipsLeased, LetterRange[] remove, CancellationToken cancellationToken) =>
         access.AskLeaderAsync<DeadLettersRequest, DeadLettersResponse>(
-            new(request.Topic, 0), request, cancellationToken);
+            new(topic.Topic, topic.Partition),
+            new(subscription, topic.Topic, from, skipsLeased, remove) { Partition = topic.Partition },
+            cancellationToken);
 }
 
-/// <summary>A topic in whose first partition dead letters wait.</summary>
+/// <summary>A topic with a partition in which dead letters wait.</summary>
 /// <param name="Topic">Its name.</param>
 /// <param name="IsQueue">Whether its own subscription tracks the letters, and not NAME.redrive.</param>
 /// <param name="IsBuffer">Whether brokers are forwarding its letters to an exchange.</param>
-internal sealed record LetterTopic(string Topic, bool IsQueue, bool IsBuffer);
+internal sealed record LetterTopic(string Topic, bool IsQueue, bool IsBuffer)
+{
+    /// <summary>Only a group's letters can be outside the first.</summary>
+    public int Partition { get; init; }
+
+    /// <summary>Whether a cursor's TOPIC or TOPIC/PARTITION means this one.</summary>
+    public bool IsNamed(string name) => name == $"{Topic}/{Partition}" || (Partition == 0 && name == Topic);
+}

@@ -8,7 +8,12 @@ namespace ClusterLog.Protocol.Messages;
 /// <param name="Remove">Up to 10,000 ascending ranges. If there are any, nothing is listed.</param>
 [WireRequest<DeadLettersResponse>(112)]
 internal sealed partial record DeadLettersRequest(
-    string Subscription, string Topic, long From, bool SkipsLeased, IReadOnlyList<LetterRange> Remove);
+    string Subscription, string Topic, long From, bool SkipsLeased, IReadOnlyList<LetterRange> Remove)
+{
+    /// <summary>For a group's letters. Those of a subscription are all in partition 0.</summary>
+    [WireOptional]
+    public int Partition { get; init; }
+}
 
 /// <summary>The waiting dead letters, or how many were removed.</summary>
 /// <param name="Ranges">The first 10,000, ascending.</param>

@@ -1,3 +1,5 @@
+using ClusterLog.Protocol.Redrives;
+
 namespace ClusterLog.Web.Ui.Controls;
 
 /// <summary>Addresses of detail pages. Names go in the query, where slashes and dots have no special meaning.</summary>
@@ -21,13 +23,17 @@ internal static class Links
     public static string Timeline(string queue, string topic, int partition, long offset) =>
         $"{Of("queues/record", queue)}&topic={Uri.EscapeDataString(topic)}&record={partition}-{offset}";
 
-    public static string DeadLetters(string queue) => Of("dead-letters/view", queue);
+    public static string DeadLetters(string source) => OfLetters("dead-letters/view", source);
 
-    public static string DeadLetter(string queue, string topic, int partition, long offset) =>
-        $"{Of("dead-letters/letter", queue)}&topic={Uri.EscapeDataString(topic)}&record={partition}-{offset}";
+    public static string DeadLetter(string source, string topic, int partition, long offset) =>
+        $"{OfLetters("dead-letters/letter", source)}&topic={Uri.EscapeDataString(topic)}&record={partition}-{offset}";
 
     /// <exception cref="FormatException">The <c>name</c> parameter is missing.</exception>
     public static string RequireName(string? name) => name is { Length: > 0 } ? name : throw new FormatException("The address has no name.");
+
+    /// <summary>The source of dead letters that the <c>name</c> or the <c>group</c> parameter gives.</summary>
+    public static string SourceOf(string? name, string? group) =>
+        group is { Length: > 0 } ? GroupLetters.SourceOf(group) : name ?? "";
 
     /// <summary>Reads the <c>record</c> parameter.</summary>
     /// <exception cref="FormatException">It is malformed.</exception>
@@ -35,6 +41,9 @@ internal static class Links
         text?.Split('-') is [var first, var second] && int.TryParse(first, out var partition) && long.TryParse(second, out var offset)
             ? (partition, offset)
             : throw new FormatException("A record's partition and offset must be whole numbers, 0 or more.");
+
+    private static string OfLetters(string path, string source) =>
+        GroupLetters.GroupOf(source) is { } group ? $"/{path}?group={Uri.EscapeDataString(group)}" : Of(path, source);
 
     private static string Of(string path, string name) => $"/{path}?name={Uri.EscapeDataString(name)}";
 }

@@ -67,6 +67,25 @@ public sealed partial class ScrapeTests
     }
 
     [Fact]
+    public async Task Scrape_OfAGroupWithDeadLetters_CountsThemInAllPartitions()
+    {
+        await using var cluster = await TestCluster.StartAsync(1, Cancelled);
+        await using var client = cluster.CreateClient();
+        await client.Admin.CreateTopicAsync("billing.dead", 2, cancellationToken: Cancelled);
+        await client.Admin.CreateTopicAsync("empty.dead", 1, cancellationToken: Cancelled);
+        await using var producer = client.CreateProducer();
+        foreach (var partition in new[] { 0, 1, 1 })
+        {
+            Client.RecordHeader[] headers = [Client.RecordHeader.Text("clusterlog.failed.attempts", "5")];
+            await producer.ProduceAsync(new("billing.dead") { Partition = partition, Headers = headers }, Cancelled);
+        }
+
+        const string Series = "group_dead_letters{group=\"billing\"}";
+        var told = await ScrapeUntilAsync(cluster, all => all.GetValueOrDefault(Series) == 3);
+        Assert.Equal([Series], told.Keys.Where(static key => key.StartsWith("group_dead", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public async Task Scrape_OfAGroupThatIsBehind_TellsRecordsAndAgeOfAllLeaders()
     {
         // Little stays in memory, so that ages are read from segments too.

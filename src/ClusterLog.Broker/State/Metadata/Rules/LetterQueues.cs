@@ -1,6 +1,7 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Catalog.Kinds;
+using ClusterLog.Protocol.Redrives;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
@@ -37,6 +38,10 @@ internal static class LetterQueues
             .OrderBy(static one => one.Partition.Topic, StringComparer.Ordinal);
         return [.. routed, own with { IsBuffer = true }];
     }
+
+    /// <summary>Where a group's letters wait. Members can write them to any partition of its dead-letter topic.</summary>
+    public static LetterQueue OfGroup(string group, PartitionInfo partition) =>
+        new(partition, null, partition.FindServed(RedriveSubscription.NameOf(GroupLetters.QueueOf(group))));
 
     /// <summary>
     /// The mirror that keeps a subscription's letters from being redriven or purged: all of its topics are mirrors, or
@@ -115,7 +120,7 @@ internal static class LetterQueues
 }
 
 /// <summary>A partition with dead letters. A letter waits until one of the two subscriptions is done with it.</summary>
-/// <param name="Partition">The first of its topic, which takes all letters.</param>
+/// <param name="Partition">For a subscription the first of its topic, which takes all its letters.</param>
 /// <param name="Queue">The subscription from which users consume the letters; null if the topic is no queue.</param>
 /// <param name="Progress">The source's <see cref="RedriveSubscription"/>, if it has one here.</param>
 internal sealed record LetterQueue(PartitionInfo Partition, SubscriptionInfo? Queue, SubscriptionInfo? Progress)

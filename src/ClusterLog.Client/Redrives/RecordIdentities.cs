@@ -4,18 +4,38 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Messages;
 
-namespace ClusterLog.Client.FrontEnds;
+namespace ClusterLog.Client.Redrives;
 
-/// <summary>An inbox's ids for records without a message id, which a restore or failover keeps. Thread safe.</summary>
-internal sealed class PositionIds
+/// <summary>The ids by which an inbox recognizes records. Redrives, restores and failovers keep them. Thread safe.</summary>
+internal sealed class RecordIdentities
 {
+    /// <summary>
+    /// Repeats the id as <c>TOPIC/ID</c>, because compacted topics and redriven copies keep only headers. The topic
+    /// shows when an application has copied the header to a record for another topic. Outboxes and redrives write it.
+    /// </summary>
+    public const string Header = "clusterlog.outbox.id";
+
     /// <summary>At this many topics, all are looked up again.</summary>
     private const int TopicsMax = 10_000;
 
     private readonly ConcurrentDictionary<Guid, TopicLineage?> _lineages = new();
 
+    /// <summary>The message id, else the header's copy of the id, else one made from the record's position.</summary>
+    public ValueTask<string> GetAsync(ClusterAccess access, ConsumedRecord record, CancellationToken cancellationToken)
+    {
+        if (record.MessageId is { } id)
+        {
+            return new(id);
+        }
+
+        var prefix = record.Topic + "/";
+        return record.GetHeader(Header) is { } copy && copy.StartsWith(prefix, StringComparison.Ordinal)
+            ? new(copy[prefix.Length..])
+            : GetOfPositionAsync(access, record, cancellationToken);
+    }
+
     /// <summary>The id has the timestamp, because a recovery can reuse offsets.</summary>
-    public async ValueTask<string> GetAsync(
+    public async ValueTask<string> GetOfPositionAsync(
         ClusterAccess access, ConsumedRecord record, CancellationToken cancellationToken)
     {
         if (!_lineages.TryGetValue(record.TopicId, out var lineage))

@@ -1,0 +1,103 @@
+using ClusterLog.Client.Managing;
+using ClusterLog.Client.Metadata;
+using ClusterLog.Client.Queues;
+using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Redrives;
+
+namespace ClusterLog.Client.Administration;
+
+/// <summary>Counts the dead letters of consumer groups.</summary>
+internal sealed class GroupLetterCollector(ClusterAccess access)
+{
+    private const int ConcurrentGroupsMax = 16;
+
+    public async Task<IReadOnlyList<GroupDeadLetterSummary>> CollectAsync(CancellationToken cancellationToken)
+    {
+        var metadata = await access.RetryAsync(
+            token => access.CallAnyOnceAsync<MetadataRequest, MetadataResponse>(new(null), token), cancellationToken)
+            .ConfigureAwait(false);
+        var topics = metadata.Topics.Select(static topic => topic.Name).ToHashSet();
+        if (!topics.Any(static topic => GroupLetters.GroupOfTopic(topic) is not null))
+        {
+            return [];
+        }
+
+        var groups = await access.RetryAsync(new GroupCollector(access).CollectAsync, cancellationToken)
+            .ConfigureAwait(false);
+        var names = groups.Select(static group => group.Name).Where(name => topics.Contains(GroupLetters.TopicOf(name)));
+        List<GroupDeadLetterSummary> summaries = [];
+        foreach (var chunk in names.Chunk(ConcurrentGroupsMax))
+        {
+            var counts = await Task.WhenAll(chunk.Select(name => TryCountAsync(name, cancellationToken)))
+                .ConfigureAwait(false);
+            summaries.AddRange(counts.OfType<GroupDeadLetterSummary>());
+        }
+
+        return summaries;
+    }
+
+    /// <exception cref="ClusterLogException">UnknownTopic: the group has no dead-letter topic.</exception>
+    public async Task<GroupDeadLetterSummary> CountAsync(string group, CancellationToken cancellationToken)
+    {
+        var count = await new WaitingLetters(access, GroupLetters.SourceOf(group)).CountAllAsync(cancellationToken)
+            .ConfigureAwait(false);
+        var unhandled = 0L;
+        var queue = GroupLetters.QueueOf(group);
+        if (await TopicProbe.IsVisibleAsync(access, queue, cancellationToken).ConfigureAwait(false))
+        {
+            unhandled = await CountUnhandledAsync(queue, cancellationToken).ConfigureAwait(false);
+        }
+
+        return new(group, GroupLetters.TopicOf(group), count, unhandled);
+    }
+
+    /// <summary>The group of this name if it has a dead-letter topic and no subscription has the name.</summary>
+    public async Task<string> FindSourceAsync(string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await new SubscriptionLookup(access).FindAsync(name, cancellationToken).ConfigureAwait(false);
+            return name;
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.UnknownSubscription)
+        {
+            var groups = await CollectAsync(cancellationToken).ConfigureAwait(false);
+            if (!groups.Any(group => group.Group == name))
+            {
+                throw;
+            }
+
+            return GroupLetters.SourceOf(name);
+        }
+    }
+
+    private async Task<long> CountUnhandledAsync(string queue, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var depth = await new QueueCounter(access).CountAsync(queue, cancellationToken).ConfigureAwait(false);
+            return depth.Ready + depth.Delayed + depth.Retrying + depth.InFlight;
+        }
+        catch (ClusterLogException error) when (error.Code is ErrorCode.UnknownSubscription or ErrorCode.AccessDenied)
+        {
+            // The letters are still worth showing to a caller who cannot see the queue.
+            return 0;
+        }
+    }
+
+    /// <summary>Null if the topic was deleted meanwhile, or the cluster is too old to know a group's letters.</summary>
+    private async Task<GroupDeadLetterSummary?> TryCountAsync(string group, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await CountAsync(group, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ClusterLogException error) when (error.Code is ErrorCode.UnknownTopic or ErrorCode.FeatureLevelTooLow
+            or ErrorCode.UnknownApi or ErrorCode.UnknownSubscription or ErrorCode.AccessDenied)
+        {
+            // An older broker takes the name for a subscription's, which it does not know or denies.
+            return null;
+        }
+    }
+}
