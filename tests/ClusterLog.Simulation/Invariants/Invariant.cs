@@ -177,6 +177,9 @@ internal enum Invariant
     /// </summary>
     NoLetterIsLost,
 
+    /// <summary>From feature level 38, a letter has the exception that its record died of, whoever leads by then.</summary>
+    LettersKeepExceptions,
+
     /// <summary>
     /// A record stays pending for one named consumer until it is acknowledged, each delivery goes to one request, and
     /// an ack counts its records also in a retry.

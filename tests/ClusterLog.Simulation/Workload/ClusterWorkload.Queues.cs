@@ -6,6 +6,7 @@ using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Shards;
 using ClusterLog.Simulation.Invariants;
+using ClusterLog.Simulation.Transactions;
 using ClusterLog.Simulation.Worlds;
 
 namespace ClusterLog.Simulation.Workload;
@@ -142,6 +143,12 @@ internal sealed partial class ClusterWorkload
         {
             var headers = letter.Headers.ToDictionary(
                 static header => header.Key, static header => Encoding.UTF8.GetString(header.Value!.Value.Span));
+            var reason = headers["clusterlog.failed.reason"];
+            var exception = headers.GetValueOrDefault("clusterlog.failed.exception");
+            TransactionHistory.Require(
+                !reason.StartsWith("at lease", StringComparison.Ordinal) || exception == reason,
+                Invariant.LettersKeepExceptions,
+                $"the letter of a record that died {reason} has the exception '{exception}'");
             if (headers["clusterlog.failed.topic"] == from.Topic
                 && headers["clusterlog.failed.partition"] == from.Partition.ToString(CultureInfo.InvariantCulture))
             {

@@ -170,7 +170,10 @@ internal sealed class WorkerClient : IScheduled
         {
             work.Verb = work.Verb == default ? DrawVerb() : work.Verb;
             var lease = work.Lease;
-            var item = new SettledItem(lease.First, lease.Count, lease.Token, work.Verb, DrawDelay(work.Verb), "drawn");
+            var item = new SettledItem(lease.First, lease.Count, lease.Token, work.Verb, DrawDelay(work.Verb), "drawn")
+            {
+                Details = work.Verb is SettleVerb.Fail or SettleVerb.Reject ? $"at lease {lease.Token}" : "",
+            };
             work.Attempt = new SettleCall(this, work, item, work.History.LastOver(lease, work.Verb));
             work.Attempt.Send(_leader, _world);
         }
