@@ -13,6 +13,7 @@ using ClusterLog.Broker.State.MessageIds;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues.Delays;
+using ClusterLog.Broker.State.Queues.Spilling;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Broker.State.Watching;
 using ClusterLog.Protocol.Threads;
@@ -42,6 +43,9 @@ internal sealed partial class BrokerParts
 
     /// <summary>What a message between brokers holds beside a state.</summary>
     private const int FrameOverheadBytes = 1 << 20;
+
+    /// <summary>Free space that spilled records leave to the log, which grows until they are deleted.</summary>
+    private const long LogHeadroomBytes = 1L << 30;
 
     /// <summary>Memory that was not needed for so long goes back to the system.</summary>
     private static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(1);
@@ -103,6 +107,7 @@ internal sealed partial class BrokerParts
         var home = Storage.Engines[0];
         var timetables = new Timetables(home.Disk, () => home.State == StorageState.Ok, loggers.CreateLogger(LogCategories.Timetables));
         timetables.Start();
+        reader.Spill = new RecordSpill(home.Disk, SpareDiskBytes, loggers.CreateLogger(LogCategories.Timetables));
         Sorter = new QueueSorter(Shards, reader, timetables, Time, loggers.CreateLogger(LogCategories.QueueSorter));
         Reaper = new QueueReaper(
             Metadata, MetadataService, Clients.CatalogPeers, Time, loggers.CreateLogger(LogCategories.BrokerHost))
@@ -186,6 +191,13 @@ internal sealed partial class BrokerParts
             Tenants = () => Groups.Metadata().Security.Tenants,
         }
         : new GroupCoordinator(partition, Groups);
+
+    private long SpareDiskBytes()
+    {
+        var home = Storage.Engines[0];
+        var reservedBytes = Options.Storage.MinFreeBytes + LogHeadroomBytes;
+        return home.State == StorageState.Ok ? home.Disk.FreeBytes - reservedBytes : 0;
+    }
 
     private ReadAhead NewReadAhead(ColdFetches coldFetches) => new(Shards, coldFetches.Leases, Clock);
 

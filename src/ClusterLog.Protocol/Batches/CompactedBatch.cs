@@ -207,8 +207,8 @@ internal static class CompactedBatch
         return reader.Error is null;
     }
 
-    // A record of a batch that is compacted already has its delta; any other gets it behind its four fields.
-    private static void Copy(ReadOnlySpan<byte> record, int delta, ArrayBufferWriter<byte> output)
+    /// <summary>Appends a native record. Unless it has its offset delta, it gets it as a fifth field.</summary>
+    public static void Copy(ReadOnlySpan<byte> record, int delta, ArrayBufferWriter<byte> output)
     {
         if (record[0] == FiveFields)
         {

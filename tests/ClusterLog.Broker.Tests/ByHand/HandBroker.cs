@@ -72,6 +72,9 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
     /// <summary>Hears of the queues that have records which are due soon.</summary>
     public Action<GroupId, LogIndex> OnDueSoon { get; set; } = static (_, _) => { };
 
+    /// <summary>Sees each read of its logs, before it runs.</summary>
+    public Action<FetchWork> OnFetch { get; set; } = static _ => { };
+
     /// <summary>How often records were asked of its logs.</summary>
     public int Fetches { get; private set; }
 
@@ -137,7 +140,12 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
 
     public bool Post(GroupId group, IShardWork work)
     {
-        Fetches += work is FetchWork ? 1 : 0;
+        if (work is FetchWork fetch)
+        {
+            Fetches++;
+            OnFetch(fetch);
+        }
+
         return Shard.Inbox.Post(work);
     }
 

@@ -56,10 +56,13 @@ public sealed class PriorityDispatchTests
         Assert.Equal([0], Next(rig));
     }
 
-    [Fact]
-    public void UrgentRecords_BeyondTheirWindow_GoFirst_AlsoWhenTheyWereDelayed()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    [InlineData(1_000)]
+    public void UrgentRecords_BeyondTheirWindow_GoFirst_AlsoWhenTheyWereDelayed(int spanMax)
     {
-        using var rig = new DispatchRig(sizes: new() { ReadyMax = 8, DelayedMax = 8 });
+        using var rig = new DispatchRig(sizes: new() { ReadyMax = 8, ReadySpanMax = spanMax, DelayedMax = 8 });
         rig.Produce(3, Priority(1));
         rig.Produce(20, Priority(5));
         rig.Produce(20, Priority(9) with { NotBefore = rig.UnixNow + 1_000 });

@@ -3,6 +3,7 @@ using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Queues.Delays;
+using ClusterLog.Broker.State.Queues.Spilling;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
@@ -53,11 +54,13 @@ internal sealed partial class BrokerLife
     private DeadLetterCourier NewCourier(LetterBox box, SimulatedLoggers loggers) =>
         new(_broker.Id, this, Leases, box, Mesh, Leaders, () => Metadata.Snapshot, Clock, loggers.Logger);
 
-    /// <summary>Timetables last no longer than a life, and so have a disk of its own. They fail with the broker's.</summary>
+    /// <summary>Timetables and spills last for one life, on a disk of their own. They fail with the broker's.</summary>
     private QueueSorter NewSorter(SimulatedLoggers loggers)
     {
         var disk = new SimulatedDisk(_pauses, writesAreDirect: false);
         var timetables = new Timetables(disk, () => Storage.State == StorageState.Ok, loggers.Logger);
+        Leases.Spill = new RecordSpill(
+            disk, () => Storage.State == StorageState.Ok ? disk.FreeBytes : 0, loggers.Logger);
         return new QueueSorter(this, Leases, timetables, Time, loggers.Logger, _world.Settings.SortReadBytes);
     }
 

@@ -65,6 +65,16 @@ internal sealed class WorldSettings
             OfKeyMax = random.Next(4, 10),
             OfKeysMax = random.Next(4, 40),
         };
+        if (Backlogs.ReadyMax < 20)
+        {
+            // Derived and not drawn, so that seeds keep their other settings.
+            Backlogs = Backlogs with
+            {
+                ReadySpanMax = (Backlogs.OfKeyMax - 4) * 8,
+                SpillBytesMin = Backlogs.OfKeysMax % 3 == 0 ? Backlogs.SpillBytesMin : 0,
+            };
+        }
+
         Pacing = random.Next(4) > 0 ? new ShardPacing() : new ShardPacing
         {
             ReplicasPerTickMax = random.Next(2, 6),

@@ -26,6 +26,22 @@ internal sealed class LeaseCursor(IReadOnlyList<QueueLease> leases, int bytesMax
     /// <summary>The first record that is still to be found; null at the end, and where there is no more room.</summary>
     public long? Offset => _isFull || _next == leases.Count ? null : leases[_next].First + _passed;
 
+    /// <summary>The offsets of all records that are still to be found.</summary>
+    public IEnumerable<long> Offsets
+    {
+        get
+        {
+            for (var lease = _next; lease < leases.Count; lease++)
+            {
+                var first = leases[lease].First + (lease == _next ? _passed : 0);
+                for (var offset = first; offset < End(leases[lease]); offset++)
+                {
+                    yield return offset;
+                }
+            }
+        }
+    }
+
     /// <summary>How many records follow each other from there on.</summary>
     public long Count
     {
@@ -71,6 +87,27 @@ internal sealed class LeaseCursor(IReadOnlyList<QueueLease> leases, int bytesMax
 
         Take(excerpt.Entry, excerpt.Offsets.Length, leased);
         return true;
+    }
+
+    /// <summary>Takes batches that consist of all leased records below an offset.</summary>
+    /// <param name="isLast">Whether there is no room for more.</param>
+    public void TakeSpilled(IReadOnlyList<LogEntry> entries, long end, bool isLast)
+    {
+        for (var i = 0; i < entries.Count && Offset is { } first; i++)
+        {
+            var leased = LeasedOf(entries[i], first);
+            if (leased[^1].End > end && !isLast)
+            {
+                // An answer has each batch once, so the log has to give all that is leased of this one.
+                return;
+            }
+
+            leased.RemoveAll(range => range.First >= end);
+            leased[^1] = (leased[^1].First, Math.Min(end, leased[^1].End));
+            Take(entries[i], records: 0, leased);
+        }
+
+        _isFull |= isLast && entries.Count > 0;
     }
 
     /// <summary>Passes over records below an offset, which are deleted.</summary>

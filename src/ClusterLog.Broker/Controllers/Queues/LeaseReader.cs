@@ -2,6 +2,7 @@ using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Queues.Spilling;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation;
@@ -24,8 +25,14 @@ internal sealed class LeaseReader(
     /// </summary>
     private const int BytesPerRecord = 1 << 10;
 
+    /// <summary>About what a batch has beside its records: a header and the start of a delivery block.</summary>
+    private const int BatchOverheadBytes = 96;
+
     /// <summary>Null if the broker has no object store.</summary>
     public RemoteLog? Remote { get; init; }
+
+    /// <summary>Has records that are cheaper to read there than in the log. Set before the sorter is created.</summary>
+    public RecordSpill? Spill { get; set; }
 
     /// <summary>To be given to reads, and disposed when what they have brought is not needed any more.</summary>
     public ReadBuffers NewBuffers() => new(pool);
@@ -54,6 +61,15 @@ internal sealed class LeaseReader(
             if (ahead?.Find(offset) is { } excerpt && cursor.TryTake(excerpt))
             {
                 continue;
+            }
+
+            if (Spill?.FindHolder(partition.Group, offset) is { } spilled)
+            {
+                await ReadSpilledAsync(partition, spilled, cursor);
+                if (cursor.Offset != offset)
+                {
+                    continue;
+                }
             }
 
             var bytes = (int)Math.Min(cursor.BytesLeft, cursor.Count * BytesPerRecord);
@@ -114,5 +130,36 @@ internal sealed class LeaseReader(
         return (read.FirstOffset, read.Cold is { } cold
             ? await readCold(partition, () => cold.ReadFromOffset(offset, read.UpTo, bytesMax, memory))
             : read.Entries);
+    }
+
+    /// <summary>Takes the cursor's next records from a spill, for as long as that has them and there is room.</summary>
+    private async Task ReadSpilledAsync(PartitionInfo partition, QueueSpill spilled, LeaseCursor cursor)
+    {
+        List<SpillPlace> places = [];
+        long room = cursor.BytesLeft;
+        var isFull = false;
+        foreach (var offset in cursor.Offsets)
+        {
+            if (spilled.Find(offset) is not { } place)
+            {
+                break;
+            }
+
+            var beginsBatch = places.Count == 0 || places[^1].Header != place.Header;
+            room -= place.BytesMax + (beginsBatch ? BatchOverheadBytes : 0);
+            isFull = room < 0 && places.Count > 0;
+            if (isFull)
+            {
+                break;
+            }
+
+            places.Add(place);
+        }
+
+        if (places.Count > 0)
+        {
+            var entries = await readCold(partition, () => Spill!.Read(spilled, places));
+            cursor.TakeSpilled(entries, places[^1].Offset + 1, isFull);
+        }
     }
 }

@@ -28,6 +28,12 @@ internal sealed class QueueSorter : IAsyncDisposable
     /// <summary>By which it is guessed how many records one read brings.</summary>
     private const int SmallRecordBytes = 128;
 
+    /// <summary>A little less than one step can take, because the size of records is only an average.</summary>
+    private const int StepRecords = BacklogGap.RecordsMax * 9 / 10;
+
+    /// <summary>The log also holds leases and acks, which the average size of records leaves out.</summary>
+    private const int StepBytesMin = 1 << 20;
+
     private readonly IShards _shards;
     private readonly LeaseReader _reader;
     private readonly Timetables _timetables;
@@ -35,6 +41,7 @@ internal sealed class QueueSorter : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly int _readBytes;
     private readonly QueueLoops _loops;
+    private readonly QueueSpiller? _spiller;
     private readonly SemaphoreSlim _places = new(ReadsMax);
 
     /// <param name="readBytes">See <see cref="ReadBytesDefault"/>.</param>
@@ -43,6 +50,7 @@ internal sealed class QueueSorter : IAsyncDisposable
     {
         (_shards, _reader, _timetables, _time, _logger, _readBytes) = (shards, reader, timetables, time, logger, readBytes);
         _loops = new QueueLoops((group, subscription, isRetry, _) => SortNextAsync(group, subscription, isRetry), time);
+        _spiller = reader.Spill is { } spill ? new QueueSpiller(shards, spill, time) : null;
     }
 
     /// <summary>A queue of a partition that is led here has something to be read, or a timetable that is of no more use. To say so again does no harm.</summary>
@@ -54,6 +62,11 @@ internal sealed class QueueSorter : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _loops.DisposeAsync();
+        if (_spiller is not null)
+        {
+            await _spiller.DisposeAsync();
+        }
+
         _places.Dispose();
     }
 
@@ -131,8 +144,10 @@ internal sealed class QueueSorter : IAsyncDisposable
             return plain;
         }
 
+        // Records beyond what one step takes would be read again by the next.
+        var stepBytes = Math.Max(StepBytesMin, task.RecordBytes * Math.Min(task.Gap.End - task.Gap.First, StepRecords));
         var (start, entries) = await _reader.ReadFromAsync(
-            task.Partition, task.Gap.First, _readBytes, memory, isUncommitted: true);
+            task.Partition, task.Gap.First, (int)Math.Min(_readBytes, stepBytes), memory, isUncommitted: true);
         // To sort takes long, and this may be a thread that others wait for.
         await Task.Yield();
         sorter.PassTo(start);
@@ -146,7 +161,9 @@ internal sealed class QueueSorter : IAsyncDisposable
             _logger.RecordsUnreadable(task.Subscription.Name, task.Partition, problem);
         }
 
-        return sorter.ToRead();
+        var read = sorter.ToRead();
+        _spiller?.Spill(task, read, entries);
+        return read;
     }
 
     private Task<QueueStep> PostAsync(SortedWork work)

@@ -51,6 +51,8 @@ internal sealed class ReadAhead : IAsyncDisposable
         Dictionary<long, BatchExcerpt> kept = [];
         if (soon is not null)
         {
+            // A spilled record is cheap to read when it is due.
+            soon.Records.RemoveAll(record => _reader.Spill?.FindHolder(group, record.Offset) is not null);
             room = await ReadAsync(soon.Partition, soon.Earliest(room), before, room, kept);
         }
 

@@ -6,8 +6,14 @@ namespace ClusterLog.Broker.Foundation.Options;
 /// </summary>
 internal sealed record BacklogSizes
 {
-    /// <summary>Of each priority.</summary>
+    /// <summary>Of those that are ready in key order. Otherwise of each priority, up to 4,096.</summary>
     public int ReadyMax { get; init; } = 65_536;
+
+    /// <summary>How many offsets the further ready records of each priority may span, at one bit each.</summary>
+    public int ReadySpanMax { get; init; } = 1 << 24;
+
+    /// <summary>From so many bytes of ready records on, those among priorities or delays are spilled.</summary>
+    public long SpillBytesMin { get; init; } = 1 << 20;
 
     /// <summary>Of those that are not due yet.</summary>
     public int DelayedMax { get; init; } = 262_144;

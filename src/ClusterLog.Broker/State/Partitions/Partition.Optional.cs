@@ -50,6 +50,9 @@ internal sealed partial class Partition : ITransactionLog<HoldTrimCommand>
     public long UnixNow => Replica.Services.Clock.EarliestMs;
 
     /// <inheritdoc/>
+    public long DelaysEnd => Delays.End;
+
+    /// <inheritdoc/>
     public long ConfirmedNow => Replica.Services.Clock.ConfirmedMs;
 
     /// <summary>Whether any message id is still within the deduplication window.</summary>

@@ -39,6 +39,9 @@ internal interface IQueueHost
     /// <summary>The offset of the first batch with delivery options; <see cref="long.MaxValue"/> for none.</summary>
     long DeliveriesFrom { get; }
 
+    /// <summary>No record from this offset on has a delay.</summary>
+    long DelaysEnd { get; }
+
     /// <summary>The total size of all applied batches.</summary>
     long SizeBytes { get; }
 

@@ -69,6 +69,23 @@ internal sealed class OffsetChunk
         ForgetIfFull();
     }
 
+    /// <summary>Takes out the positions that another one lacks.</summary>
+    public void IntersectWith(OffsetChunk other)
+    {
+        if (other._bits is null)
+        {
+            return;
+        }
+
+        _bits ??= [.. other._bits];
+        for (var word = 0; word < Words; word++)
+        {
+            _bits[word] &= other._bits[word];
+        }
+
+        Count = CountIn(0, Size);
+    }
+
     /// <summary>How many positions of a range are in it.</summary>
     public int CountIn(int first, int end)
     {

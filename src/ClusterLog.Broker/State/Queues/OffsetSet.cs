@@ -87,8 +87,34 @@ internal sealed class OffsetSet
         // Only the outermost ones may have kept any.
         start += start < next && _chunks[start].Count > 0 ? 1 : 0;
         next -= start < next && _chunks[next - 1].Count > 0 ? 1 : 0;
-        _chunks.GetRange(start, next - start).ForEach(chunk => Tally(chunk, -1));
+        for (var at = start; at < next; at++)
+        {
+            Tally(_chunks[at], -1);
+        }
+
         _chunks.RemoveRange(start, next - start);
+    }
+
+    /// <summary>Removes those that another set lacks.</summary>
+    public void IntersectWith(OffsetSet other)
+    {
+        foreach (var chunk in _chunks)
+        {
+            var at = other.IndexOf(chunk.Number);
+            Tally(chunk, -1);
+            if (at < other._chunks.Count && other._chunks[at].Number == chunk.Number)
+            {
+                chunk.IntersectWith(other._chunks[at]);
+            }
+            else
+            {
+                chunk.Set(0, OffsetChunk.Size, isIn: false);
+            }
+
+            Tally(chunk, chunk.Count > 0 ? 1 : 0);
+        }
+
+        _chunks.RemoveAll(static chunk => chunk.Count == 0);
     }
 
     /// <summary>How many offsets of a range are in it.</summary>

@@ -3,6 +3,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues.Delays;
 using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Broker.State.Queues.Sorting;
+using ClusterLog.Broker.State.Queues.Spilling;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation.Features;
 
@@ -26,8 +27,41 @@ internal sealed partial class PartitionQueues
     /// <summary>How many records of a queue are not due yet, as far as that is known here.</summary>
     public long DelayedOf(LogIndex subscription) =>
         _backlogs.TryGetValue(subscription, out var backlog) && Table.Find(subscription) is { } queue
-            ? Math.Min(queue.Aside.Count, backlog.CountDelayed(UnixNow))
+            ? backlog.CountDelayed(UnixNow, queue)
             : 0;
+
+    /// <summary>
+    /// How many waiting records may be counted as ready although they are delayed, or the reverse, because their due
+    /// times are yet to be read. Reads no log.
+    /// </summary>
+    public long UninspectedOf(SubscriptionInfo subscription)
+    {
+        var queue = QueueOf(subscription);
+        var delaysEnd = Math.Min(_partition.DelaysEnd, EndFor(subscription.Id));
+        var firstNew = Math.Max(queue.Next, _partition.DeliveriesFrom);
+        var unsorted = firstNew < delaysEnd ? _partition.Records.Count(firstNew, delaysEnd) : 0;
+        if (!_backlogs.TryGetValue(subscription.Id, out var backlog))
+        {
+            return unsorted + queue.Aside.CountIn(0, delaysEnd);
+        }
+
+        return unsorted + backlog.CountUninspected(delaysEnd, UnixNow, queue);
+    }
+
+    /// <summary>Has the sorter read the due times that a count lacks. Returns whether it is going to.</summary>
+    /// <remarks>
+    /// Not with a filter: sorting skips records for good, and monitoring must not decide which ones a change of the
+    /// filter still reaches.
+    /// </remarks>
+    public bool RequestDueTimes(SubscriptionInfo subscription) =>
+        subscription.Filter is null && UninspectedOf(subscription) > 0 && RequestSorting(subscription) is not null;
+
+    /// <summary>The queue that has spilled these records; null if it has no more use for any of them.</summary>
+    public PartitionQueue? QueueOf(QueueSpill spill) =>
+        _backlogs.GetValueOrDefault(spill.Subscription) == spill.Backlog
+        && _partition.Address.FindSubscription(spill.Subscription) is { } subscription
+            ? QueueOf(subscription)
+            : null;
 
     /// <summary>From where on the log has to be read to say what a queue has ready, and how far it goes; null where it has not.</summary>
     public (long First, long HighWatermark)? FindUnsorted(SubscriptionInfo subscription) =>
@@ -68,7 +102,8 @@ internal sealed partial class PartitionQueues
         if (_partition.Address.FindSubscription(subscription) is not { } info || BacklogOf(info) is not { } backlog)
         {
             // Nobody needs the one that there was.
-            _backlogs.Remove(subscription);
+            _backlogs.Remove(subscription, out var unused);
+            unused?.IsDropped = true;
             return null;
         }
 
@@ -81,6 +116,8 @@ internal sealed partial class PartitionQueues
             {
                 PlainEnd = _partition.Address.Config.MayHaveCompacted ? 0 : Bounds.PlainEnd,
                 Aborted = info.Settings.ReadsUncommitted ? default : _partition.Aborted,
+                RecordBytes = RecordBytes,
+                Spill = SpillRuleOf(backlog, queue),
             }
             : null;
         return new SortNeed(backlog.Delayed, backlog.Delayed.HasTimetable, exchange, task);
@@ -109,7 +146,10 @@ internal sealed partial class PartitionQueues
         {
             // Who asks may have heard of other settings than those that the log is read by.
             var order = (_partition.Address.FindSubscription(subscription.Id) ?? subscription).Settings.Order;
-            backlog = _backlogs[subscription.Id] = new Backlog(order, _share.Of(Replica.Host().Backlogs));
+            backlog = _backlogs[subscription.Id] = new Backlog(order, _share.Of(Replica.Host().Backlogs))
+            {
+                FindNewDueTime = offset => Table.Delays?.DueAtOf(offset),
+            };
         }
 
         return backlog;
@@ -121,6 +161,20 @@ internal sealed partial class PartitionQueues
         || _partition.Address.Config.MayHaveCompacted
         || _partition.DeliveriesFrom < _partition.HighWatermark
         || Table.Find(subscription.Id) is { Aside.Count: > 0 };
+
+    private SpillRule? SpillRuleOf(Backlog backlog, PartitionQueue queue)
+    {
+        if (_partition.Address.Config.MayHaveCompacted)
+        {
+            // A copy would outlive a record that compaction has removed.
+            return null;
+        }
+
+        var delayed = Math.Min(queue.Aside.Count, backlog.EstimateDelayed(UnixNow));
+        var ready = queue.Aside.Count - delayed + Math.Max(0, SortableEnd(queue) - queue.Next);
+        var bytesMin = Replica.Host().Backlogs.SpillBytesMin;
+        return SpillRule.For(ready * RecordBytes, delayed * RecordBytes, bytesMin, UnixNow);
+    }
 
     private BacklogGap? FindGap(Backlog backlog, PartitionQueue queue) =>
         backlog.FindGap(queue, SortableEnd(queue)) is { } gap ? _share.Of(gap) : null;
@@ -187,7 +241,13 @@ internal sealed partial class PartitionQueues
 
     private void DropBacklog(LogIndex subscription)
     {
-        if (_backlogs.Remove(subscription, out var backlog) && backlog.Delayed.HasTimetable)
+        if (!_backlogs.Remove(subscription, out var backlog))
+        {
+            return;
+        }
+
+        backlog.IsDropped = true;
+        if (backlog.Delayed.HasTimetable)
         {
             // Which deletes it.
             Replica.Host().OnToSort(Replica.Group, subscription);

@@ -34,6 +34,11 @@ internal static partial class QueuesLog
         + "late: {Reason}")]
     public static partial void TimetableLost(this ILogger logger, string path, string reason);
 
+    [LoggerMessage(5729, LogLevel.Warning,
+        "Cannot use a copy of waiting records. No records are lost, but they are read from the log, which is slower: "
+        + "{Reason}")]
+    public static partial void SpillLost(this ILogger logger, string reason);
+
     [LoggerMessage(5730, LogLevel.Warning,
         "Offset {Offset} of {Partition} cannot be decoded or is too large to copy. Its dead letter of subscription {Subscription} holds its stored batch or only its position; see the header clusterlog.failed.content.")]
     public static partial void LetterSubstituted(this ILogger logger, long offset, PartitionInfo partition, string subscription);

@@ -21,6 +21,9 @@ internal sealed class DelayIndex(IRetentionHost partition)
     private long _wanted;
     private bool _isReading;
 
+    /// <summary>No record at or above this offset has a delay.</summary>
+    public long End => MayHaveFrom(0) ? _delaysEnd : 0;
+
     /// <summary>Whether a record at or above an offset may have a delay. Reads nothing.</summary>
     public bool MayHaveFrom(long offset) => Math.Max(offset, partition.DeliveriesFrom) < _delaysEnd;
 

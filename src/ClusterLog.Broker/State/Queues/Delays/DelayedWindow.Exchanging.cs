@@ -56,7 +56,7 @@ internal sealed partial class DelayedWindow
         var records = exchange.Records;
         records.AddRange(_later);
         (_horizon, _filed, _later) = (rest.First, rest.Count, []);
-        records.ForEach(record => Add(record));
+        records.ForEach(record => Place(record));
 
         // Its room is used again: it would be garbage of the kind that is collected last.
         records.Clear();

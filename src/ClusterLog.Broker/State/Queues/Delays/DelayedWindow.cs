@@ -11,6 +11,9 @@ internal sealed partial class DelayedWindow(int recordsMax)
 {
     private readonly PriorityQueue<SortedRecord, DueRank> _records = new();
 
+    // A bit for each record that is not known to be due, wherever it is. They are counted by these.
+    private readonly OffsetSet _offsets = new();
+
     // From there on records are missing, since there was no room.
     private DueRank _horizon = DueRank.Never;
 
@@ -33,6 +36,8 @@ internal sealed partial class DelayedWindow(int recordsMax)
     public long NextDue => _records.TryPeek(out var first, out _) ? first.NotBefore : long.MaxValue;
 
     private bool IsLow => _records.Count < recordsMax / 4;
+
+    private bool IsUnreadUnseen => _unread.First < _unread.End && _known == default;
 
     /// <summary>Whether a record below an offset may be due that is not here, since the log is yet to be read for it.</summary>
     public bool MayLack(long offset, long now) =>
@@ -81,21 +86,50 @@ internal sealed partial class DelayedWindow(int recordsMax)
     /// <summary>Adds a record that is not due yet.</summary>
     public void Add(in SortedRecord record)
     {
-        if (record.Rank.CompareTo(_horizon) >= 0)
-        {
-            PutOff(record);
-            return;
-        }
+        _offsets.Add(record.Offset, record.Offset + 1);
+        Place(record);
+    }
 
-        _records.Enqueue(record, record.Rank);
-        if (_records.Count == recordsMax)
+    /// <summary>A record is due, and no longer counts.</summary>
+    public void OnDue(long offset) => _offsets.Remove(offset, offset + 1);
+
+    /// <summary>Ends what <see cref="BeginFill"/> has begun.</summary>
+    public void EndFill(OffsetSet aside)
+    {
+        // The bits of records that were removed before their time would pile up.
+        if (_offsets.Chunks.Count > 2 * aside.Chunks.Count)
         {
-            Cut(recordsMax / 2);
+            _offsets.IntersectWith(aside);
         }
     }
 
-    /// <summary><see cref="Count"/> without the records in memory that were discarded before their time.</summary>
-    public long CountAmong(OffsetSet aside) => Math.Min(aside.Count, Count - _records.UnorderedItems.Count(item => !aside.Contains(item.Element.Offset)));
+    /// <summary><see cref="Count"/> without duplicates, and the records that were removed before their time.</summary>
+    public long CountAmong(OffsetSet aside)
+    {
+        _offsets.IntersectWith(aside);
+        return _offsets.Count;
+    }
+
+    /// <summary>Whether records are aside that it has never seen, as after a change of the leader.</summary>
+    public bool IsBehind(PartitionQueue queue) =>
+        queue.Aside.FirstFrom(_seenTo) is not null
+        || (IsUnreadUnseen && queue.Aside.FirstFrom(_unread.First) < _unread.End);
+
+    /// <summary>By how many records <see cref="CountAmong"/> may be wrong until more is read.</summary>
+    /// <param name="delaysEnd">No record from this offset on has a delay.</param>
+    /// <param name="now">In Unix milliseconds; the records that are due by then have been taken.</param>
+    public long CountUninspected(OffsetSet aside, long delaysEnd, long now)
+    {
+        var unseen = aside.CountIn(_seenTo, Math.Max(_seenTo, delaysEnd));
+        if (IsUnreadUnseen)
+        {
+            unseen += aside.CountIn(_unread.First, Math.Clamp(delaysEnd, _unread.First, _unread.End));
+        }
+
+        // Some of those in the timetable or the log may have fallen due.
+        var mayBeDue = MayLack(long.MaxValue, now) ? CountAmong(aside) : 0;
+        return Math.Min(aside.Count, unseen + mayBeDue);
+    }
 
     /// <summary>Takes out a record that is due.</summary>
     public bool TryTakeDue(long now, out SortedRecord record)
@@ -139,6 +173,21 @@ internal sealed partial class DelayedWindow(int recordsMax)
         {
             _unread = (_unread.First < _unread.End ? _unread.First : _seenTo, next);
             (_known, _seenTo) = (default, next);
+        }
+    }
+
+    private void Place(in SortedRecord record)
+    {
+        if (record.Rank.CompareTo(_horizon) >= 0)
+        {
+            PutOff(record);
+            return;
+        }
+
+        _records.Enqueue(record, record.Rank);
+        if (_records.Count == recordsMax)
+        {
+            Cut(recordsMax / 2);
         }
     }
 

@@ -5,8 +5,8 @@ using ClusterLog.Storage.Encryption;
 namespace ClusterLog.Broker.State.Queues.Delays;
 
 /// <summary>
-/// The delayed records of one queue that its leader's memory has no room for, by their times, in a file: 32 bytes for each, which say
-/// where it is in the log. One thread at a time.
+/// The delayed records of one queue that its leader's memory has no room for, by their times, in a file: 16 or 32
+/// bytes for each, which say where it is in the log. One thread at a time.
 /// </summary>
 /// <remarks>
 /// An external priority queue: what is added becomes a sorted run, and the earliest records are merged from the fronts of all runs

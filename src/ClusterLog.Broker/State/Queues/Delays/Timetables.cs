@@ -14,7 +14,8 @@ namespace ClusterLog.Broker.State.Queues.Delays;
 /// <param name="logger">Hears of those that fail.</param>
 internal sealed class Timetables(IStorageDisk disk, Func<bool> hasRoom, ILogger logger)
 {
-    private const string Folder = "delays";
+    /// <summary>Holds only caches: it is emptied at startup.</summary>
+    public const string Folder = "delays";
 
     private readonly ConcurrentDictionary<string, Timetable> _byPath = new(StringComparer.Ordinal);
 

@@ -16,7 +16,7 @@ internal sealed partial class Backlog
     /// <summary>About how many records can go now; in key order, how many keys.</summary>
     public long CountReady(long now, PartitionQueue queue)
     {
-        var delayed = CountDelayed(now);
+        var delayed = EstimateDelayed(now);
         if (Order != QueueOrder.Key)
         {
             return Math.Max(Ready, queue.Aside.Count - delayed);
@@ -50,7 +50,9 @@ internal sealed partial class Backlog
         for (var priority = _ready.Length - 1; priority > displaced && first < priorities.End; priority--)
         {
             var last = Math.Min(priorities.EndOf(priority), end);
-            if (first < last && (NextAside(queue, _ready[priority].Horizon) < last || _delayed.MayLack(last, now)))
+            var window = _ready[priority];
+            if (first < last
+                && (NextAside(queue, window.Horizon) < last || _delayed.MayLack(last, now) || AwaitsClock(window, now)))
             {
                 return priority;
             }

@@ -1,3 +1,5 @@
+using ClusterLog.Broker.State.Metadata;
+
 namespace ClusterLog.Broker.State.Queues.Sorting;
 
 /// <content>What it gets from the log.</content>
@@ -51,20 +53,25 @@ internal sealed partial class Backlog
         Array.ForEach(_ready, window => window.BeginFill(gap.First, end));
         _delayed.BeginFill(gap.First, end);
         _busy.BeginFill(gap.First, end);
-        foreach (var record in records)
+        if (records is PlainRecords)
         {
-            if (records is PlainRecords && record.Offset >= WindowOf(record).Horizon)
+            foreach (var (first, rangeEnd) in queue.Aside.RangesIn(gap.First, end))
             {
-                // Their window has room for no more, and no other wants them.
-                break;
+                _ready[0].FillPlain(first, rangeEnd);
             }
-
-            if (record.Offset < end && queue.Aside.Contains(record.Offset))
+        }
+        else
+        {
+            foreach (var record in records)
             {
-                Fill(record.Rescheduled(queue));
+                if (record.Offset < end && queue.Aside.Contains(record.Offset))
+                {
+                    Fill(record.Rescheduled(queue));
+                }
             }
         }
 
+        _delayed.EndFill(queue.Aside);
         _busy.EndFill(_ready[0].Horizon, _filledKeys);
         _filledKeys.ForEach(key => Free(key, queue));
         _filledKeys.Clear();
@@ -76,6 +83,9 @@ internal sealed partial class Backlog
     {
         switch (need)
         {
+            case BacklogNeed.News when Order != QueueOrder.Key && _delayed.IsBehind(queue):
+                // No window takes new records before it has the older ones, so they would be read twice.
+                return null;
             case BacklogNeed.News:
                 return queue.Next < highWatermark && queue.AsideRoom >= BacklogGap.RecordsMax ? queue.Next : null;
             case BacklogNeed.Ready:
@@ -106,6 +116,7 @@ internal sealed partial class Backlog
         else if (isNews)
         {
             // Whoever has passed it before it was due does not come back for it.
+            _delayed.OnDue(record.Offset);
             WindowOf(record).Add(record);
         }
         else

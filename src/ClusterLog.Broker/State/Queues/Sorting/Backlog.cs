@@ -17,6 +17,12 @@ namespace ClusterLog.Broker.State.Queues.Sorting;
 /// </remarks>
 internal sealed partial class Backlog
 {
+    /// <summary>The whole records of each priority. More would save no read: the others are kept as bits.</summary>
+    private const int OfPriorityMax = 4_096;
+
+    /// <summary>A clock that was set back by less is waited for, instead of reading due times again.</summary>
+    private const long ClockWaitMsMax = 1_000;
+
     private readonly ReadyWindow[] _ready;
     private readonly DelayedWindow _delayed;
     private readonly BusyKeys _busy;
@@ -26,18 +32,31 @@ internal sealed partial class Backlog
     // The latest time that it was asked at.
     private long _latest;
 
+    // When a window can go on that waits for the clock.
+    private long _resumesAt = long.MaxValue;
+    private volatile bool _isDropped;
+
     public Backlog(QueueOrder order, BacklogSizes sizes)
     {
         // Of a key the first record goes first, however urgent the others are.
-        var priorities = order == QueueOrder.Key ? 1 : DeliveryAttributes.PriorityMax + 1;
         Order = order;
-        _ready = [.. Enumerable.Range(0, priorities).Select(_ => new ReadyWindow(sizes.ReadyMax))];
+        _ready = order == QueueOrder.Key ? [new ReadyWindow(sizes.ReadyMax)] : NewPriorityWindows(sizes);
         _delayed = new DelayedWindow(sizes.DelayedMax);
         _busy = new BusyKeys(sizes);
     }
 
     /// <summary>The rule by which records go.</summary>
     public QueueOrder Order { get; }
+
+    /// <summary>The due time of the record at an offset, if it was rescheduled.</summary>
+    public Func<long, long?> FindNewDueTime { get; init; } = static _ => null;
+
+    /// <summary>Whether its queue no longer uses it. Read from any thread.</summary>
+    public bool IsDropped
+    {
+        get => _isDropped;
+        set => _isDropped = value;
+    }
 
     /// <summary>Those that are not due yet.</summary>
     public DelayedWindow Delayed => _delayed;
@@ -46,14 +65,28 @@ internal sealed partial class Backlog
     public int Ready => _ready.Sum(static window => window.Count);
 
     /// <summary>When the next of them is, in Unix milliseconds; <see cref="long.MaxValue"/> for none.</summary>
-    public long NextDue => _delayed.NextDue;
+    public long NextDue => Math.Min(_delayed.NextDue, _resumesAt);
 
-    /// <summary>How many records are not due yet, as far as the log was read.</summary>
+    /// <summary>About how many records are not due yet, including those removed before their time.</summary>
     /// <param name="now">In Unix milliseconds.</param>
-    public long CountDelayed(long now)
+    public long EstimateDelayed(long now)
     {
         PassDue(now);
         return _delayed.Count;
+    }
+
+    /// <summary>How many records are not due yet, as far as the log was read. Takes a pass over their bits.</summary>
+    public long CountDelayed(long now, PartitionQueue queue)
+    {
+        PassDue(now);
+        return _delayed.CountAmong(queue.Aside);
+    }
+
+    /// <inheritdoc cref="DelayedWindow.CountUninspected"/>
+    public long CountUninspected(long delaysEnd, long now, PartitionQueue queue)
+    {
+        PassDue(now);
+        return _delayed.CountUninspected(queue.Aside, delaysEnd, now);
     }
 
     /// <summary>The records that are due next of those that are not due yet, as far as the log was read.</summary>
@@ -130,6 +163,16 @@ internal sealed partial class Backlog
         }
     }
 
+    private static ReadyWindow[] NewPriorityWindows(BacklogSizes sizes) =>
+    [
+        .. Enumerable.Range(0, DeliveryAttributes.PriorityMax + 1).Select(priority =>
+            new ReadyWindow(Math.Min(sizes.ReadyMax, OfPriorityMax), sizes.ReadySpanMax, (byte)priority)),
+    ];
+
+    /// <summary>Whether the clock was set back so far that the first record of a window may not be due.</summary>
+    private static bool AwaitsClock(ReadyWindow window, long now) =>
+        window.TryPeek(out var first) && first.MayBeDueEarlier && first.NotBefore > now;
+
     private void AddPick(in SortedRecord record, List<QueuePick> picks)
     {
         if (record.Key != 0)
@@ -155,8 +198,20 @@ internal sealed partial class Backlog
     private void PassDue(long now)
     {
         _latest = Math.Max(_latest, now);
+        if (_resumesAt <= now)
+        {
+            _resumesAt = long.MaxValue;
+        }
+
         while (_delayed.TryTakeDue(now, out var record))
         {
+            // The timetable still has the old time of a record that was postponed.
+            var dueAt = FindNewDueTime(record.Offset) ?? record.NotBefore;
+            if (dueAt <= now)
+            {
+                _delayed.OnDue(record.Offset);
+            }
+
             WindowOf(record).Add(record);
         }
     }
@@ -179,6 +234,21 @@ internal sealed partial class Backlog
         while (window.TryPeek(out var first))
         {
             first = first.Rescheduled(queue);
+            if (first.MayBeDueEarlier && first.NotBefore > now)
+            {
+                // The clock was set back, and only the log has the exact times.
+                if (first.NotBefore - now > ClockWaitMsMax)
+                {
+                    window.Rewind();
+                }
+                else
+                {
+                    _resumesAt = Math.Min(_resumesAt, first.NotBefore);
+                }
+
+                return false;
+            }
+
             var isHere = queue.Aside.Contains(first.Offset) && !_picked.ContainsKey(first.Offset);
             if (isHere && first.NotBefore <= now && !_busy.Keep(first, queue.Runs))
             {

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues.Spilling;
 using ClusterLog.Broker.State.Transactions;
 
 namespace ClusterLog.Broker.State.Queues.Sorting;
@@ -12,6 +13,12 @@ internal sealed record SortTask(PartitionInfo Partition, SubscriptionInfo Subscr
 {
     /// <summary>No record below this offset says how it is to be delivered.</summary>
     public long PlainEnd { get; init; }
+
+    /// <summary>The average size of the partition's records; 0 if unknown.</summary>
+    public long RecordBytes { get; init; }
+
+    /// <summary>Which records are to be spilled; null for none.</summary>
+    public SpillRule? Spill { get; init; }
 
     /// <summary>These records are passed over.</summary>
     public AbortedOffsets Aborted { get; init; }

@@ -26,6 +26,7 @@ internal readonly record struct SortingShare(int Divisor)
     public BacklogSizes Of(BacklogSizes whole) => whole with
     {
         ReadyMax = Of(whole.ReadyMax),
+        ReadySpanMax = Of(whole.ReadySpanMax),
         DelayedMax = Of(whole.DelayedMax),
         OfKeysMax = Of(whole.OfKeysMax),
     };

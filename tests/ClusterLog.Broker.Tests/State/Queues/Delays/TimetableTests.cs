@@ -83,7 +83,7 @@ public sealed class TimetableTests : IDisposable
         }
         else
         {
-            _file.WriteAt(200 * RecordBytes, [0xff]);
+            _file.WriteAt(130 * RecordBytes, [0xff]);
         }
 
         var error = Assert.Throws<IOException>(() => Exchange([], RunRecords));

@@ -12,7 +12,8 @@ namespace ClusterLog.Broker.Tests.State.Queues.Sorting;
 /// A log, a queue over it and the backlog of its leader, with entries that are applied some time after they were proposed, or never.
 /// Judges each record that is leased by the log.
 /// </summary>
-internal sealed class BacklogModel(QueueOrder order, Random random)
+/// <param name="spanMax">See <see cref="BacklogSizes.ReadySpanMax"/>.</param>
+internal sealed class BacklogModel(QueueOrder order, Random random, int spanMax)
 {
     private const long LeaseMs = 1_000_000;
     private const int OutstandingMax = 20;
@@ -26,9 +27,10 @@ internal sealed class BacklogModel(QueueOrder order, Random random)
     private readonly QueueTable _table = new();
     private readonly SortedDictionary<DueRank, SortedRecord> _timetable = [];
     private TimetableExchange? _exchange;
-    private Backlog _backlog = new(order, Sizes);
+    private Backlog _backlog = new(order, Sizes with { ReadySpanMax = spanMax });
     private ulong _index;
-    private long _now = 1;
+    private long _now = 10_000;
+    private long _latest;
     private bool _isReading;
 
     /// <summary>Whether half of the receives accept several records of a key.</summary>
@@ -59,7 +61,23 @@ internal sealed class BacklogModel(QueueOrder order, Random random)
         }
     }
 
-    public void Pass(int milliseconds) => _now += milliseconds;
+    /// <summary>Unless the clock is behind, the count of delayed records is wrong by no more than it admits.</summary>
+    public void CheckCount()
+    {
+        if (_now >= _latest && !_isReading)
+        {
+            var delayed = Queue.Aside.Ranges
+                .Sum(range => _log[(int)range.First..(int)range.End].Count(one => one.Record.NotBefore > _now));
+            var uninspected = _backlog.CountUninspected(_log.Count, _now, Queue);
+            Assert.InRange(_backlog.CountDelayed(_now, Queue), delayed - uninspected, delayed + uninspected);
+        }
+    }
+
+    public void Pass(int milliseconds)
+    {
+        _latest = Math.Max(_latest, _now);
+        _now += milliseconds;
+    }
 
     public void Produce(int count)
     {
@@ -67,7 +85,7 @@ internal sealed class BacklogModel(QueueOrder order, Random random)
         {
             var notBefore = random.Next(3) == 0 ? _now + random.Next(300) : 0;
             var key = order == QueueOrder.Key && random.Next(5) > 0 ? (ulong)Math.Max(1, random.Next(-10, 10)) : 0;
-            var record = new SortedRecord(_log.Count, notBefore, (byte)random.Next(0, 32), key);
+            var record = new SortedRecord(_log.Count, notBefore, (byte)random.Next(0, spanMax == 0 ? 32 : 3), key);
             _log.Add((record, random.Next(10) > 0));
         }
     }
@@ -127,8 +145,11 @@ internal sealed class BacklogModel(QueueOrder order, Random random)
         {
             var run = leased[random.Next(leased.Length)];
             var verb = random.Next(4) == 0 ? SettleVerb.Release : SettleVerb.Ack;
+
+            // A retry goes by this time alone, so it must not follow a clock that was set back.
+            var dueAt = Math.Max(_latest, _now) + random.Next(50);
             Propose(
-                new SettleChange(Subscription, run.First, (int)run.Count, run.Token, verb, _now + random.Next(50), 0, string.Empty),
+                new SettleChange(Subscription, run.First, (int)run.Count, run.Token, verb, dueAt, 0, string.Empty),
                 static _ => { });
         }
     }
@@ -178,7 +199,7 @@ internal sealed class BacklogModel(QueueOrder order, Random random)
             _entries.Enqueue(entry);
         }
 
-        (_backlog, _isReading, _exchange) = (new Backlog(order, Sizes), false, null);
+        (_backlog, _isReading, _exchange) = (new Backlog(order, Sizes with { ReadySpanMax = spanMax }), false, null);
     }
 
     /// <summary>Begins an exchange with the timetable, or ends the one under way, which fails now and then.</summary>

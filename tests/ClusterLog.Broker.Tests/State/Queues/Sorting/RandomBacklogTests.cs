@@ -10,6 +10,8 @@ public sealed class RandomBacklogTests
 {
     private const int Steps = 20_000;
 
+    private static readonly int[] SpansMax = [0, 30, 1 << 24];
+
     public static TheoryData<int, int> Seeds => [.. from order in Enum.GetValues<QueueOrder>() from seed in Enumerable.Range(1, 20) select ((int)order, seed)];
 
     [Theory]
@@ -18,7 +20,8 @@ public sealed class RandomBacklogTests
     public void Records_OfAnyKind_AreDeliveredOnTimeAndInOrder(int order, int seed)
     {
         var random = new Random(seed);
-        var model = new BacklogModel((QueueOrder)order, random) { KeyBatches = seed % 2 == 0 };
+        var spanMax = SpansMax[seed % SpansMax.Length];
+        var model = new BacklogModel((QueueOrder)order, random, spanMax) { KeyBatches = seed % 2 == 0 };
         for (var step = 0; step < Steps; step++)
         {
             Step(model, random);
@@ -51,6 +54,12 @@ public sealed class RandomBacklogTests
             case < 150:
                 // Clocks are set back, too.
                 model.Pass(random.Next(-5, 20));
+                break;
+            case < 151:
+                model.Pass(random.Next(10) == 0 ? -1_500 : 300);
+                break;
+            case < 160:
+                model.CheckCount();
                 break;
             case < 300:
                 model.Read();
