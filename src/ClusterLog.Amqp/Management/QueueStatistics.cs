@@ -13,7 +13,10 @@ internal static class QueueStatistics
         partitions.Sum(static one => one.Delayed),
         partitions.Sum(static one => one.Retrying),
         partitions.Sum(static one => one.InFlight),
-        Consumers: 0);
+        Consumers: 0)
+    {
+        Uninspected = partitions.Sum(static one => one.Uninspected),
+    };
 
     /// <summary>As in queue.declare, messages that are not due yet are not ready.</summary>
     public static JsonObject AddCounts(JsonObject item, QueueDepth depth)
@@ -21,7 +24,13 @@ internal static class QueueStatistics
         item["messages"] = depth.Ready + depth.InFlight;
         item["messages_ready"] = depth.Ready;
         item["messages_unacknowledged"] = depth.InFlight;
-        item["messages_delayed"] = depth.Delayed + depth.Retrying;
+
+        // RabbitMQ too leaves out the statistics that it does not have yet.
+        if (depth.Delayed > 0 || depth.Uninspected == 0)
+        {
+            item["messages_delayed"] = depth.Delayed + depth.Retrying;
+        }
+
         return item;
     }
 

@@ -56,7 +56,7 @@ internal static class QueueActions
     {
         var (queue, names) = (Queue.Of(call), call.Input["AttributeNames"].Texts());
         var depth = names.Exists(static name => name == "All" || name.StartsWith(Count, StringComparison.Ordinal))
-            ? await call.Admin.Queues.CountAsync(queue.Topic, call.Aborted)
+            ? await ExactDepth.CountAsync(call, queue.Topic)
             : new(0, 0, 0, 0, 0);
         var values = new Dictionary<string, string>(QueueAttributes.Names.Select(name => KeyValuePair.Create(name, queue[name])))
         {

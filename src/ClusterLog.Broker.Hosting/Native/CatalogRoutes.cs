@@ -43,7 +43,11 @@ internal static class CatalogRoutes
         ApiRoute.Async<CountQueueRequest>(async (request, body) =>
         {
             var (count, consumers) = await counts.CountAsync(request, body.Subscription, new(body.Topic, body.Partition), body.Purges, body.TimeoutMs);
-            request.Succeed(new CountQueueResponse(count.Ready, count.Delayed, count.Retrying, count.InFlight, consumers, count.Purged));
+            request.Succeed(new CountQueueResponse(
+                count.Ready, count.Delayed, count.Retrying, count.InFlight, consumers, count.Purged)
+            {
+                Uninspected = count.Uninspected,
+            });
         }),
     ];
 }

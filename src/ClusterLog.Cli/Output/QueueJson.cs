@@ -12,6 +12,10 @@ internal sealed record QueuePurgedJson(string Queue, long Purged);
 internal sealed record QueueCountJson(
     string Queue, long Ready, long Delayed, long Retrying, long InFlight, int Consumers)
 {
+    /// <summary>By how many records the ready and delayed ones may be miscounted. Left out if they are exact.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Uninspected { get; init; }
+
     /// <summary>Left out unless the queue's topic is a mirror.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MirrorLink { get; init; }

@@ -20,6 +20,10 @@ internal sealed record QueueSummaryJson(
     IReadOnlyList<string> Unanswered,
     bool IsPaused)
 {
+    /// <summary>By how many records the ready and delayed ones may be miscounted. Left out if they are exact.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Uninspected { get; init; }
+
     /// <summary>Left out unless the queue's topic is a mirror.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MirrorLink { get; init; }
@@ -37,5 +41,8 @@ internal sealed record QueueSummaryJson(
         queue.DeadLetters,
         queue.Depth.Consumers,
         [.. queue.Unanswered.Select(static partition => partition.ToString())],
-        queue.IsPaused);
+        queue.IsPaused)
+    {
+        Uninspected = queue.Depth.Uninspected,
+    };
 }

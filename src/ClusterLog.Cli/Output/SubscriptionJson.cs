@@ -23,6 +23,10 @@ internal sealed record SubscriptionJson(
     IReadOnlyList<SubscriptionPartitionJson> Partitions,
     IReadOnlyList<string> Unanswered)
 {
+    /// <summary>By how many records the ready and delayed ones may be miscounted. Left out if they are exact.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Uninspected { get; init; }
+
     /// <summary>The name that `queue count` uses. Released scripts read <see cref="Waiting"/>.</summary>
     public long Retrying => Waiting;
 
@@ -63,6 +67,7 @@ internal sealed record SubscriptionJson(
         [.. subscription.Unanswered.Select(static partition => partition.ToString())])
     {
         DeadLetterProblem = subscription.DeadLetterProblem,
+        Uninspected = subscription.Partitions.Sum(static partition => partition.Uninspected),
     };
 }
 

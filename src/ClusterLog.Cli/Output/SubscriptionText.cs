@@ -75,6 +75,17 @@ internal static class SubscriptionText
     public static string Topics(SubscriptionDescription subscription) =>
         $"{(IsPattern(subscription) ? "topics" : "topic")} {PrintableText.Escape(subscription.Topic)}";
 
+    /// <summary>A count of delayed records, which ends with "?" while some due times are yet to be read.</summary>
+    public static string Delayed(long delayed, long uninspected)
+    {
+        if (uninspected == 0)
+        {
+            return TopicText.Number(delayed);
+        }
+
+        return delayed == 0 ? TopicText.Unknown : TopicText.Number(delayed) + TopicText.Unknown;
+    }
+
     private static string PausedNote(SubscriptionDescription subscription) => subscription.IsPaused ? " (paused)" : "";
 
     // No name has the characters of a pattern.
@@ -130,7 +141,7 @@ internal static class SubscriptionText
     private static Cell[] Row(IReadOnlyList<SubscriptionProgress> partitions) =>
     [
         TopicText.Number(partitions.Sum(static one => one.Ready)),
-        TopicText.Number(partitions.Sum(static one => one.Delayed)),
+        Delayed(partitions.Sum(static one => one.Delayed), partitions.Sum(static one => one.Uninspected)),
         TopicText.Number(partitions.Sum(static one => one.InFlight)),
         TopicText.Number(partitions.Sum(static one => one.Retrying)),
         TopicText.Number(partitions.Sum(static one => one.Dead)),

@@ -88,7 +88,10 @@ internal static class QueueCollector
             queue.Partitions.Sum(static one => one.Delayed),
             queue.Partitions.Sum(static one => one.Retrying),
             queue.Partitions.Sum(static one => one.InFlight),
-            Math.Max(attached, queue.Consumers));
+            Math.Max(attached, queue.Consumers))
+        {
+            Uninspected = queue.Partitions.Sum(static partition => partition.Uninspected),
+        };
         return new(name.Name, name.VirtualHost, queue.Name, protocol, queue.Topic, depth, queue.DeadLetters)
         {
             IsPaused = queue.IsPaused,

@@ -90,6 +90,25 @@ public sealed class SubscriptionTests
             describing.Output);
     }
 
+    [Theory]
+    [InlineData(0, "?")]
+    [InlineData(20, "20?")]
+    public async Task List_WithUninspectedRecords_MarksTheDelayedCount(long delayed, string shown)
+    {
+        using var runner = NewRunner();
+        runner.Cluster.Subscriptions["mails"] = Mails with
+        {
+            Partitions = [Mails.Partitions[0] with { Delayed = delayed, Uninspected = 1_000 }],
+        };
+        Assert.Equal(0, await runner.RunAsync("subscription", "list"));
+        Assert.Equal(shown, runner.Output.Split('\n')[1].Split(' ', StringSplitOptions.RemoveEmptyEntries)[3]);
+
+        using var json = new CommandRunner { Cluster = runner.Cluster };
+        Assert.Equal(0, await json.RunAsync("subscription", "describe", "mails", "--output", "json"));
+        using var document = JsonDocument.Parse(json.Output);
+        Assert.Equal(1_000, document.RootElement.GetProperty("uninspected").GetInt64());
+    }
+
     [Fact]
     public async Task List_Subscriptions_AreShownWithTheirSums()
     {

@@ -219,6 +219,11 @@ internal static partial class GoldenMessages
             "SeekRequest.Ids.Source", 1, new(Mails, Topic, 3, 5, 7, true) { TopicId = TopicId, Source = "s" }),
         new GoldenRequest<CountQueueRequest>("CountQueueRequest", 68, new(Mails, Topic, 3, true, 5)),
         Response(ApiKey.CountQueue, 68, new CountQueueResponse(1, 2, 3, 4, 5, 6)),
+        Response(
+            ApiKey.CountQueue,
+            68,
+            new CountQueueResponse(1, 2, 3, 4, 5, 6) { Uninspected = 7 },
+            "CountQueueResponse.Uninspected"),
         new GoldenRequest<DeadLettersRequest>("DeadLettersRequest", 112, new(Mails, Topic, 7, true, [new(1, 3)])),
         new GoldenRequest<DeadLettersRequest>(
             "DeadLettersRequest.Partition", 112, new(Mails, Topic, 7, true, [new(1, 3)]) { Partition = 2 }),

@@ -295,6 +295,7 @@ FRAMES = {
     "SeekRequest.Ids.Source": [33, 1, 1, "mails", TOPIC, 3, 5, 7, True, TOPIC_ID, "s"],
     "CountQueueRequest": [68, 1, 68, "mails", TOPIC, 3, True, 5],
     "CountQueueResponse": [68, 0, 1, 2, 3, 4, 5, 6],
+    "CountQueueResponse.Uninspected": [68, 0, 1, 2, 3, 4, 5, 6, 7],
     "DeadLettersRequest": [112, 1, 112, "mails", TOPIC, 7, True, [[1, 3]]],
     "DeadLettersRequest.Partition": [112, 1, 112, "mails", TOPIC, 7, True, [[1, 3]], 2],
     "DeadLettersResponse": [112, 0, [[1, 3]], 2, 9],

@@ -68,6 +68,9 @@ internal sealed class QueueSurvey(ShardSet shards, LagReader reader, Func<Metada
     {
         var queue = partition.Queues.QueueOf(subscription);
         var count = partition.Queues.EstimateOf(subscription);
+
+        // Without workers, nothing else would make the next survey exact.
+        partition.Queues.RequestDueTimes(subscription);
         var depth = new QueueDepth(
             subscription.Name,
             subscription.Topic,
@@ -82,6 +85,7 @@ internal sealed class QueueSurvey(ShardSet shards, LagReader reader, Func<Metada
             partition.ProducedLastMinute)
         {
             IsPaused = partition.Queues.IsPaused(subscription),
+            Uninspected = partition.Queues.UninspectedOf(subscription),
         };
 
         // No worker can take a mirror's records, so their age must not raise an alert on a standby.

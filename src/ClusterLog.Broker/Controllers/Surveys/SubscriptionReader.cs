@@ -47,14 +47,16 @@ internal sealed class SubscriptionReader(
     /// Has the sorter inspect the records that a filter or a delay may keep from being ready. Returns whether any are
     /// left.
     /// </summary>
+    /// <param name="appliesFilters">Whether a filter alone is a reason to read the log.</param>
     /// <exception cref="OperationCanceledException">The broker has stopped its shards.</exception>
-    public async Task<bool> RequestSortingAsync(IReadOnlyList<SubscriptionInfo> subscriptions)
+    public async Task<bool> RequestSortingAsync(IReadOnlyList<SubscriptionInfo> subscriptions, bool appliesFilters)
     {
         var snapshot = metadata();
         var asked = subscriptions.SelectMany(subscription => snapshot.TopicsOf(subscription)
             .SelectMany(static topic => topic.Partitions)
             .Select(partition => new Asked(0, subscription, partition))).ToArray();
-        var unsorted = await shards.AskAllAsync(shard => asked.Count(one => RequestSorting(shard, one)));
+        var unsorted = await shards.AskAllAsync(
+            shard => asked.Count(one => RequestSorting(shard, one, appliesFilters)));
         return unsorted.Sum() > 0;
     }
 
@@ -83,11 +85,17 @@ internal sealed class SubscriptionReader(
             [.. SubscriptionGate.QuestionsOf(asked.Partition, asked.Subscription.Id)];
     }
 
-    private static bool RequestSorting(Shard shard, Asked asked) =>
-        shard.Find(asked.Partition.Group) is { IsReadyToServe: true, Machine: Partition partition }
-        && (asked.Subscription.Filter is not null
-            || partition.Delays.MayHaveFrom(partition.Queues.QueueOf(asked.Subscription).LowWatermark))
-        && partition.Queues.RequestSorting(asked.Subscription) is not null;
+    private static bool RequestSorting(Shard shard, Asked asked, bool appliesFilters)
+    {
+        if (PartitionQueues.LedOn(shard, asked.Partition.Group) is not { } queues)
+        {
+            return false;
+        }
+
+        return appliesFilters && asked.Subscription.Filter is not null
+            ? queues.RequestSorting(asked.Subscription) is not null
+            : queues.RequestDueTimes(asked.Subscription);
+    }
 
     private static List<(Asked Asked, SubscriptionPartition Queue)> Look(Shard shard, Asked[] asked)
     {
@@ -127,6 +135,7 @@ internal sealed class SubscriptionReader(
             Aside = count.Ready + count.Delayed - fromNext,
             Uncounted = Math.Max(0, partition.HighWatermark - next) - fromNext,
             Delayed = count.Delayed,
+            Uninspected = partition.Queues.UninspectedOf(subscription),
             Parked = queue.Runs.Parked,
             Delivered = lately.Delivered,
             Redelivered = lately.Redelivered,

@@ -77,8 +77,9 @@ internal partial class BrokerMetrics
     private void ObserveQueues(GaugeCache gauges)
     {
         Depth("ready", "Ready records: due and not in flight", static depth => depth.Ready);
-        Depth("delayed", "Delayed records: not due for their first delivery (estimated)",
-            static depth => depth.Delayed);
+        Depth("delayed", "Delayed records: not due for their first delivery", static depth => depth.Delayed);
+        Depth("uninspected", "Records that may be ready or delayed: the leader has yet to read their due times",
+            static depth => depth.Uninspected);
         Depth("leased", "Records in flight: under a lease that has not expired", static depth => depth.Leased);
         Depth("waiting", "Retrying records: not due for their next delivery", static depth => depth.Waiting);
         Depth("dead", "Dead-lettering records: their dead letters are not stored yet", static depth => depth.Dead);

@@ -67,13 +67,17 @@ internal sealed class CountService(ClientServices services)
         var group = found.Partition.Group;
         var count = await services.Shards.AskAsync(group, shard =>
         {
-            var queues = PartitionQueues.LedOn(shard, group);
-            if (sweeps)
+            if (PartitionQueues.LedOn(shard, group) is not { } queues)
             {
-                queues?.Shedder.Shed();
+                return null;
             }
 
-            return queues?.CountOf(found.Subscription);
+            if (sweeps)
+            {
+                queues.Shedder.Shed();
+            }
+
+            return queues.CountOf(found.Subscription) with { Uninspected = queues.UninspectedOf(found.Subscription) };
         });
         return count ?? throw new BrokerException(ErrorCode.NotLeader, $"This broker does not lead {found.Partition}.") { Leader = services.Leaders.LeaderOf(group) };
     }

@@ -112,8 +112,8 @@ internal sealed class SubscriptionService(ClientServices services)
             || (one.IsOfLetters && !companions.Contains(one.Name[..^RedriveSubscription.Suffix.Length]))
             || request.Access.CanSee(AclResourceType.Subscription, one.Name));
 
-        // Only for named subscriptions: a list must not have the logs of all of them read.
-        while (names.Count > 0 && await _reader.RequestSortingAsync(asked)
+        // A list has only those logs read that may hold delayed records.
+        while (await _reader.RequestSortingAsync(asked, appliesFilters: names.Count > 0)
             && services.Time.GetElapsedTime(request.StartedAt) < SortingWaitMax)
         {
             await Task.Delay(ReceiveService.SortingPause, services.Time, request.Caller.Closed);

@@ -7,4 +7,7 @@ namespace ClusterLog.Broker.State.Queues;
 internal sealed record QueueCount(long Ready, long Delayed, long Retrying, long InFlight, long End, long? UnsortedFrom, bool IsShedding)
 {
     public long Purged { get; init; }
+
+    /// <summary>See <see cref="PartitionQueues.UninspectedOf"/>.</summary>
+    public long Uninspected { get; init; }
 }

@@ -77,7 +77,11 @@ internal static class QueueCommand
         return AccountRun.Bind(host, command, async run =>
         {
             var queue = run.Parse.GetRequiredValue(name);
-            var (ready, delayed, retrying, inFlight, consumers) = await run.Client.Admin.Queues.CountAsync(queue, run.Cancel);
+            var depth = await run.Client.Admin.Queues.CountAsync(queue, run.Cancel);
+            var (ready, delayed, retrying, inFlight, consumers) = depth;
+            var delayedText = depth.Uninspected == 0
+                ? $"{delayed}"
+                : SubscriptionText.Delayed(delayed, depth.Uninspected);
             var links = await run.Context.TryLookUpAsync(token => FindLinksAsync(run, queue, token), run.Cancel);
             var link = links is [var first, ..] ? first : null;
             if (link is not null)
@@ -86,9 +90,13 @@ internal static class QueueCommand
             }
 
             return await run.ListAsync(
-                new QueueCountJson(queue, ready, delayed, retrying, inFlight, consumers) { MirrorLink = link },
+                new QueueCountJson(queue, ready, delayed, retrying, inFlight, consumers)
+                {
+                    MirrorLink = link,
+                    Uninspected = depth.Uninspected,
+                },
                 ["READY", "DELAYED", "RETRYING", "IN FLIGHT", "CONSUMERS"],
-                [[$"{ready}", $"{delayed}", $"{retrying}", $"{inFlight}", $"{consumers}"]]);
+                [[$"{ready}", delayedText, $"{retrying}", $"{inFlight}", $"{consumers}"]]);
         });
     }
 

@@ -41,9 +41,10 @@ internal static class QueueListCommand
 
     private static string[] ToRow(QueueSummaryJson queue)
     {
-        long?[] counts =
-            [queue.Ready, queue.Delayed, queue.Retrying, queue.InFlight, queue.DeadLetters, queue.Consumers];
+        long?[] others = [queue.Retrying, queue.InFlight, queue.DeadLetters, queue.Consumers];
+        var ready = TopicText.Number(queue.Ready);
+        var delayed = SubscriptionText.Delayed(queue.Delayed, queue.Uninspected);
         var name = queue.Name + (queue.IsPaused ? " (paused)" : "") + (queue.MirrorLink is null ? "" : " (mirror)");
-        return [name, queue.VirtualHost, queue.Protocol, .. counts.Select(TopicText.Number)];
+        return [name, queue.VirtualHost, queue.Protocol, ready, delayed, .. others.Select(TopicText.Number)];
     }
 }

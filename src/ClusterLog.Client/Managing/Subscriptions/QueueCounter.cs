@@ -16,7 +16,10 @@ internal sealed class QueueCounter(ClusterAccess access)
                 sum.Delayed + one.Delayed,
                 sum.Retrying + one.Retrying,
                 sum.InFlight + one.InFlight,
-                one.Consumers));
+                one.Consumers)
+            {
+                Uninspected = sum.Uninspected + one.Uninspected,
+            });
 
     public async Task<long> PurgeAsync(string name, CancellationToken cancellationToken) =>
         (await AskLeadersAsync(name, purges: true, cancellationToken).ConfigureAwait(false))

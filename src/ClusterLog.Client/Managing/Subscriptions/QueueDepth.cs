@@ -8,4 +8,11 @@ namespace ClusterLog.Client;
 /// <param name="Consumers">
 /// In a list, the consumers of all protocols. In a count, those attached by <see cref="QueueAdmin.AttachAsync"/>.
 /// </param>
-public sealed record QueueDepth(long Ready, long Delayed, long Retrying, long InFlight, int Consumers);
+public sealed record QueueDepth(long Ready, long Delayed, long Retrying, long InFlight, int Consumers)
+{
+    /// <summary>
+    /// Waiting records whose due times the leader has yet to read, for example just after a leader change. Up to this
+    /// many count as <see cref="Ready"/> although they are <see cref="Delayed"/>, or the reverse.
+    /// </summary>
+    public long Uninspected { get; init; }
+}

@@ -118,6 +118,7 @@ internal static class SubscriptionCollector
             Aside = partition.Aside,
             Uncounted = partition.Uncounted,
             Delayed = partition.Delayed,
+            Uninspected = partition.Uninspected,
             Parked = partition.Parked,
             Wait = partition.Parent < 0 ? null : ParentWait.Of(partition.Parent, partition.SplitOffset),
             LastMinute = new SubscriptionActivity(partition.Delivered, partition.Redelivered, partition.Acked, partition.Failed)

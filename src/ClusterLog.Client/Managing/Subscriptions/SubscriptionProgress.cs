@@ -36,8 +36,14 @@ public sealed record SubscriptionProgress(
     /// <summary>Records below <see cref="Next"/> that are ready or delayed.</summary>
     public long Aside { get; init; }
 
-    /// <summary>The approximate number of records in <c>Aside</c> that are not due yet.</summary>
+    /// <summary>The number of records in <c>Aside</c> that are not due yet.</summary>
     public long Delayed { get; init; }
+
+    /// <summary>
+    /// Waiting records whose due times the leader has yet to read, for example just after a leader change. Up to this
+    /// many count as <see cref="Ready"/> although they are <see cref="Delayed"/>, or the reverse.
+    /// </summary>
+    public long Uninspected { get; init; }
 
     /// <summary>Dead letters that hold back the later records of their keys, until they are redriven or purged.</summary>
     public long Parked { get; init; }

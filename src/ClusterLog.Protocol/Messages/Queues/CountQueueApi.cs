@@ -12,4 +12,9 @@ internal sealed partial record CountQueueRequest(
 /// <param name="Consumers">Of the whole subscription.</param>
 [WireRecord]
 internal sealed partial record CountQueueResponse(
-    long Ready, long Delayed, long Retrying, long InFlight, int Consumers, long Purged);
+    long Ready, long Delayed, long Retrying, long InFlight, int Consumers, long Purged)
+{
+    /// <summary>Waiting records whose due times are yet to be read. <c>delayed</c> may be wrong by as many.</summary>
+    [WireOptional]
+    public long Uninspected { get; init; }
+}

@@ -25,7 +25,7 @@ internal sealed partial record SubscriptionPartition(
     [WireOptional]
     public long Aside { get; init; }
 
-    /// <summary>Roughly how many of those are delayed.</summary>
+    /// <summary>How many of those are delayed.</summary>
     [WireOptional(WithPrevious = true)]
     public long Delayed { get; init; }
 
@@ -68,6 +68,10 @@ internal sealed partial record SubscriptionPartition(
     /// <summary>It does so until its low watermark is here; -1 while the topic is still growing.</summary>
     [WireOptional(WithPrevious = true)]
     public long SplitOffset { get; init; }
+
+    /// <summary>Waiting records whose due times are yet to be read. <c>delayed</c> may be wrong by as many.</summary>
+    [WireOptional]
+    public long Uninspected { get; init; }
 
     private bool HasActivity => Delivered + Acked + Failed > 0;
 }
