@@ -1,11 +1,13 @@
 using System.Globalization;
 using ClusterLog.Queues;
 
-if (args is not ([_, "urgent" or "transactions" or "schema-validation", _] or [_, "keys" or "delayed", _, _]))
+if (args is not ([_, "urgent" or "transactions" or "schema-validation", _]
+    or [_, "keys" or "delayed", _, _]
+    or [_, "deep", _, _, _, _]))
 {
     Console.Error.WriteLine(
         "Usage: ClusterLog.Queues BROKERS (urgent RECORDS | keys CLIENTS TASK_MS | delayed RECORDS LEAD_SECONDS "
-        + "| transactions ROUNDS | schema-validation ROUNDS)");
+        + "| deep RECORDS PRIORITIES DELAYED_PERCENT DELAY_SECONDS | transactions ROUNDS | schema-validation ROUNDS)");
     return 2;
 }
 
@@ -27,6 +29,12 @@ var isRight = await (args[1] switch
 {
     "urgent" => new UrgentRun(queues, numbers[0], time).RunAsync(),
     "keys" => new KeyOrderRun(queues, numbers[0], TimeSpan.FromMilliseconds(numbers[1]), time).RunAsync(),
+    "deep" => new DeepRun(queues, numbers[0], time)
+    {
+        Priorities = numbers[1],
+        DelayedPercent = numbers[2],
+        DelayMax = TimeSpan.FromSeconds(numbers[3]),
+    }.RunAsync(),
     _ => new DelayedRun(queues, numbers[0], TimeSpan.FromSeconds(numbers[1]), time).RunAsync(),
 });
 return isRight ? 0 : 1;
