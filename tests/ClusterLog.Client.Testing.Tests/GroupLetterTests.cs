@@ -74,14 +74,16 @@ public sealed class GroupLetterTests : IAsyncLifetime
 
         Assert.Equal(["good", "bad"], _handled.Select(Text));
         Assert.Equal(Describe(original), Describe(_handled.Last()));
-        Assert.Equal(2, await _client.ConsumeAsync(new() { Topic = "orders", UntilEnd = true }, Token).CountAsync(Token));
+        var stored = _client.ConsumeAsync(new() { Topic = "orders", UntilEnd = true }, Token);
+        Assert.Equal(2, await stored.CountAsync(Token));
         Assert.Equal(2, member.Consumer.Assignment.Single().CommittedOffset?.Value);
         var job = Assert.Single(await Admin.Redrives.ListAsync(Source, Token));
         Assert.Equal((Source, RedriveState.Completed, 1), (job.Subscription, job.State, job.Redriven));
 
         static string Describe(ConsumedRecord record) =>
             $"{record.Partition} {record.TopicId} {record.Offset} {record.Timestamp:O} {record.MessageId} "
-            + $"{Encoding.UTF8.GetString(record.Key!.Value.Span)} {string.Join(',', record.Headers.Select(one => one.Name))}";
+            + $"{Encoding.UTF8.GetString(record.Key!.Value.Span)} "
+            + $"{string.Join(',', record.Headers.Select(one => one.Name))}";
     }
 
     [Fact(Timeout = TimeoutMs)]
@@ -171,7 +173,8 @@ public sealed class GroupLetterTests : IAsyncLifetime
         Assert.Equal(1, (await SummaryAsync()).Unhandled);
     }
 
-    private async Task<GroupDeadLetterSummary> SummaryAsync() => Assert.Single(await Admin.ListGroupDeadLettersAsync(Token));
+    private async Task<GroupDeadLetterSummary> SummaryAsync() =>
+        Assert.Single(await Admin.ListGroupDeadLettersAsync(Token));
 
     private async Task<List<string>> ValuesAsync(string source) =>
         await Admin.ReadDeadLettersAsync(source, Token).Select(Text).ToListAsync(Token);

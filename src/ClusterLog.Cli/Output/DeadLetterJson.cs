@@ -20,7 +20,8 @@ internal sealed record DeadLetterListJson(
     /// <summary>Takes over what the client told.</summary>
     public static DeadLetterListJson From(
         IEnumerable<DeadLetterSummary> summaries, IEnumerable<GroupDeadLetterSummary> groups) => new(
-        [.. summaries.Select(static one => new DeadLetterJson(one.Subscription, one.Topic, one.Count, one.OtherTopics))],
+        [.. summaries.Select(static one =>
+            new DeadLetterJson(one.Subscription, one.Topic, one.Count, one.OtherTopics))],
         [.. groups.Select(static one => new GroupDeadLetterJson(one.Group, one.Topic, one.Count, one.Unhandled))]);
 }
 

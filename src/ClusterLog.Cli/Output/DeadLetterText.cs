@@ -89,7 +89,8 @@ internal static class DeadLetterText
         void Line(string name, string value) =>
             text.Append((name + ":").PadRight(10)).Append(PrintableText.Escape(value)).Append('\n');
 
-        static string TextOf(ReadOnlyMemory<byte>? bytes) => bytes is { } known ? Encoding.UTF8.GetString(known.Span) : "-";
+        static string TextOf(ReadOnlyMemory<byte>? bytes) =>
+            bytes is { } known ? Encoding.UTF8.GetString(known.Span) : "-";
     }
 
     /// <summary>What has come of a redrive.</summary>

@@ -25,7 +25,8 @@ internal sealed class GroupLetterCollector(ClusterAccess access)
 
         var groups = await access.RetryAsync(new GroupCollector(access).CollectAsync, cancellationToken)
             .ConfigureAwait(false);
-        var names = groups.Select(static group => group.Name).Where(name => topics.Contains(GroupLetters.TopicOf(name)));
+        var names = groups.Select(static group => group.Name)
+            .Where(name => topics.Contains(GroupLetters.TopicOf(name)));
         List<GroupDeadLetterSummary> summaries = [];
         foreach (var chunk in names.Chunk(ConcurrentGroupsMax))
         {

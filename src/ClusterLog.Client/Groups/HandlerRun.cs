@@ -38,7 +38,9 @@ internal sealed partial class HandlerRun : IDisposable
         _keyed = options.Workers is { } count ? new KeyedWorkers(count, monitor, HandleAsync) : null;
     }
 
-    /// <summary>Only OnFailed writes letters. With manual commits, a handler's return does not finish its record.</summary>
+    /// <summary>
+    /// Only OnFailed writes letters. With manual commits, a handler's return does not finish its record.
+    /// </summary>
     private bool TakesRedriven => _options.OnFailed is not null && _consumer.CommitMode != CommitMode.Manual;
 
     /// <summary>Runs until cancelled. When it ends, no handler runs any more.</summary>

@@ -22,7 +22,9 @@ internal sealed class RedrivenRecords(
     /// <summary>How often a member looks for the queue, which the group's first redrive creates.</summary>
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(2);
 
-    /// <summary>The pause of a record that is passed on grows by this with each delivery, since nobody may want it.</summary>
+    /// <summary>
+    /// The pause of a record that is passed on grows by this with each delivery, since nobody may want it.
+    /// </summary>
     private static readonly TimeSpan PassingStep = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan PassingPauseMax = TimeSpan.FromSeconds(5);
 

@@ -7,7 +7,8 @@ namespace ClusterLog.Client.Metadata;
 internal static class TopicProbe
 {
     /// <summary>Whether the topic exists and the caller may describe it.</summary>
-    public static async Task<bool> IsVisibleAsync(ClusterAccess access, string topic, CancellationToken cancellationToken)
+    public static async Task<bool> IsVisibleAsync(
+        ClusterAccess access, string topic, CancellationToken cancellationToken)
     {
         // Unlike a Metadata request, a watch does not count a hidden topic as a denial in the audit log.
         var request = new WatchMetadataRequest(Source: 0, Since: 0, Topics: [], NewTopics: [topic], MaxWaitMs: 0);

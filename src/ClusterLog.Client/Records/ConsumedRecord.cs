@@ -68,7 +68,9 @@ public readonly record struct ConsumedRecord(
 
     internal DeliveryAttributes Delivery { get; init; }
 
-    /// <summary>Whether a group gets it by a redrive, so that its offset says nothing about the group's progress.</summary>
+    /// <summary>
+    /// Whether a group gets it by a redrive, so that its offset says nothing about the group's progress.
+    /// </summary>
     internal bool IsRedriven { get; init; }
 
     /// <summary>The approximate size of the key, value and headers.</summary>

@@ -19,7 +19,9 @@ internal static class GroupRedrive
         new(SubscriptionSetting.Order, "key"),
     ];
 
-    /// <summary>Checks the caller's rights, and creates the group's queue and the subscription that tracks letters.</summary>
+    /// <summary>
+    /// Checks the caller's rights, and creates the group's queue and the subscription that tracks letters.
+    /// </summary>
     /// <returns>Where the letters wait.</returns>
     public static async Task<IReadOnlyList<LetterTopic>> PrepareAsync(
         ClusterAccess access, string group, CancellationToken cancellationToken)

@@ -6,7 +6,9 @@ using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Client.Redrives;
 
-/// <summary>The ids by which an inbox recognizes records. Redrives, restores and failovers keep them. Thread safe.</summary>
+/// <summary>
+/// The ids by which an inbox recognizes records. Redrives, restores and failovers keep them. Thread safe.
+/// </summary>
 internal sealed class RecordIdentities
 {
     /// <summary>

@@ -31,7 +31,9 @@ internal static class GroupLetters
 
     public static string QueueOf(string group) => group + QueueSuffix;
 
-    /// <summary>Whether a subscription tracks which letters of a group are left. A purge creates it without the queue.</summary>
+    /// <summary>
+    /// Whether a subscription tracks which letters of a group are left. A purge creates it without the queue.
+    /// </summary>
     public static bool IsTracker(string subscription) =>
         subscription.EndsWith(QueueSuffix + RedriveSubscription.Suffix, StringComparison.Ordinal);
 

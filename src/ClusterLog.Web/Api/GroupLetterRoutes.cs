@@ -4,7 +4,9 @@ using static ClusterLog.Client.DeadLetters;
 
 namespace ClusterLog.Web.Api;
 
-/// <summary>The routes of <see cref="DeadLetterRoutes"/> and <see cref="RedriveRoutes"/>, for consumer groups.</summary>
+/// <summary>
+/// The routes of <see cref="DeadLetterRoutes"/> and <see cref="RedriveRoutes"/>, for consumer groups.
+/// </summary>
 internal static class GroupLetterRoutes
 {
     public static void Map(IEndpointRouteBuilder api)

@@ -66,7 +66,7 @@ internal static class RedriveRoutes
     }
 
     /// <param name="Topic">Which topic the offsets are of, if the letters wait in several.</param>
-    /// <param name="Partition">Which partition the offsets are of. Only a group's letters can be outside the first.</param>
+    /// <param name="Partition">Which partition the offsets are of, if a group's letters are in several.</param>
     internal sealed record RedriveBody(
         long[]? Offsets = null,
         string? Reason = null,

@@ -40,7 +40,8 @@ public sealed class DeadLettersTests : GroupTest
             [
                 ("source", "shop"), ("none", null), ("clusterlog.failed.reason", $"FormatException: {new string('x', 983)}"),
                 ("clusterlog.failed.topic", "t"), ("clusterlog.failed.partition", "3"), ("clusterlog.failed.offset", "0"),
-                ("clusterlog.failed.attempts", "2"), ("clusterlog.failed.timestamp", $"{original.Timestamp.ToUnixTimeMilliseconds()}"),
+                ("clusterlog.failed.attempts", "2"),
+                ("clusterlog.failed.timestamp", $"{original.Timestamp.ToUnixTimeMilliseconds()}"),
                 ("clusterlog.failed.group", "g"), ("clusterlog.failed.exception", exception),
             ],
             letter.Headers.Select(header => (header.Name, letter.GetHeader(header.Name))));

@@ -4,7 +4,6 @@ using Amazon.SQS;
 using Amazon.SQS.Model;
 using ClusterLog.Aws.Sqs;
 using ClusterLog.Client;
-using ClusterLog.Client.FrontEnds;
 using ClusterLog.Client.Records;
 using ClusterLog.Client.Redrives;
 using ClusterLog.Gateways.Messages;

@@ -31,22 +31,13 @@ internal sealed partial class BrokerLife
     public ReadAhead ReadAhead { get; }
 
     /// <summary>A request to settle records, as the product's handler makes it.</summary>
-    public SettleWork NewSettle(PartitionInfo partition, SubscriptionInfo subscription, IReadOnlyList<SettledItem> items)
-    {
-        // Where the exception has to survive, the reason repeats it, so that a letter can be checked by itself.
-        var replicatesDetails = Metadata.Snapshot.FeatureLevel >= FeatureLevel.Letters;
-        if (replicatesDetails)
-        {
-            items = [.. items.Select(static item => item.Details.Length > 0 ? item with { Reason = item.Details } : item)];
-        }
-
-        return new(partition, subscription, items, _pauses)
+    public SettleWork NewSettle(PartitionInfo partition, SubscriptionInfo subscription, IReadOnlyList<SettledItem> items) =>
+        new(partition, subscription, items, _pauses)
         {
             DeadlineMilliseconds = Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
             KeepsReasons = Metadata.Snapshot.FeatureLevel >= FeatureLevel.Reasons,
-            ReplicatesDetails = replicatesDetails,
+            ReplicatesDetails = Metadata.Snapshot.FeatureLevel >= FeatureLevel.Letters,
         };
-    }
 
     private LetterBox NewLetterBox() =>
         new(this, () => Metadata.Snapshot, RefuseWrite, ClusterWorkload.RecordBytesMax, Time);

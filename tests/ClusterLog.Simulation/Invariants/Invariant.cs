@@ -177,7 +177,9 @@ internal enum Invariant
     /// </summary>
     NoLetterIsLost,
 
-    /// <summary>From feature level 38, a letter has the exception that its record died of, whoever leads by then.</summary>
+    /// <summary>
+    /// From feature level 38, a letter has the exception that its record died of, whoever leads by then.
+    /// </summary>
     LettersKeepExceptions,
 
     /// <summary>

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Worlds;
 
@@ -42,8 +43,15 @@ internal sealed class SettleCall(WorkerClient worker, HeldWork work, SettledItem
         LeaderHint = life.LeaderOf(plan.Topic, plan.Partition);
         try
         {
+            var sent = item with { Token = work.ClientToken };
+            if (item.Details.Length > 0 && life.Metadata.Snapshot.FeatureLevel >= FeatureLevel.Letters)
+            {
+                // The exception has to survive. The reason repeats it, so that a letter can be checked by itself.
+                sent = sent with { Reason = item.Details };
+            }
+
             var result = await new SimulatedRequest(life).SettleAsync(
-                plan.Subscription.Name, new(plan.Topic, plan.Partition), [item with { Token = work.ClientToken }]);
+                plan.Subscription.Name, new(plan.Topic, plan.Partition), [sent]);
             var group = life.Metadata.Snapshot.FindPartition(plan.Topic, plan.Partition)!.Group;
             StartOffset = (life.Shard.Find(group)?.Machine as Partition)?.StartOffset ?? long.MaxValue;
             call.Answer(() => worker.OnSettled(this, result.Errors[0]));

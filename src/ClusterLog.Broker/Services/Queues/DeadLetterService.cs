@@ -9,7 +9,9 @@ using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Services.Queues;
 
-/// <summary>Counts, lists and removes a subscription's or a group's dead letters in the queues that this broker leads.</summary>
+/// <summary>
+/// Counts, lists and removes a subscription's or a group's dead letters in the queues that this broker leads.
+/// </summary>
 internal sealed class DeadLetterService(ClientServices services)
 {
     /// <summary>

@@ -20,8 +20,8 @@ internal static class DeadLetterListCommand
         {
             source.Name, source.IsGroup,
         };
-        command.Details = "Lists subscriptions, and then consumer groups that have a topic GROUP.dead. UNHANDLED counts "
-            + "a group's redriven records that no member has handled yet.";
+        command.Details = "Lists subscriptions, and then consumer groups that have a topic GROUP.dead. UNHANDLED "
+            + "counts a group's redriven records that no member has handled yet.";
         command.Aliases.Add("ls");
         command.SetAction((parse, cancellationToken) => RunAsync(
             new CommandContext(host, parse),

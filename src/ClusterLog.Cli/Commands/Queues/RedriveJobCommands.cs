@@ -58,7 +58,10 @@ internal static class RedriveJobCommands
     }
 
     private static async Task<int> CancelAsync(
-        CommandContext context, Func<ICluster, Task<string>> resolveAsync, long? id, CancellationToken cancellationToken)
+        CommandContext context,
+        Func<ICluster, Task<string>> resolveAsync,
+        long? id,
+        CancellationToken cancellationToken)
     {
         await using var cluster = context.Connect();
         var name = await resolveAsync(cluster);

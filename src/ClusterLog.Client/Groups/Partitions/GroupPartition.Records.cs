@@ -180,7 +180,9 @@ internal sealed partial class GroupPartition
         }
     }
 
-    /// <summary>Whether a redriven record may be processed now. If so, the partition is not let go before it ends.</summary>
+    /// <summary>
+    /// Whether a redriven record may be processed now. If so, the partition is not let go before it ends.
+    /// </summary>
     public bool TryStartRedriven()
     {
         lock (_gate)

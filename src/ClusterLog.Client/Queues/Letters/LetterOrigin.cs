@@ -40,7 +40,9 @@ internal static class LetterOrigin
     public static RecordHeader TimestampOf(ConsumedRecord record) => RecordHeader.Text(
         LetterHeaders.Timestamp, record.Timestamp.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>The letter's content with its original's position and ids; null if the headers give no position.</summary>
+    /// <summary>
+    /// The letter's content with its original's position and ids; null if the headers give no position.
+    /// </summary>
     public static ConsumedRecord? Restore(ConsumedRecord letter)
     {
         if (letter.GetHeader(LetterHeaders.Topic) is not { } topic

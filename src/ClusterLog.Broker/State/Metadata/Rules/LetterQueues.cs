@@ -39,7 +39,9 @@ internal static class LetterQueues
         return [.. routed, own with { IsBuffer = true }];
     }
 
-    /// <summary>Where a group's letters wait. Members can write them to any partition of its dead-letter topic.</summary>
+    /// <summary>
+    /// Where a group's letters wait. Members can write them to any partition of its dead-letter topic.
+    /// </summary>
     public static LetterQueue OfGroup(string group, PartitionInfo partition) =>
         new(partition, null, partition.FindServed(RedriveSubscription.NameOf(GroupLetters.QueueOf(group))));
 
