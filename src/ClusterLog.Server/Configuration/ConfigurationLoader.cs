@@ -107,7 +107,12 @@ internal static class ConfigurationLoader
             {
                 Key = $"{setting.Option ?? "--set " + setting.Path} (or {setting.Variable}, "
                     + $"or {setting.Path} in the file)",
-                Found = setting.IsRequired || error.Found == "nothing" ? "nothing" : error.Found + ", the default",
+                Found = error.Found switch
+                {
+                    _ when error.Found.StartsWith("nothing", StringComparison.Ordinal) => error.Found,
+                    _ when setting.IsRequired || error.Found.Length == 0 => "nothing",
+                    _ => error.Found + ", the default",
+                },
             };
     }
 }
