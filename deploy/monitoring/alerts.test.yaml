@@ -263,6 +263,18 @@ tests:
           - {labels: '{alertname="ClusterLogReplicasDiverged", instance="rebuilt"}', value: 1}
           - {labels: '{alertname="ClusterLogReplicasDiverged", instance="kept"}', value: 1}
 
+  - name: a move that stays stuck is an alert, also with a new controller
+    interval: 1m
+    input_series:
+      - {series: 'clusterlog_broker_moves_stuck{job="short"}', values: "0x7 1x2"}
+      - {series: 'clusterlog_broker_moves_stuck{job="long", instance="former"}', values: "1x7 0x2"}
+      - {series: 'clusterlog_broker_moves_stuck{job="long", instance="current"}', values: "0x7 1x2"}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="ClusterLogMovesStuck", job="long"}', value: 1}
+
   - name: a hold of six days is no alert, one of a week is
     interval: 4m
     input_series:

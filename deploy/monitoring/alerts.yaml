@@ -104,6 +104,14 @@ groups:
           summary: "A replica on {{ $labels.instance }} has other records than its peers."
           runbook: docs/operations/alerts.md#clusterlogreplicasdiverged
 
+      - alert: ClusterLogMovesStuck
+        expr: max by (job) (clusterlog_broker_moves_stuck) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Partition moves cannot begin or continue.
+          runbook: docs/operations/alerts.md#clusterlogmovesstuck
+
       - alert: ClusterLogUpgradeHeld
         expr: max by (job) (clusterlog_broker_upgrade_held) > 0
         for: 7d
