@@ -127,9 +127,16 @@ internal static class QueueArguments
             Apply = static (queue, value) => queue with { DeadLetterRoutingKey = value.Text },
             Merge = Declared,
         },
+        new("x-dead-letter-strategy", Choice("at-least-once", "at-most-once"))
+        {
+            // As in RabbitMQ, a queue that drops its oldest messages does not keep their letters.
+            Apply = static (queue, value) =>
+                queue with { KeepsUnroutable = value.Text == "at-least-once" && queue.RejectsPublish },
+            Merge = Declared,
+            Normalize = Ignore("at-least-once"),
+        },
 
-        // Every queue is replicated, keeps its messages on disk and dead-letters at least once. Brokers place leaders.
-        new("x-dead-letter-strategy", Choice("at-least-once", "at-most-once")) { Normalize = Ignore("at-least-once") },
+        // Every queue is replicated and keeps its messages on disk. Brokers place leaders.
         new("x-queue-mode", Choice("default", "lazy")) { Normalize = Ignore("default", "lazy") },
         new("x-queue-version", Integer(1, 2)),
         new("x-max-in-memory-length", Integer(0)),

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
 
@@ -83,6 +84,10 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
 
     public string? DeadLetterRoutingKey { get; init; }
 
+    /// <summary>Whether a dead letter that reaches no queue waits for one. Stored only if set.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepsUnroutable { get; init; }
+
     /// <summary>The internal queue that holds dead letters until they are forwarded.</summary>
     public string? DeadLetterBuffer { get; init; }
 
@@ -165,6 +170,12 @@ internal sealed record QueueDefinition(bool Durable, bool Exclusive, bool AutoDe
     /// <summary>How long a message with this <c>expiration</c> may wait here; null for no limit.</summary>
     public long? TtlOf(long? expiration) =>
         IsStream ? null : expiration is null || MessageTtl < expiration ? MessageTtl : expiration;
+
+    public DeadLetterRoute RouteOf(QueueName queue) =>
+        new(queue.VirtualHost, queue.Name, DeadLetterExchange, DeadLetterRoutingKey)
+        {
+            KeepsUnroutable = KeepsUnroutable,
+        };
 
     /// <summary>The settings of the queue's subscription.</summary>
     public Dictionary<string, string> ToSettings() => QueueSettings.OfSubscription(this);

@@ -257,7 +257,9 @@ internal sealed partial class BrokerParts
         Pacing = new ShardPacing().SharedBy(Options.Shards),
         FeatureLevel = () => Metadata.Snapshot.FeatureLevel,
         HasSessionEnded = id => Sessions.HasEnded(id),
-        HasExactLimits = queue => Metadata.Snapshot.Catalog.Find(AmqpValues.QueueKeyOf(queue)) is not null,
+        HasExactLimits = queue => Metadata.Snapshot.Catalog.Find(AmqpValues.QueueKeyOf(queue)) is not null
+            || LetterQueues.IsRetiredWithBuffer(Metadata.Snapshot, queue),
+        IsForwarded = topic => RouteTopics.IsDelayed(topic) || LetterQueues.IsBuffer(Metadata.Snapshot, topic),
         IsSealed = topic => Metadata.Snapshot.Catalog.Find(QueueSeal.KeyOf(topic)) is not null,
         AskParents = (questions, pause) => Clients.Parents.AskAsync(questions, pause),
         CatchUp = CatchUp,

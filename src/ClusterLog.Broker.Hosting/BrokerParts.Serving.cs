@@ -165,6 +165,7 @@ internal sealed partial class BrokerParts
         Loops.Add(Sessions.CreateRounds(logger));
         Loops.Add(new ProducerEvictor(Shards, Options.Limits.ProducerBytesMax, Time, logger).CreateRounds());
         Loops.Add(splits.CreateRounds());
+        Loops.Add(Clients.RetiredQueues.CreateRounds());
     }
 
     private void OnStorageTimed(StallCause cause, TimeSpan elapsed)

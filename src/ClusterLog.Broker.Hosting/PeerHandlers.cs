@@ -12,6 +12,7 @@ using ClusterLog.Broker.Hosting.Joining;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.Services.Groups;
+using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Hosting;
@@ -50,6 +51,7 @@ internal static class PeerHandlers
             .Add(GatewayQuestions.Call, question => clients.GatewayQuestions.AnswerAsync(question))
             .Add(PauseLink.Call, (_, question, token) => new PauseLink(clients).AnswerAsync(question, token))
             .Add(OffsetCopyLink.Call, new OffsetCopyLink(clients).AnswerAsync)
+            .Add(RetiredQueues.Call, clients.RetiredQueues.AnswerAsync)
             .Add(ShareLeaders.Call, new ShareLeaders(clients).AnswerAsync);
         clients.Transactions.Link.AddHandlers(router);
         clients.Links.AddHandlers(router);

@@ -2,6 +2,7 @@ using ClusterLog.Broker.Controllers.Compaction;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Shards;
 using ClusterLog.Storage;
@@ -273,6 +274,7 @@ internal sealed partial class ReplicaManager
             manager._waiting.TryRemove(group, out _);
             if (shard.Find(group) is { } replica)
             {
+                (replica.Machine as Partition)?.OnDeleted();
                 shard.Remove(replica);
             }
 

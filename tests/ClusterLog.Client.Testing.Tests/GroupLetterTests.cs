@@ -193,7 +193,7 @@ public sealed class GroupLetterTests : IAsyncLifetime
         await _producer.ProduceAsync(letter, Token);
     }
 
-    /// <param name="hangs">If given, the handler reports its start here, and ends only by its cancellation.</param>
+    /// <summary>With <c>hangs</c>, the handler reports its start there, and ends only by its cancellation.</summary>
     private Member Start(
         string topic,
         int? workers = null,

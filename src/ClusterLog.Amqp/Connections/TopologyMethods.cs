@@ -1,5 +1,7 @@
 using ClusterLog.Amqp.Model;
 using ClusterLog.Amqp.Topology;
+using ClusterLog.Client;
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
@@ -137,13 +139,28 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
         }
 
         name = name.Length > 0 ? name : isPassive ? _lastDeclared : QueueDeclarations.NewName("amq.gen-");
-        var isNew = !isPassive && host.Broker.FindTopic(host.ResourceOf(name)) is null && host.FindQueue(name) is null;
-        if (!isPassive)
+        var definition = isPassive
+            ? null
+            : new QueueDefinition(isDurable, isExclusive, autoDelete).With(arguments, host.DefaultQueueType);
+        var (queue, messages) = await (definition is null ? CountAsync(name) : DeclareAndCountAsync(name, definition));
+        var consumers = queues.Streams.CountConsumers(queue);
+        connection.Reply(noWait, channel, Method.QueueDeclareOk, writer => writer.Text(name).Long(messages).Long(consumers));
+    }
+
+    private async Task<(Queue Queue, int Messages)> CountAsync(string name)
+    {
+        var queue = queues.Get(_lastDeclared = name);
+        return (queue, await queues.CountAsync(queue, connection.Closing));
+    }
+
+    /// <summary>Declares the queue again if it expires, or is deleted, between the steps.</summary>
+    private async Task<(Queue Queue, int Messages)> DeclareAndCountAsync(string name, QueueDefinition definition)
+    {
+        host.Mentioned.Add(name);
+        host.Mentioned.Add(definition.DeadLetterExchange);
+        while (true)
         {
-            var definition = new QueueDefinition(isDurable, isExclusive, autoDelete)
-                .With(arguments, host.DefaultQueueType);
-            host.Mentioned.Add(name);
-            host.Mentioned.Add(definition.DeadLetterExchange);
+            var isNew = host.Broker.FindTopic(host.ResourceOf(name)) is null && host.FindQueue(name) is null;
             if (!isNew && definition.Expires is not null && host.FindQueue(name) is null)
             {
                 // The new queue takes over a topic. Counting its messages restarts x-expires, which needs this right.
@@ -151,14 +168,26 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
             }
 
             await queues.DeclareAsync(name, definition, connection.Closing);
+            if (queues.Find(_lastDeclared = name) is not { } queue)
+            {
+                continue;
+            }
+
+            try
+            {
+                // Counting would make the pooled client watch a queue that it may never use.
+                return (queue, isNew ? 0 : await queues.CountAsync(queue, connection.Closing));
+            }
+            catch (ClusterLogException error)
+                when (error.Code is ErrorCode.UnknownSubscription or ErrorCode.UnknownTopic)
+            {
+                await host.Broker.TrySyncAsync().WaitAsync(connection.Closing);
+                if (host.Exists(queue))
+                {
+                    throw;
+                }
+            }
         }
-
-        var queue = queues.Get(_lastDeclared = name);
-
-        // Counting would make the pooled client watch a queue that it may never use.
-        var messages = isNew ? 0 : await queues.CountAsync(queue, connection.Closing);
-        var consumers = queues.Streams.CountConsumers(queue);
-        connection.Reply(noWait, channel, Method.QueueDeclareOk, writer => writer.Text(name).Long(messages).Long(consumers));
     }
 
     private async Task PurgeQueueAsync(FieldReader reader)

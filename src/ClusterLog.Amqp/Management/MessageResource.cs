@@ -36,7 +36,8 @@ internal static class MessageResource
         {
             "ack_requeue_false" => (Method.BasicAck, false),
             "reject_requeue_false" => (Method.BasicReject, false),
-            "ack_requeue_true" or "reject_requeue_true" => (Method.BasicReject, true),
+            "ack_requeue_true" => (Method.BasicNack, true),
+            "reject_requeue_true" => (Method.BasicReject, true),
             _ => throw JsonBody.Invalid(
                 "ackmode", "ack_requeue_true, ack_requeue_false, reject_requeue_true or reject_requeue_false"),
         };
@@ -74,9 +75,11 @@ internal static class MessageResource
             throw;
         }
 
+        // In a nack, the requeue bit follows the one for multiple deliveries.
+        var bits = (byte)(!requeues ? 0 : settle == Method.BasicNack ? 2 : 1);
         foreach (var tag in tags)
         {
-            await channel.SendAsync(settle, writer => writer.LongLong(tag).Bit(requeues));
+            await channel.SendAsync(settle, writer => writer.LongLong(tag).Octet(bits));
         }
 
         await channel.CallAsync(Method.TxCommit);

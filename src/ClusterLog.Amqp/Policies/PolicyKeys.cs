@@ -19,6 +19,7 @@ internal static class PolicyKeys
     [
         AlternateExchange, DeadLetterExchange, DeadLetterRoutingKey, DeliveryLimit,
         "message-ttl", "expires", "max-length", "max-length-bytes", "overflow", "consumer-timeout", .. DelayedRetry,
+        "dead-letter-strategy",
     ];
 
     /// <summary>Those of classic queue mirroring, which RabbitMQ 4 no longer accepts.</summary>
@@ -31,7 +32,7 @@ internal static class PolicyKeys
     public static FrozenSet<string> Hints { get; } =
     [
         .. Mirroring,
-        "dead-letter-strategy", "queue-mode", "queue-version", "queue-leader-locator", "queue-master-locator",
+        "queue-mode", "queue-version", "queue-leader-locator", "queue-master-locator",
         "max-in-memory-length", "max-in-memory-bytes", "target-group-size", "member-placement-tag",
         "consumer-disconnected-timeout", "max-age", "initial-cluster-size", "stream-max-segment-size-bytes",
         "stream-filter-size-bytes",

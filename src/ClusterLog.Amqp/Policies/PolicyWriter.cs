@@ -43,8 +43,7 @@ internal sealed class PolicyWriter(ILocalBroker broker, Callers callers, Topolog
         PolicyChange.OfQueue change, ClientLease lease, CancellationToken cancellationToken)
     {
         var (current, wanted) = (change.Current, change.Policies.ApplyTo(change.Current));
-        var keepsRoute = current.DeadLetterExchange == wanted.DeadLetterExchange
-            && current.DeadLetterRoutingKey == wanted.DeadLetterRoutingKey;
+        var keepsRoute = current.RouteOf(change.Name) == wanted.RouteOf(change.Name);
         if (!wanted.NeedsDeadLetterBuffer)
         {
             wanted = wanted with { DeadLetterBuffer = null };

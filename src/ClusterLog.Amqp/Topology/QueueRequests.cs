@@ -47,7 +47,7 @@ internal static class QueueRequests
 
     public static QueueOptions ForBuffer(VirtualHost host, string name, QueueDefinition queue, string buffer)
     {
-        var route = new DeadLetterRoute(host.Name, name, queue.DeadLetterExchange, queue.DeadLetterRoutingKey);
+        var route = queue.RouteOf(new(name, host.Name));
         return new()
         {
             Replicas = queue.Replicas,

@@ -178,6 +178,11 @@ internal readonly struct Authorizer(ServiceRequest request)
     /// <summary>What the ACLs say, whatever the mode. A wildcard on topics alone does not open the internal ones.</summary>
     public bool Allows(AclResourceType type, string name, AclOperation operation)
     {
+        if (type == AclResourceType.Subscription)
+        {
+            name = RetirementRules.AclNameOfSubscription(request.Services.Metadata.Snapshot, name);
+        }
+
         if (type != AclResourceType.Topic)
         {
             return AclsAllow(type, name, operation);

@@ -9,6 +9,7 @@ using ClusterLog.Broker.Controllers.Transactions;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
+using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.Services.Registry;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
@@ -246,4 +247,6 @@ internal sealed class ClientServices
     }
 
     public LeaderPaths LeaderPaths => field ??= new(Options.BrokerId, Leaders, Peers);
+
+    public RetiredQueues RetiredQueues => field ?? LazyInitializer.EnsureInitialized(ref field, () => new(this));
 }

@@ -23,6 +23,7 @@ internal sealed class DroppedCopies(ClientServices services)
     private static (string Label, string Text) Describe(DropReason reason) => reason switch
     {
         DropReason.Missing => ("missing", "the queue does not exist"),
+        DropReason.Unroutable => ("unroutable", "no binding leads them to a queue"),
         DropReason.Full => ("full", "the queue is full"),
         DropReason.TooLarge => ("too_large", "they exceed the queue's size limit"),
         DropReason.Restoring => ("restoring", "the queue is being restored"),

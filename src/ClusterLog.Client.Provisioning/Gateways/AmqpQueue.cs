@@ -81,8 +81,7 @@ internal sealed class AmqpQueue(QueueDefinition definition)
         return definition.NeedsDeadLetterBuffer ? new(definition with { DeadLetterBuffer = buffer }) : this;
     }
 
-    public DeadLetterRoute RouteOf(QueueName queue) =>
-        new(queue.VirtualHost, queue.Name, definition.DeadLetterExchange, definition.DeadLetterRoutingKey);
+    public DeadLetterRoute RouteOf(QueueName queue) => definition.RouteOf(queue);
 
     public QueueOptions BufferOptions(QueueName queue, string buffer, int replicas)
     {

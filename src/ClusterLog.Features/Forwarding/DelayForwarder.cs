@@ -160,11 +160,18 @@ internal sealed class DelayForwarder : IAsyncDisposable
         List<SettledItem> items = [];
         foreach (var lease in leases)
         {
-            for (var offset = lease.First; offset < lease.First + lease.Count; offset++)
+            for (var first = lease.First; first < lease.First + lease.Count;)
             {
-                items.Add(failed(offset)
-                    ? new(offset, 1, lease.Token, SettleVerb.Fail, ByBackoff, "it could not be routed")
-                    : new(offset, 1, lease.Token, SettleVerb.Ack, 0, string.Empty));
+                var count = 1;
+                while (first + count < lease.First + lease.Count && failed(first + count) == failed(first))
+                {
+                    count++;
+                }
+
+                items.Add(failed(first)
+                    ? new(first, count, lease.Token, SettleVerb.Fail, ByBackoff, "it could not be routed")
+                    : new(first, count, lease.Token, SettleVerb.Ack, 0, string.Empty));
+                first += count;
             }
         }
 

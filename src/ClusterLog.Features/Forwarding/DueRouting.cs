@@ -75,11 +75,17 @@ internal sealed class DueRouting(ClientServices services, DeadLetterCourier cour
     {
         if (ExchangeDefinition.Find(snapshot.Catalog, _exchange) is not { } exchange)
         {
+            _dropped.Add(topic, _exchange, DropReason.Unroutable);
             return [];
         }
 
         var trail = message.Routed.Trail;
         var all = Route(follows: null);
+        if (all.Count == 0)
+        {
+            _dropped.Add(topic, _exchange, DropReason.Unroutable);
+        }
+
         if (services.Options.Authorization.Mode != AuthorizationMode.Enforce)
         {
             return all;
@@ -107,6 +113,11 @@ internal sealed class DueRouting(ClientServices services, DeadLetterCourier cour
     {
         if (LetterTarget.Find(snapshot, copies.Key) is not { } target)
         {
+            foreach (var _ in copies)
+            {
+                _dropped.Add(_exchange, copies.Key, DropReason.Missing);
+            }
+
             return null;
         }
 

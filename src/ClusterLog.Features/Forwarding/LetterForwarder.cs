@@ -22,7 +22,7 @@ namespace ClusterLog.Features.Forwarding;
 /// </summary>
 internal sealed class LetterForwarder : IAsyncDisposable
 {
-    private const int PageBytes = 64 << 10;
+    private const int PageBytes = LetterWriter.BatchBytesMax;
 
     private readonly ConcurrentDictionary<LogIndex, Buffer> _buffers = [];
     private readonly QueueLoops _loops;

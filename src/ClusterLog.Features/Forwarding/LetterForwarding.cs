@@ -1,7 +1,9 @@
+using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Protocol.Routing;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation;
 
@@ -14,11 +16,19 @@ namespace ClusterLog.Features.Forwarding;
 /// <param name="append">Appends a batch to a partition, using the disk reserve.</param>
 /// <param name="batchBytesMax">A larger batch is compressed.</param>
 /// <param name="time">The cluster time.</param>
+/// <param name="dropped">Counts the letters that no queue gets.</param>
 internal sealed class LetterForwarding(
     Func<GroupId, Memory<byte>, CancellationToken, Task<(ErrorCode Error, string Message)>> append,
     int batchBytesMax,
-    TimeProvider time)
+    TimeProvider time,
+    DroppedCopies dropped)
 {
+    /// <summary>Bounds the memory of the copies.</summary>
+    private const int QueuesAtOnceMax = 16;
+
+    /// <summary>The key of the refusal of letters that reach no queue.</summary>
+    private const string NoQueue = "";
+
     /// <summary>
     /// By queue, the letters that it has but that wait for another queue, so that a retry skips them.
     /// </summary>
@@ -55,6 +65,16 @@ internal sealed class LetterForwarding(
         {
             var letter = new RoutedLetter(record, route);
             var routed = router.Route(route, letter);
+            if (routed.Count == 0 && route is { Exchange: not null, KeepsUnroutable: true })
+            {
+                _refusals[NoQueue] = $"Exchange '{route.Exchange}' routes them to no queue.";
+                kept.Add(record.Offset);
+            }
+            else if (routed.Count == 0 && route.Exchange is not null)
+            {
+                dropped.Add(route.Queue, route.Exchange, DropReason.Unroutable);
+            }
+
             var holder = _held.Contains(record.Offset)
                 ? null
                 : letter.ChooseHolder(routed.ConvertAll(static one => one.Target));
@@ -77,8 +97,20 @@ internal sealed class LetterForwarding(
             }
         }
 
+        await SendAllAsync(copies, kept, cancellationToken);
+        return kept;
+    }
+
+    /// <param name="kept">Gets the offsets of the copies that may not be stored.</param>
+    private async Task SendAllAsync(List<Copy> copies, SortedSet<long> kept, CancellationToken cancellationToken)
+    {
         var batches = copies.GroupBy(static copy => copy.Target).ToArray();
-        var errors = await Task.WhenAll(batches.Select(batch => SendAsync(batch.Key, batch, cancellationToken)));
+        List<string?> errors = [];
+        foreach (var some in batches.Chunk(QueuesAtOnceMax))
+        {
+            errors.AddRange(await Task.WhenAll(some.Select(batch => SendAsync(batch.Key, batch, cancellationToken))));
+        }
+
         foreach (var (batch, error) in batches.Zip(errors).Where(static pair => pair.Second is not null))
         {
             _refusals[batch.Key.Queue] = error!;
@@ -95,8 +127,6 @@ internal sealed class LetterForwarding(
                 _held.Add(offset, offset + 1);
             }
         }
-
-        return kept;
     }
 
     /// <returns>Why the letters may not be stored; null if they are.</returns>

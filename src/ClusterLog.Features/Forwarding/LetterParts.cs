@@ -15,11 +15,12 @@ internal sealed class LetterParts : IFeatureJob
 
     public LetterParts(ClientServices services, LetterBox box, DeadLetterCourier courier, ILoggerFactory loggers)
     {
+        var dropped = new DroppedCopies(services);
         _forwarder = new LetterForwarder(services.Time)
         {
             Metadata = () => services.Metadata.Snapshot,
             SyncMetadata = services.MetadataBarrier.TryPassAsync,
-            NewForwarding = () => new(courier.AppendAsync, box.BytesMax, services.Clock),
+            NewForwarding = () => new(courier.AppendAsync, box.BytesMax, services.Clock, dropped),
             TryOpen = new RouteTopicCreator(services).TryOpenAsync,
             Letters = services.WaitingLetters,
             Reader = services.ColdFetches.Leases,

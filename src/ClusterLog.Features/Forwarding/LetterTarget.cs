@@ -19,9 +19,10 @@ internal sealed record LetterTarget(string Queue, PartitionInfo Partition, long 
     /// <summary>Whether it is deleted when its consumers leave.</summary>
     public bool IsTemporary { get; init; }
 
+    /// <summary>Also finds a queue that is being restored, whose messages must wait and not be dropped.</summary>
     public static LetterTarget? Find(MetadataSnapshot snapshot, string queue) =>
         snapshot.Subscriptions.GetValueOrDefault(queue) is { } subscription
-        && snapshot.FindPartition(subscription.Topic, 0) is { } partition
+        && snapshot.FindPlaced(subscription.Topic, 0) is { } partition
             ? Of(subscription, partition, snapshot.Catalog)
             : null;
 

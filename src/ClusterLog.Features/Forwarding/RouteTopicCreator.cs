@@ -25,7 +25,7 @@ internal sealed class RouteTopicCreator(ClientServices services)
     public async ValueTask<bool> TryOpenAsync(string name, CancellationToken cancellationToken)
     {
         var snapshot = services.Metadata.Snapshot;
-        if (snapshot.FeatureLevel < FeatureLevel.Failover)
+        if (snapshot.FeatureLevel < FeatureLevel.Failover || LeavesTenant(snapshot, name))
         {
             return false;
         }
@@ -36,6 +36,14 @@ internal sealed class RouteTopicCreator(ClientServices services)
         }
 
         return IsOpen(services.Metadata.Snapshot, name);
+    }
+
+    // The suffix must not carry the name into another tenant, as it does from exchange "shop" to tenant "shop.".
+    // A topic that an earlier release created stays in use.
+    private static bool LeavesTenant(MetadataSnapshot snapshot, string name)
+    {
+        var (tenants, source) = (snapshot.Security.Tenants, RouteTopics.SourceOf(name) ?? name);
+        return tenants.Of(name)?.Name != tenants.Of(source)?.Name && !snapshot.Topics.ContainsKey(name);
     }
 
     private static bool Exists(MetadataSnapshot snapshot, string name) => RouteTopics.IsDelayed(name)

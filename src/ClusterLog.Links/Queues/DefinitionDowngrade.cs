@@ -38,6 +38,9 @@ internal static class DefinitionDowngrade
         // Parked records then return to their queue after a promotion.
         var failuresMax = settings.AwaitsLetterTopic ? 0 : settings.FailuresMax;
         settings = settings with { LetterRefusal = LetterRefusal.None, FailuresMax = failuresMax };
+
+        // After a promotion, a retired queue still sends its letters, but stays until it is deleted.
+        settings = settings with { RetiredFrom = "", RetiredBy = QueueEnd.None };
         if (level < FeatureLevel.Failover)
         {
             settings = settings with { ReadsUncommitted = false };

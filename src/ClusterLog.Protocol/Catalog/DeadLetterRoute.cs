@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Protocol.Security;
 
@@ -18,6 +19,10 @@ internal sealed record DeadLetterRoute(string VirtualHost, string Queue, string?
 
     /// <summary>What a buffer's name has between its queue's name and a random id.</summary>
     public const string BufferMarker = "._dlx-";
+
+    /// <summary>Whether a letter that reaches no queue stays in the buffer, instead of being dropped.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepsUnroutable { get; init; }
 
     public static CatalogKey KeyOf(string buffer) => new(Kind, AclResourceType.Subscription, buffer);
 

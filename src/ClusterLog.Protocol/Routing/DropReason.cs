@@ -14,4 +14,7 @@ internal enum DropReason
     Restoring,
     TenantLimit,
     SchemaViolation,
+
+    /// <summary>A dead letter or delayed message that no binding leads to a queue.</summary>
+    Unroutable,
 }

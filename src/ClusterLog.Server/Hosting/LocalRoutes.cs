@@ -58,15 +58,6 @@ internal sealed class LocalRoutes(ILocalBroker broker, ClientServices services) 
 
     public async ValueTask<bool> TryOpenAsync(string topic, CancellationToken cancellationToken)
     {
-        // The suffix must not carry the name into another tenant, as it does from exchange "shop" to tenant "shop.".
-        // A topic that an earlier release created stays in use.
-        var (snapshot, source) = (Snapshot, RouteTopics.SourceOf(topic) ?? topic);
-        var tenants = snapshot.Security.Tenants;
-        if (tenants.Of(topic)?.Name != tenants.Of(source)?.Name && !snapshot.Topics.ContainsKey(topic))
-        {
-            return false;
-        }
-
         try
         {
             return await _topics.TryOpenAsync(topic, cancellationToken);

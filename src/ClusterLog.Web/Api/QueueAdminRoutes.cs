@@ -19,8 +19,8 @@ internal static class QueueAdminRoutes
         one.MapGet("", static (ApiCall call, string subscription) =>
                 call.Admin.Queues.DescribeAsync(subscription, call.Aborted))
             .Named("describeQueue", "Get a queue's names, protocol and depth");
-        one.MapDelete("", static (ApiCall call, string subscription) =>
-                call.Admin.Queues.DeleteAsync(subscription, call.Aborted).NoContentAsync())
+        one.MapDelete("", static (ApiCall call, HttpResponse response, string subscription) =>
+                Deletions.OfSubscriptionAsync(call, response, subscription, call.Admin.Queues.DeleteAsync))
             .Named("deleteQueue", "Delete a queue with its bindings, and its topic if it was created with it");
         one.MapDelete("/records", PurgeAsync).Named("purgeQueue", "Discard the records that are not leased");
     }

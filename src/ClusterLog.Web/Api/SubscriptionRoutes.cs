@@ -19,7 +19,8 @@ internal static class SubscriptionRoutes
         var one = all.MapGroup("/{subscription}");
         one.MapGet("", static (ApiCall call, string subscription) => call.Admin.DescribeSubscriptionAsync(subscription, call.Aborted))
             .Named("describeSubscription", "Get a subscription's settings and progress");
-        one.MapDelete("", static (ApiCall call, string subscription) => call.Admin.DeleteSubscriptionAsync(subscription, call.Aborted).NoContentAsync())
+        one.MapDelete("", static (ApiCall call, HttpResponse response, string subscription) =>
+                Deletions.OfSubscriptionAsync(call, response, subscription, call.Admin.DeleteSubscriptionAsync))
             .Named("deleteSubscription", "Delete a subscription");
         one.MapPatch("/settings", static (ApiCall call, string subscription, Dictionary<string, ScalarText> body) =>
                 call.Admin.AlterSubscriptionAsync(

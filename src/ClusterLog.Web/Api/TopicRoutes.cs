@@ -67,10 +67,11 @@ internal static class TopicRoutes
         return TypedResults.Created($"{ApiSetup.Root}/topics/{Uri.EscapeDataString(body.Name)}", topic);
     }
 
-    private static Task<NoContent> DeleteAsync(ApiCall call, string topic, bool keepSubscriptions = false) =>
+    private static Task<NoContent> DeleteAsync(
+        ApiCall call, HttpResponse response, string topic, bool keepSubscriptions = false) =>
         keepSubscriptions
             ? call.Admin.RetireTopicAsync(topic, call.Aborted).NoContentAsync()
-            : call.Admin.DeleteTopicAsync(topic, call.Aborted).NoContentAsync();
+            : Deletions.OfTopicAsync(call, response, topic);
 
     private static async Task<NoContent> ResizeAsync(ApiCall call, HttpResponse response, string topic, ResizeBody body)
     {

@@ -75,7 +75,7 @@ public sealed class DeadLetterTests : IDisposable
     public void Letter_OfARecordWithPriorityAndRoutingKey_HasThem_ButIsDueAtOnce()
     {
         var record = new BatchRecord(0, 0, null, null, []) { Delivery = new(7, NotBefore: 1, "orders.eu") };
-        var letter = DeadLetter.Build(record, _info, HandQueue.Subscription, new QueueRun(0, 1, RunState.Dead), 0, unixNow: 0);
+        var letter = LetterOf(record, number: 0);
         Assert.True(RecordBatchReader.TryOpen(letter, out var reader).IsValid);
         Assert.True(reader.TryRead(out var read));
         Assert.Equal(new DeliveryAttributes(7, NotBefore: 0, "orders.eu"), read.Delivery);
@@ -169,13 +169,15 @@ public sealed class DeadLetterTests : IDisposable
         Assert.Equal(ErrorCode.NotLeader, _post.Append(1, _letters.Group, Letter(2)));
         Assert.Equal(["0", "1"], LetterValues());
 
-        Memory<byte> Letter(long number) => DeadLetter.Build(
-            new BatchRecord(number, 0, null, Encoding.UTF8.GetBytes($"{number}"), []),
-            _info,
-            HandQueue.Subscription,
-            new QueueRun(number, number + 1, RunState.Dead) { At = number },
-            number,
-            unixNow: 0);
+        Memory<byte> Letter(long number) =>
+            LetterOf(new BatchRecord(number, 0, null, Encoding.UTF8.GetBytes($"{number}"), []), number);
+    }
+
+    private Memory<byte> LetterOf(BatchRecord record, long number)
+    {
+        using var batch = new LetterBatch(_info, HandQueue.Subscription, Guid.Empty, unixNow: 0);
+        batch.TryAdd(record, new QueueRun(record.Offset, record.Offset + 1, RunState.Dead) { At = number }, number);
+        return batch.Build();
     }
 
     private void Reject(int broker, string reason)

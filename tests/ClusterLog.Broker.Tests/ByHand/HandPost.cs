@@ -74,10 +74,10 @@ internal sealed class HandPost(HandCluster cluster, MetadataSnapshot metadata) :
     /// <summary>Appends a letter by a broker's box.</summary>
     public ErrorCode Append(int broker, GroupId group, Memory<byte> letter)
     {
-        (ErrorCode, string) answer = default;
-        _context.Begin(async () => answer = await _boxes[broker].AppendAsync(group, letter));
+        LetterResponse? answer = null;
+        _context.Begin(async () => answer = await _boxes[broker].AppendAsync(group, letter, holdsLetters: true));
         Settle();
-        return answer.Item1;
+        return answer!.Error;
     }
 
     /// <summary>Begins something that goes on whenever all settles.</summary>

@@ -4,11 +4,13 @@ using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting;
 using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.Services.Logs;
+using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Queues.Pending;
+using ClusterLog.Broker.State.Queues.Rescheduling;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Broker.State.Schemas;
 using ClusterLog.Broker.State.Tiering;
@@ -60,12 +62,14 @@ public sealed class LimitsPageTests
         ["Results remembered for retries, per partition"] =
             new LimitOptions().QueueRecordsMax / Private(typeof(PendingBudget), "LeasesPerReceipt"),
         ["Sorted records waiting per subscription and partition"] = PartitionQueue.AsideMax,
-        ["Dead letters over the life of a subscription, per partition"] = PartitionQueue.LettersMax,
         ["Ranges of deleted records per partition"] = FreedOffsets.RangesMax,
         ["Ranges of markers and aborted records that counts leave out, per partition"] = EmptyOffsets.RangesMax,
         ["Ranges of hidden records per partition"] = HiddenOffsets.RangesMax,
         ["Records, offsets or ids in one request or response"] = LogReadService.CountMax,
         ["Wait of reads and trims for one open transaction"] = TransactionWait.WaitMsMax,
+        ["Blocks of 4,096 offsets with cancelled records, per partition"] = ChangedDelays.CancelledChunksMax,
+        ["Rescheduled records per partition"] = ChangedDelays.DueTimesMax,
+        ["Log that one request searches for a message id"] = DelayService.SearchedBytesMax,
         ["Ranges of delayed records per partition"] = DelayedRanges.RangesMax,
         ["Append time marks per partition"] = AppendTimes.MarksMax,
         ["Tiered objects per partition"] = RemoteManifest.SegmentsMax,

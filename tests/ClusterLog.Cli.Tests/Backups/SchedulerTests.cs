@@ -104,7 +104,8 @@ public sealed class SchedulerTests : BackupTestBase, IBackupHost
 
         await stopping.CancelAsync();
 
-        await checking.WaitAsync(Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await checking.WaitAsync(Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         Assert.True(checking.IsCompleted);
         Assert.Empty(Ids());
         mount.Set();

@@ -208,6 +208,9 @@ public sealed class SubscriptionTests
         using var runner = NewRunner(input: "y\n");
         Assert.Equal(0, await runner.RunAsync("subscription", "delete", "mails"));
         Assert.Equal("Deleted subscription mails.\n", runner.Output);
+        const string Notice = "Discarded 1,038 unfinished records. Discarded 1 dead letter not yet stored. "
+            + "1 partition could not be counted.";
+        Assert.Contains(Notice, runner.Error, StringComparison.Ordinal);
         Assert.Empty(runner.Cluster.Subscriptions);
     }
 

@@ -23,14 +23,14 @@ public sealed class CopiedKindTests
         // The state of one cluster's connections, jobs and brokers.
         "amqp.policy-version", "clusterlog.attachment", "clusterlog.backup-history", "clusterlog.broker-session",
         "clusterlog.push-failure", "clusterlog.redrive", "clusterlog.seal", "kafka.broker.throttle", "sqs.move",
-        "clusterlog.divergence", "clusterlog.upgrade",
+        "clusterlog.divergence", "clusterlog.upgrade", "clusterlog.used", "clusterlog.backup-schedule",
     ];
 
     private static readonly string[] NotRestored =
     [
         "clusterlog.attachment", "clusterlog.backup-history", "clusterlog.broker-session", "clusterlog.divergence",
         "clusterlog.push-failure", "clusterlog.redrive", "clusterlog.seal", "clusterlog.upgrade",
-        "kafka.broker.throttle", "sqs.move",
+        "clusterlog.used", "kafka.broker.throttle", "sqs.move",
     ];
 
     private static readonly string[] Restored =
@@ -40,6 +40,7 @@ public sealed class CopiedKindTests
         "clusterlog.password", "clusterlog.topic-owner", "kinesis.consumer", "kinesis.shards", "kinesis.stream",
         "pubsub.detached", "pubsub.snapshot", "pubsub.subscription", "pubsub.topic", "push", "queue.name",
         "redis.expiry", "redis.stream", "sns.detached", "sns.subscription", "sns.topic", "sqs.queue",
+        "clusterlog.backup-schedule",
 
         // Waiting notifications were signed by the former brokers.
         "sns.certificate",

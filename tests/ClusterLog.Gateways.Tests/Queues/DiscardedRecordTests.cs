@@ -66,7 +66,7 @@ public sealed class DiscardedRecordTests : IAsyncLifetime
         await GatewayCluster.UntilAsync(async () => await redis.RunAsync("XLEN events") == ":0");
         Assert.Single(await _cluster.Client.ConsumeAsync(new() { Topic = "work.dead", UntilEnd = true }, Token)
             .ToListAsync(Token));
-        await UntilCountedAsync("topic_expired", 2);
+        await UntilCountedAsync("queue_deleted", 2);
     }
 
     private async Task RejectAsync(string subscription)

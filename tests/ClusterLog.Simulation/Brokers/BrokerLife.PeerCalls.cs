@@ -6,6 +6,7 @@ using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Sessions;
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Services.Groups;
+using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Replication.Peers;
 
@@ -29,6 +30,7 @@ internal sealed partial class BrokerLife
             .Add(LetterQuestion.Call, letters.AnswerAsync)
             .Add(CatalogPeers.Call, (_, request, token) => Sessions.Peers.AnswerAsync(request, token))
             .Add(OffsetCopyLink.Call, new OffsetCopyLink(Services.Shared).AnswerAsync)
+            .Add(RetiredQueues.Call, Services.Shared.RetiredQueues.AnswerAsync)
             .Add(ShareLeaders.Call, new ShareLeaders(Services.Shared).AnswerAsync);
         Transactions.Link.AddHandlers(router);
         Services.Shared.Links.AddHandlers(router);

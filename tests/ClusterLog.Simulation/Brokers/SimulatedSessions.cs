@@ -38,6 +38,8 @@ internal sealed class SimulatedSessions
             _isStarted = true;
             Repeat(PeerSilence.Interval, () => Keeper.RunOnceAsync(_logger, CancellationToken.None));
             Repeat(2 * PeerSilence.Interval, () => Reaper.RunOnceAsync(CancellationToken.None));
+            var retired = _life.Services.Shared.RetiredQueues;
+            Repeat(PeerSilence.Interval, () => retired.RunOnceAsync(CancellationToken.None));
         }
     }
 

@@ -172,6 +172,12 @@ internal enum Invariant
     /// <summary>No expired record is delivered, none is dead-lettered early or twice, and none leaves its queue without a delivery or a letter.</summary>
     ExpiryIsExact,
 
+    /// <summary>However a queue is deleted, each record that died in it, or was to expire, has one letter.</summary>
+    OwedLettersArrive,
+
+    /// <summary>A queue is not deleted as idle just after a use of it was committed.</summary>
+    UsedQueuesDoNotExpire,
+
     /// <summary>
     /// A redrive removes a dead letter only if a worker then gets its record, as the original or as a copy.
     /// </summary>

@@ -12,8 +12,5 @@ internal readonly record struct PartitionFacts(long FirstOffset, long EndOffset,
     /// <summary>If asked for: the records whose dead letters are not stored yet, over all subscriptions.</summary>
     public long DeadRecords { get; init; }
 
-    /// <summary>If asked for: the other records that subscriptions have not finished, once for each.</summary>
-    public long UnfinishedRecords { get; init; }
-
     public bool HasRecords => EndOffset > FirstOffset;
 }

@@ -13,8 +13,7 @@ namespace ClusterLog.Broker.Controllers.Growth;
 /// Asks partition leaders for <see cref="PartitionFacts"/>. Answers are in the order of the request. Thread safe.
 /// <code>
 /// request   [11, [group ...], countsQueues?]
-/// response  [[firstOffset ...], [endOffset ...], [resizeObstacle ...], [diskBytes ...],
-///            [dead ...]?, [unfinished ...]?]
+/// response  [[firstOffset ...], [endOffset ...], [resizeObstacle ...], [diskBytes ...], [dead ...]?]
 /// </code>
 /// </summary>
 internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup leaders, IPeerRequests peers, int featureLevel)
@@ -26,7 +25,7 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
     // A heartbeat's answer may wait for it.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Whether to count the records of subscriptions. Release 0.4.0 and earlier ones report none.</summary>
+    /// <summary>Whether to count the dead records of subscriptions. Release 0.4.0 and earlier report none.</summary>
     public bool CountsQueues { get; init; }
 
     /// <summary>Asks each leader once; below feature level 14, only this broker. Partitions whose leader does not answer are left out.</summary>
@@ -47,7 +46,6 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
                 {
                     DiskBytes = partition.Replica.Log.DiskBytes,
                     DeadRecords = request.CountsQueues ? partition.OpenQueues.Sum(static queue => queue.Runs.Dead) : 0,
-                    UnfinishedRecords = request.CountsQueues ? CountUnfinished(partition) : 0,
                 }
                 : new PartitionFacts(-1, -1, string.Empty))));
         return new ProbeResponse(
@@ -57,13 +55,8 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
         {
             DiskBytes = Array.ConvertAll(facts, static one => one.DiskBytes),
             DeadRecords = request.CountsQueues ? Array.ConvertAll(facts, static one => one.DeadRecords) : null,
-            Unfinished = request.CountsQueues ? Array.ConvertAll(facts, static one => one.UnfinishedRecords) : null,
         };
     }
-
-    private static long CountUnfinished(Partition partition) => partition.Address.ServedSubscriptions
-        .Select(partition.Queues.EstimateOf)
-        .Sum(static count => count.Ready + count.Delayed + count.Retrying + count.InFlight);
 
     private async Task<PartitionFacts[]> AskAsync(ReplicaId leader, PartitionInfo[] partitions, CancellationToken cancellationToken)
     {
@@ -80,7 +73,6 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
             {
                 DiskBytes = sizes.ElementAtOrDefault(i),
                 DeadRecords = response.DeadRecords?.ElementAtOrDefault(i) ?? 0,
-                UnfinishedRecords = response.Unfinished?.ElementAtOrDefault(i) ?? 0,
             });
         return [.. facts];
     }
@@ -101,9 +93,6 @@ internal sealed partial record ProbeResponse(
     [WireOptional(IfNull = NullField.WriteNil)]
     public IReadOnlyList<long>? DiskBytes { get; init; }
 
-    [WireOptional(IfNull = NullField.WriteNil)]
-    public IReadOnlyList<long>? DeadRecords { get; init; }
-
     [WireOptional]
-    public IReadOnlyList<long>? Unfinished { get; init; }
+    public IReadOnlyList<long>? DeadRecords { get; init; }
 }

@@ -13,13 +13,16 @@ using Microsoft.Extensions.Logging;
 namespace ClusterLog.Broker.Controllers.Queues;
 
 /// <summary>
-/// Brings the dead letters of the partitions that this broker leads to their topics: of each queue one after the other, in the order of
-/// their numbers, each until it is known to be there. Safe to use from any thread.
+/// Brings the dead letters of the partitions that this broker leads to their topics: of each queue one batch at a
+/// time, in the order of their numbers, until they are known to be there. Safe to use from any thread.
 /// </summary>
 internal sealed class DeadLetterCourier : IAsyncDisposable
 {
-    /// <summary>The most letters under way at a time. The others wait in their partitions, as they do for the one before them.</summary>
-    private const int LettersMax = 32;
+    /// <summary>The most batches under way at a time. Other letters wait in their partitions.</summary>
+    private const int BatchesMax = 32;
+
+    /// <summary>About what the headers add to a letter.</summary>
+    private const int HeaderBytes = 512;
 
     /// <summary>How many of those may be of large records, each of which is in memory several times.</summary>
     private const int LargeLettersMax = 2;
@@ -29,6 +32,7 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
     private readonly int _broker;
     private readonly IShards _shards;
     private readonly LeaseReader _reader;
+    private readonly LetterWriter _writer;
     private readonly LetterBox _box;
     private readonly IPeerRequests _peers;
     private readonly ILeaderLookup _leaders;
@@ -36,7 +40,7 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly QueueLoops _loops;
-    private readonly SemaphoreSlim _places = new(LettersMax);
+    private readonly SemaphoreSlim _places = new(BatchesMax);
     private readonly SemaphoreSlim _largePlaces = new(LargeLettersMax);
 
     /// <param name="broker">This broker's id.</param>
@@ -57,6 +61,7 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
     {
         (_broker, _shards, _reader, _box, _peers) = (broker, shards, reader, box, peers);
         (_leaders, _metadata, _time, _logger) = (leaders, metadata, time, logger);
+        _writer = new LetterWriter(reader, box, metadata, time, logger);
         _loops = new QueueLoops(DeliverNextAsync, time);
     }
 
@@ -68,15 +73,8 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
     /// <summary>Appends a batch to a partition, on whichever broker leads it.</summary>
     public async Task<(ErrorCode Error, string Message)> AppendAsync(GroupId group, Memory<byte> batch, CancellationToken cancellationToken)
     {
-        var leader = _leaders.LeaderOf(group).Leader;
-        if (leader.Value == _broker)
-        {
-            return await _box.AppendAsync(group, batch).WaitAsync(cancellationToken);
-        }
-
-        var response = await LetterQuestion.Call.AskAsync(
-            _peers, leader, new(group, new(batch)), AnswerTimeout, cancellationToken);
-        return (response?.Error ?? ErrorCode.Internal, response?.Message ?? "the response cannot be decoded");
+        var response = await SendAsync(group, batch, holdsLetters: false, cancellationToken);
+        return (response.Error, response.Message);
     }
 
     /// <summary>Ends what is under way: whoever leads the partitions next goes on with it.</summary>
@@ -90,55 +88,58 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
     private async Task<QueueStep> DeliverNextAsync(
         GroupId source, LogIndex subscription, bool isRetry, CancellationToken cancellationToken)
     {
-        var dead = await _shards.AskAsync(source, shard => Find(shard, source, subscription));
+        var isBatched = _metadata().FeatureLevel >= FeatureLevel.Letters;
+        var dead = await _shards.AskAsync(source, shard => Find(shard, source, subscription, isBatched));
         if (dead is null)
         {
             return QueueStep.None;
         }
 
-        var isDone = RetryDelayOf(dead) is { } delayMs
-            ? await ConfirmAsync(dead, delayMs).WaitAsync(cancellationToken)
+        var isDone = ReturnsToQueue(dead.Subscription.Settings)
+            ? await ConfirmAsync(dead, dead.Count, isRetried: true).WaitAsync(cancellationToken)
             : await TryDeliverAsync(dead, isRetry, cancellationToken);
         return isDone ? QueueStep.Done : QueueStep.Failed;
     }
 
-    /// <summary>The backoff of a record that returns to its queue because its letter has no topic; else null.</summary>
-    private long? RetryDelayOf(DeadRecord dead)
+    /// <summary>Whether dead records are delivered again, because their letters have no topic.</summary>
+    private bool ReturnsToQueue(SubscriptionSettings settings)
     {
-        var (settings, metadata, failures) = (dead.Subscription.Settings, _metadata(), Math.Max(1, dead.Run.Failures));
+        var metadata = _metadata();
 
         // A discarded record would die again without any worker, in a loop.
         var isRetried = settings.DeadLetterTopic.Length == 0
             || (settings is { RetriesWithoutLetterTopic: true, Policy.DeadLettersDiscards: not true }
                 && !metadata.Topics.ContainsKey(settings.DeadLetterTopic));
-        return isRetried && metadata.FeatureLevel >= FeatureLevel.StreamLifecycle
-            ? SubscriptionSettings.BackoffAfter(failures, settings.BackoffMs, settings.BackoffMaxMs)
-            : null;
+        return isRetried && metadata.FeatureLevel >= FeatureLevel.StreamLifecycle;
     }
 
-    /// <summary>The dead record with the lowest number; null where there is none, and where another broker leads.</summary>
-    private static DeadRecord? Find(Shard shard, GroupId source, LogIndex subscription) =>
-        shard.Find(source) is { IsReadyToServe: true, Machine: Partition partition }
-        && !partition.Address.Config.IsReadOnly
-        && partition.Queues.Table.Find(subscription)?.Runs.FirstDead is { } run
-        && partition.Address.FindSubscription(subscription) is { } info
-            ? new DeadRecord(partition.Address, info, run)
-            {
-                Details = partition.Replica.Host().FailureDetails.Find(new(source, subscription, run.At), run),
-            }
-            : null;
+    /// <summary>About one batch of dead records; null where there is none, and where another broker leads.</summary>
+    private static DeadRecords? Find(Shard shard, GroupId source, LogIndex subscription, bool isBatched)
+    {
+        if (shard.Find(source) is not { IsReadyToServe: true, Machine: Partition partition }
+            || partition.Address.Config.IsReadOnly
+            || partition.Queues.Table.Find(subscription) is not { Runs.Dead: > 0 } queue
+            || partition.Address.FindSubscription(subscription) is not { Settings.AwaitsLetterTopic: false } info)
+        {
+            return null;
+        }
 
-    private async Task<bool> TryDeliverAsync(DeadRecord dead, bool isRetry, CancellationToken cancellationToken)
+        var fitting = LetterWriter.BatchBytesMax / (partition.Queues.RecordBytes + HeaderBytes);
+        var runs = DeadRecords.Take(queue.Runs.InLetterOrder, isBatched ? Math.Max(1, fitting) : 1);
+        return new DeadRecords(partition.Address, info, runs, partition.Replica.Host().FailureDetails);
+    }
+
+    private async Task<bool> TryDeliverAsync(DeadRecords dead, bool isRetry, CancellationToken cancellationToken)
     {
         // Cancelled holders free their places. With a token, the wait would leave the simulator's thread.
         await _places.WaitAsync(CancellationToken.None);
         var (reason, cause) = (string.Empty, (Exception?)null);
         try
         {
-            (var error, reason) = await SendAsync(dead, cancellationToken);
-            if (error is ErrorCode.None or ErrorCode.ProducerFenced)
+            (var stored, reason) = await StoreAsync(dead, cancellationToken);
+            if (stored > 0)
             {
-                return await ConfirmAsync(dead).WaitAsync(cancellationToken);
+                return await ConfirmAsync(dead, stored).WaitAsync(cancellationToken);
             }
         }
         catch (Exception exception) when (exception is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
@@ -153,31 +154,47 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
 
         if (!isRetry)
         {
-            _logger.LetterDelayed(
-                dead.Letter, dead.Subscription.Name, dead.Partition, dead.Subscription.Settings.DeadLetterTopic, reason, cause);
+            var topic = dead.Subscription.Settings.DeadLetterTopic;
+            _logger.LetterDelayed(dead.FirstLetter, dead.Subscription.Name, dead.Partition, topic, reason, cause);
         }
 
         return false;
     }
 
-    /// <summary>Sends the letter to who leads its topic. Fenced means that a later one is there, and so this one too.</summary>
-    private async Task<(ErrorCode Error, string Message)> SendAsync(
-        DeadRecord dead, CancellationToken cancellationToken)
+    /// <returns>How many of the first letters are known to be in their topic, and why none is.</returns>
+    private async Task<(long Stored, string Problem)> StoreAsync(DeadRecords dead, CancellationToken cancellationToken)
     {
         if (dead.Subscription.Settings.DeadLetterTopic.Length == 0)
         {
             // It was set to none after the record died, and the feature level is too low for a retry.
-            return (ErrorCode.None, string.Empty);
+            return (1, string.Empty);
         }
 
         if (_metadata().FindPartition(dead.Subscription.Settings.DeadLetterTopic, 0) is not { } target)
         {
-            return (ErrorCode.UnknownTopic, "the topic does not exist");
+            return (0, "the topic does not exist");
         }
 
+        var (batch, count) = dead.Count > 1 ? await _writer.TryWriteSeveralAsync(dead) : default;
+        var response = count > 0
+            ? await SendAsync(target.Group, batch, holdsLetters: true, cancellationToken)
+            : await SendFirstAsync(dead, target.Group, cancellationToken);
+        var stored = response.Error switch
+        {
+            ErrorCode.None => Math.Max(1, count),
+
+            // An earlier attempt has stored at least the first one, perhaps in a batch of another size.
+            ErrorCode.ProducerFenced => Math.Clamp(response.NextLetter - dead.FirstLetter, 1, dead.Count),
+            _ => 0,
+        };
+        return (stored, response.Message);
+    }
+
+    private async Task<LetterResponse> SendFirstAsync(
+        DeadRecords dead, GroupId target, CancellationToken cancellationToken)
+    {
         using var memory = _reader.NewBuffers();
-        QueueLease[] leases = [new(dead.Run.First, 1, 0, 0, 0)];
-        var read = await _reader.ReadAsync(dead.Partition, leases, 1, memory);
+        var read = await _writer.ReadFirstAsync(dead, memory);
         var isLarge = read.Batches is [var batch]
             && LeaseCursor.WeightOf(batch.FirstSpan) > ProtocolLimits.LargeBytesMin;
         if (isLarge)
@@ -189,15 +206,15 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
 
         try
         {
-            read = isLarge ? await _reader.ReadAsync(dead.Partition, leases, 1, memory) : read;
+            read = isLarge ? await _writer.ReadFirstAsync(dead, memory) : read;
             if (read.Batches.Count == 0)
             {
-                return (ErrorCode.OffsetOutOfRange, "the record was deleted");
+                return new(ErrorCode.OffsetOutOfRange, "the record was deleted");
             }
 
-            var letter = Build(dead, read);
+            var letter = _writer.WriteFirst(dead, read);
             memory.Dispose();
-            return await AppendAsync(target.Group, letter, cancellationToken);
+            return await SendAsync(target, letter, holdsLetters: true, cancellationToken);
         }
         finally
         {
@@ -208,47 +225,29 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         }
     }
 
-    private Memory<byte> Build(DeadRecord dead, LeaseRead read)
+    private async Task<LetterResponse> SendAsync(
+        GroupId group, Memory<byte> batch, bool holdsLetters, CancellationToken cancellationToken)
     {
-        var offset = dead.Run.First;
-        var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
-
-        // The topic may have been deleted, or replaced, since the record was found.
-        var topicId = _metadata().Topics.GetValueOrDefault(dead.Partition.Topic) is { } topic
-            && topic.CreatedAt <= dead.Partition.CreatedAt ? topic.Id : Guid.Empty;
-        var bytesMax = _box.BytesMaxFor(dead.Partition, read.SizeBytes);
-        var (letter, content) = LetterForms.Of(read.Batches[0].First, offset)
-            .Select(form => (
-                Letter: DeadLetter.Build(
-                    form.Record, dead.Partition, dead.Subscription, dead.Run, dead.Letter, now,
-                    form.Compression, topicId, dead.Details),
-                form.Record))
-            .First(built => built.Letter.Length <= bytesMax);
-        if (content.Headers is [{ Key: DeadLetter.ContentHeader }])
+        var leader = _leaders.LeaderOf(group).Leader;
+        if (leader.Value == _broker)
         {
-            _logger.LetterSubstituted(offset, dead.Partition, dead.Subscription.Name);
+            return await _box.AppendAsync(group, batch, holdsLetters).WaitAsync(cancellationToken);
         }
 
-        return letter;
+        var response = await LetterQuestion.Call.AskAsync(
+            _peers, leader, new(group, new(batch), holdsLetters), AnswerTimeout, cancellationToken);
+        return response ?? new(ErrorCode.Internal, "the response cannot be decoded");
     }
 
-    private async Task<bool> ConfirmAsync(DeadRecord dead, long? retryAfterMs = null)
+    private async Task<bool> ConfirmAsync(DeadRecords dead, long count, bool isRetried = false)
     {
-        var offset = _metadata().FeatureLevel >= FeatureLevel.QueueControl ? dead.Run.First : -1;
-        var work = new CopiedWork(dead.Partition, dead.Subscription, dead.Letter, offset)
+        var runs = DeadRecords.Take(dead.Runs, count);
+        var work = new CopiedWork(dead.Partition, dead.Subscription, runs, _metadata().FeatureLevel)
         {
             DeadlineMilliseconds = _time.GetMilliseconds() + QueueWork.CommitMilliseconds,
-            RetryAfterMs = retryAfterMs,
+            IsRetried = isRetried,
         };
         _shards.PostOrAbandon(dead.Partition.Group, work);
         return await work.Answer;
-    }
-
-    /// <summary>The first of a run of dead records.</summary>
-    private sealed record DeadRecord(PartitionInfo Partition, SubscriptionInfo Subscription, QueueRun Run)
-    {
-        public long Letter => Run.At;
-
-        public string? Details { get; init; }
     }
 }

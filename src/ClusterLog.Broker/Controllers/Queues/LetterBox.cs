@@ -37,32 +37,36 @@ internal sealed class LetterBox(
             ? Math.Max(BytesMax, ProtocolLimits.LargeFrameBytesMax - ProtocolLimits.ProduceOverheadBytesMax)
             : BytesMax;
 
-    /// <summary>Appends a letter, and waits for its commit.</summary>
+    /// <summary>Appends a batch, and waits for its commit.</summary>
     /// <param name="group">The partition's.</param>
     /// <param name="letter">One batch, which is the partition's from now on.</param>
-    /// <returns>None and <see cref="ErrorCode.ProducerFenced"/> where the letter is there, else why that is not known.</returns>
-    public async Task<(ErrorCode Error, string Message)> AppendAsync(GroupId group, Memory<byte> letter)
+    /// <param name="holdsLetters">Whether it has a <see cref="LetterSequence"/>.</param>
+    /// <returns>As for a <see cref="LetterQuestion"/>.</returns>
+    public async Task<LetterResponse> AppendAsync(GroupId group, Memory<byte> letter, bool holdsLetters = false)
     {
         if (!metadata().ByGroup.TryGetValue(group, out var partition))
         {
-            return (ErrorCode.UnknownPartition, "The dead-letter partition does not exist in this broker's metadata.");
+            return new(
+                ErrorCode.UnknownPartition, "The dead-letter partition does not exist in this broker's metadata.");
         }
 
         if (refuse(partition) is { } refusal)
         {
-            return (refusal.Code, refusal.Message);
+            return new(refusal.Code, refusal.Message);
         }
 
         var validation = RecordBatchValidator.Validate(letter.Span, recordBytesMax: int.MaxValue);
         if (!validation.IsValid || !RecordBatchHeader.TryRead(letter.Span, out var header))
         {
-            return (validation.Error, $"{partition}: {validation.Message}");
+            return new(validation.Error, $"{partition}: {validation.Message}");
         }
 
         var reply = new LetterReply();
         var work = new ProduceWork(partition, letter, header, Acks.All, reply)
         {
             DeadlineMilliseconds = time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+            IsFromBroker = true,
+            HoldsLetters = holdsLetters,
         };
         work.PrepareAppendTime(payloads: null, bytesMax: int.MaxValue);
         shards.PostOrAbandon(group, work);
@@ -72,15 +76,18 @@ internal sealed class LetterBox(
             OnAppended?.Invoke(partition);
         }
 
-        return answer;
+        var nextLetter = holdsLetters && answer.Error == ErrorCode.ProducerFenced
+            ? await shards.AskAsync(group, shard => FindLastLetter(shard, group, header.ProducerId)) + 1
+            : 0;
+        return new(answer.Error, answer.Message, nextLetter);
     }
 
     /// <summary>Does so for a peer.</summary>
-    public async Task<LetterResponse> AnswerAsync(LetterRequest request)
-    {
-        var (error, message) = await AppendAsync(request.Group, request.Batch.ToArray());
-        return new(error, message);
-    }
+    public Task<LetterResponse> AnswerAsync(LetterRequest request) =>
+        AppendAsync(request.Group, request.Batch.ToArray(), request.HoldsLetters);
+
+    private static long FindLastLetter(Shard shard, GroupId group, long producerId) =>
+        LetterSequence.LastOf((shard.Find(group)?.Machine as Partition)?.Producers.Find(producerId));
 
     private sealed class LetterReply : IProduceReply
     {

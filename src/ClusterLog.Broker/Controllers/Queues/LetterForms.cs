@@ -9,6 +9,10 @@ internal static class LetterForms
 {
     private const int AddedHeadersMax = 16;
 
+    /// <summary>Whether a copy with the headers of a letter can still be decoded.</summary>
+    public static bool HasRoomForHeaders(in BatchRecord record) =>
+        record.Headers.Length + AddedHeadersMax <= WireLimits.Default.CollectionCountMax;
+
     /// <summary>The forms of one record, most faithful first: a copy, a compressed copy, its stored batch, a reference.</summary>
     /// <exception cref="InvalidDataException">The batch is corrupt on this replica, which a repair may fix.</exception>
     public static List<(BatchRecord Record, CompressionType Compression)> Of(ReadOnlyMemory<byte> batch, long offset)
@@ -29,9 +33,9 @@ internal static class LetterForms
                 // Uncompressed, a large record's letter could take many times the space of its original.
                 var isLarge = reader.NativeBytes > ProtocolLimits.RecordBytesMax;
                 var compression = isLarge ? header.Attributes.Compression : CompressionType.None;
-                return record.Headers.Length + AddedHeadersMax > WireLimits.Default.CollectionCountMax
-                    ? [whole, reference]
-                    : [(record, compression), (record, CompressionType.Gzip), whole, reference];
+                return HasRoomForHeaders(record)
+                    ? [(record, compression), (record, CompressionType.Gzip), whole, reference]
+                    : [whole, reference];
             }
 
             firstUndecodable = record.Offset + 1;

@@ -9,6 +9,7 @@ namespace ClusterLog.Broker.Controllers.Queues;
 internal sealed class QueueActivity(TimeProvider time)
 {
     private readonly ConcurrentDictionary<long, long> _seenAt = new();
+    private readonly ConcurrentDictionary<long, long> _keptAt = new();
 
     /// <summary>Each known id and the milliseconds since it was seen.</summary>
     public IEnumerable<(long Id, long AgeMs)> Ages => _seenAt.Select(seen => (seen.Key, time.GetMilliseconds() - seen.Value));
@@ -26,6 +27,16 @@ internal sealed class QueueActivity(TimeProvider time)
         }
     }
 
+    /// <summary>
+    /// Whether the controller cannot have found a queue idle: since it was created or a <see cref="QueueUse"/> was
+    /// committed, this broker has seen it used without a long pause.
+    /// </summary>
+    public bool IsKept(SubscriptionInfo queue) =>
+        _keptAt.TryGetValue(IdOf(queue), out var at) && time.GetMilliseconds() - at < queue.Settings.Policy.IdleMs / 2;
+
+    /// <summary>Notes a use after which <see cref="IsKept"/> holds.</summary>
+    public void Keep(long id, long atMs) => _keptAt[id] = atMs;
+
     public void Add(long id, long ageMs = 0) =>
         _seenAt.AddOrUpdate(id, static (_, at) => at, static (_, known, at) => Math.Max(known, at), time.GetMilliseconds() - ageMs);
 
@@ -38,6 +49,11 @@ internal sealed class QueueActivity(TimeProvider time)
         foreach (var seen in _seenAt.Where(seen => !ids.Contains(seen.Key) && seen.Value < time.GetMilliseconds()))
         {
             _seenAt.TryRemove(seen);
+        }
+
+        foreach (var kept in _keptAt.Where(kept => !ids.Contains(kept.Key)))
+        {
+            _keptAt.TryRemove(kept);
         }
     }
 }

@@ -2,6 +2,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Replication.Foundation.Threads;
 using Microsoft.Extensions.Logging;
 
@@ -53,7 +54,10 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
         {
             if (queue.Settings.Policy.IdleMs is { } idleMs && QueueRules.CanExpire(snapshot, queue))
             {
-                var removal = new DeleteQueueCommand(queue.Name, queue.Id, IfIdle: true);
+                var removal = new DeleteQueueCommand(queue.Name, queue.Id, IfIdle: true)
+                {
+                    IdleAsOf = snapshot.FeatureLevel >= FeatureLevel.Letters ? (long)snapshot.Version.Value : 0,
+                };
                 yield return new(QueueActivity.IdOf(queue), queue.Name, idleMs, removal)
                 {
                     KeptUntilMs = ExpiryRules.IdleGraceEndOf(snapshot, queue),
@@ -113,12 +117,13 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
         }
     }
 
-    // The time that a queue was paused does not count as idle.
+    // The time that a queue was paused does not count as idle. A committed use counts even if its broker has died.
     private void RestartResumed(MetadataSnapshot? before, MetadataSnapshot after)
     {
         foreach (var queue in after.Subscriptions.Values.Where(static one => one.Settings.Policy.IdleMs is not null))
         {
-            if (before?.Subscriptions.GetValueOrDefault(queue.Name) is { } was && QueueRules.IsPaused(before, was))
+            if (before?.Subscriptions.GetValueOrDefault(queue.Name) is { } was
+                && (QueueRules.IsPaused(before, was) || QueueUse.IsAfter(after, was.Name, (long)before.Version.Value)))
             {
                 peers.Activity.Touch(queue);
             }

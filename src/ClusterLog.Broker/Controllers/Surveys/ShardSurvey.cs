@@ -16,6 +16,8 @@ internal sealed record ShardSurvey(Dictionary<string, long> TopicBytes, List<Par
 
     private List<TieringPlan> Tiered { get; } = [];
 
+    private List<LetterBacklog> LetterBacklogs { get; } = [];
+
     /// <summary>Looks at every replica. On the shard's thread; does no I/O.</summary>
     public static ShardSurvey Of(Shard shard)
     {
@@ -37,6 +39,12 @@ internal sealed record ShardSurvey(Dictionary<string, long> TopicBytes, List<Par
             if (TieringPlan.Of(replica.Machine as Partition) is { } plan)
             {
                 survey.Tiered.Add(plan);
+            }
+
+            if (replica is { IsReadyToServe: true, Machine: Partition led } && !partition.Config.IsReadOnly
+                && LetterPace.CountBacklog(led) is > 0 and var backlog)
+            {
+                survey.LetterBacklogs.Add(new(partition.Topic, backlog));
             }
 
             survey.TopicBytes[partition.Topic] =
@@ -61,6 +69,14 @@ internal sealed record ShardSurvey(Dictionary<string, long> TopicBytes, List<Par
                 .Select(static topic => new TopicSize(topic.Key, topic.Sum()))
                 .OrderByDescending(static topic => topic.Bytes)
                 .ThenBy(static topic => topic.Topic, StringComparer.Ordinal)
+                .Take(BrokerMetrics.ShownMax),
+        ],
+        LetterBacklogs =
+        [
+            .. shards.SelectMany(static shard => shard.LetterBacklogs)
+                .GroupBy(static backlog => backlog.Topic, static backlog => backlog.Records, StringComparer.Ordinal)
+                .Select(static topic => new LetterBacklog(topic.Key, topic.Sum()))
+                .OrderByDescending(static backlog => backlog.Records)
                 .Take(BrokerMetrics.ShownMax),
         ],
         RemoteBytes = shards.SelectMany(static shard => shard.Tiered).Sum(static plan => plan.Manifest.BytesWithin(0, long.MaxValue)),

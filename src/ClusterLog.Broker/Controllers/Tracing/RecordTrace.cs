@@ -77,7 +77,8 @@ internal sealed class RecordTrace(LogIndex subscription, long offset)
             case UndeliverChange returned when returned.Ranges.Any(range => IsIn(range.First, range.End)):
                 Add(entry, WorkEventKind.Released, now);
                 break;
-            case CopiedChange copied when copied.Offset == offset:
+            case CopiedChange { HasOffset: true } copied
+                when IsIn(copied.Offset, copied.Offset + Math.Max(1, copied.Count)):
                 Add(entry, copied.RetryAt > 0 ? WorkEventKind.Released : WorkEventKind.DeadLettered, now);
                 break;
             case SortChange sort when IsIn(sort.First, sort.End) && !sort.Kept.Any(kept => IsIn(kept.First, kept.End)):

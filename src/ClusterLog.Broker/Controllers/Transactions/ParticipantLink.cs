@@ -41,7 +41,7 @@ internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests 
         try
         {
             var call = _paths.For(Call, ApplyAsync, Timeout);
-            var (error, message) = await call.AskAsync(group, new(group, command), cancellationToken);
+            var (error, message, _) = await call.AskAsync(group, new(group, command), cancellationToken);
             return new(error, message);
         }
         catch (Exception error) when (error is not OperationCanceledException)

@@ -6,8 +6,9 @@ namespace ClusterLog.Broker.Foundation.Telemetry;
 internal partial class BrokerMetrics
 {
     /// <summary>Reasons of <see cref="RecordsDiscarded"/>.</summary>
-    public const string Rejected = "rejected", TopicExpired = "topic_expired";
+    public const string Rejected = "rejected", QueueDeleted = "queue_deleted";
 
+    private Counter<long> _queuePaced = null!;
     private Counter<long> _queueDelivered = null!;
     private Counter<long> _queueAcked = null!;
     private Counter<long> _queueReleased = null!;
@@ -25,6 +26,8 @@ internal partial class BrokerMetrics
     /// <summary>Unprocessed records are gone, for a reason that has no counter of its own.</summary>
     public void RecordsDiscarded(string reason, long records) =>
         _queueDiscarded.Add(records, new KeyValuePair<string, object?>("reason", reason));
+
+    public void BatchPaced() => _queuePaced.Add(1);
 
     /// <summary>Records of a partition led here have moved on in its queues.</summary>
     public void QueuesChanged(in QueueCounts counts)
@@ -54,6 +57,8 @@ internal partial class BrokerMetrics
     private void CreateQueueCounters()
     {
         _queueDelivered = Counter("queue.delivered", "{record}", "Records leased to workers, including redeliveries.");
+        _queuePaced = Counter(
+            "queue.paced", "{batch}", "Batches held back because dead letters or delayed messages were behind.");
         _queueAcked = Counter("queue.acked", "{record}", "Records acknowledged by workers.");
         _queueReleased = Counter("queue.released", "{record}", "Records released without a failure.");
         _queueFailed = Counter("queue.failed", "{record}", "Records failed or rejected by workers.");
@@ -69,7 +74,7 @@ internal partial class BrokerMetrics
         _queueDiscarded = Counter(
             "queue.discarded",
             "{record}",
-            "Unprocessed records dropped, by reason: rejected (without a dead-letter topic) or topic_expired.");
+            "Unprocessed records dropped, by reason: rejected (without a dead-letter topic) or queue_deleted.");
         _queueShed = Counter("queue.shed", "{record}", "Unfinished records dropped at a queue depth limit.");
         _queueOutlived = Counter("queue.ttl_expired", "{record}", "Records dropped or dead-lettered at their expiry time or a subscription's TTL.");
     }
@@ -85,6 +90,12 @@ internal partial class BrokerMetrics
         Depth("dead", "Dead-lettering records: their dead letters are not stored yet", static depth => depth.Dead);
         Depth("parked", "Parked records: dead letters that block their keys", static depth => depth.Parked);
         ObserveLetters(gauges);
+        _meter.CreateObservableGauge(
+            Prefix + "queue.unforwarded.records",
+            () => gauges.Read().Survey.LetterBacklogs.Select(static backlog =>
+                new Measurement<long>(backlog.Records, new KeyValuePair<string, object?>("topic", backlog.Topic))),
+            "{record}",
+            "Dead letters and due delayed messages that are not passed on yet, by topic, for partitions led here.");
         _meter.CreateObservableGauge(
             Prefix + "subscription.paused",
             () => gauges.Read().Survey.QueueDepths.Select(static depth =>

@@ -29,6 +29,9 @@ internal sealed record SurveyFigures
     /// <summary>The same for consumer groups.</summary>
     public IReadOnlyList<GroupLetterDepth> GroupLetterDepths { get; init; } = [];
 
+    /// <summary>The topics led here with dead letters or due messages to pass on, those with the most first.</summary>
+    public IReadOnlyList<LetterBacklog> LetterBacklogs { get; init; } = [];
+
     /// <summary>The age of the oldest open or ending transaction that this broker coordinates.</summary>
     public TimeSpan OldestTransaction { get; init; }
 
@@ -44,6 +47,9 @@ internal readonly record struct LetterDepth(string Subscription, string Topic, l
 
 /// <summary>How many dead letters of a consumer group wait in the partitions led here.</summary>
 internal readonly record struct GroupLetterDepth(string Group, long Letters);
+
+/// <summary>See <see cref="State.Partitions.LetterPace.CountBacklog"/>.</summary>
+internal readonly record struct LetterBacklog(string Topic, long Records);
 
 /// <summary>Bytes of a topic's segments on this broker.</summary>
 internal readonly record struct TopicSize(string Topic, long Bytes);

@@ -1,6 +1,5 @@
 using System.Net;
 using ClusterLog.Broker.Foundation.Options;
-using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
@@ -50,12 +49,12 @@ internal static class TopicExpiry
 
         var id = snapshot.Topics[name].Id;
         var version = snapshot.FeatureLevel >= FeatureLevel.Failover ? entry.Version : 0;
-        var unfinished = await RequireNothingOwedAsync(services, snapshot.Topics[name], cancellationToken);
+        await RequireNothingOwedAsync(services, snapshot.Topics[name], cancellationToken);
         try
         {
             await services.MetadataService.DeleteTopicAsync(
                 name, services.AdminTimeout(0), cancellationToken, id, expiryVersion: version);
-            Deleted();
+            Audit(AuditOutcome.Succeeded, "");
         }
         catch (BrokerException error)
             when (error.Code is ErrorCode.UnknownTopic or ErrorCode.TopicRecreated or ErrorCode.CatalogConflict)
@@ -65,18 +64,12 @@ internal static class TopicExpiry
         catch (OperationCanceledException) when (services.Metadata.Snapshot.Topics.GetValueOrDefault(name)?.Id != id)
         {
             // The deletion removes the entry, which can cancel its job before the result arrives.
-            Deleted();
+            Audit(AuditOutcome.Succeeded, "");
         }
         catch (Exception error) when (error is BrokerException or OperationCanceledException)
         {
             Audit(AuditOutcome.Failed, error is BrokerException known ? $"failed with {known.Code}: " : "cancelled: ");
             throw;
-        }
-
-        void Deleted()
-        {
-            services.Metrics.RecordsDiscarded(BrokerMetrics.TopicExpired, unfinished);
-            Audit(AuditOutcome.Succeeded, "");
         }
 
         void Audit(AuditOutcome outcome, string failure)
@@ -90,13 +83,12 @@ internal static class TopicExpiry
         }
     }
 
-    /// <returns>How many records the topic's subscriptions have not finished.</returns>
-    private static async Task<long> RequireNothingOwedAsync(
+    private static async Task RequireNothingOwedAsync(
         ClientServices services, TopicInfo topic, CancellationToken cancellationToken)
     {
         if (topic.Subscriptions.IsEmpty)
         {
-            return 0;
+            return;
         }
 
         var facts = await services.NewProbe(countsQueues: true).AskLeadersAsync(topic.Partitions, cancellationToken);
@@ -114,7 +106,5 @@ internal static class TopicExpiry
                 $"Topic '{topic.Name}' has expired, but is kept until {dead} dead records are dead-lettered. "
                 + "If that lasts, clusterlog subscription describe says why.");
         }
-
-        return facts.Values.Sum(static partition => partition.UnfinishedRecords);
     }
 }

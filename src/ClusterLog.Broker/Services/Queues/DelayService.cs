@@ -18,7 +18,7 @@ namespace ClusterLog.Broker.Services.Queues;
 internal sealed class DelayService(ClientServices services)
 {
     /// <summary>How much of the log one search request reads. The client continues with another.</summary>
-    private const long SearchedBytesMax = 64 << 20;
+    public const long SearchedBytesMax = 64 << 20;
 
     /// <summary>How much of it is in memory at a time.</summary>
     private const int PartBytesMax = 1 << 20;

@@ -19,6 +19,9 @@ internal sealed class QueueService(ClientServices services)
 {
     private readonly CatalogService _catalog = new(services);
 
+    private bool ReachesController =>
+        services.Metadata.IsLeader || services.Peers.IsConnected(services.Metadata.Leader);
+
     /// <summary>Requires the rights to delete a queue, including the topic that would go with it.</summary>
     public static void AuthorizeDeletion(ServiceRequest request, MetadataSnapshot snapshot, string name)
     {
@@ -34,6 +37,7 @@ internal sealed class QueueService(ClientServices services)
     {
         var command = AdmitCreation(request, body);
         var settings = command.Subscription.Settings;
+        var startedAt = services.Time.GetMilliseconds();
         long id;
         try
         {
@@ -46,6 +50,11 @@ internal sealed class QueueService(ClientServices services)
             QueueDefaults.Preview(new DryRun(request), body.Name, settings, command);
             await QueueDefaults.CreateDeadLetterTopicAsync(services, request, body.Name, settings, timeoutMs);
             id = await _catalog.CommitAsync(request, command, timeoutMs);
+        }
+
+        if (settings.Policy.IdleMs is not null)
+        {
+            services.CatalogPeers.Activity.Keep(id, startedAt);
         }
 
         await services.CatalogPeers.ElectAsync(body.Name, request.Caller.Closed);
@@ -93,7 +102,11 @@ internal sealed class QueueService(ClientServices services)
         var queue = Find(snapshot, name);
 
         var hasConditions = snapshot.FeatureLevel >= FeatureLevel.Failover;
-        var delete = new DeleteQueueCommand(name, queue.Id, IfIdle: false) { IfUnused = ifUnused && hasConditions };
+        var delete = new DeleteQueueCommand(name, queue.Id, IfIdle: false)
+        {
+            IfUnused = ifUnused && hasConditions,
+            Retires = await services.RetiredQueues.MustRetireAsync(snapshot, queue, request.Caller.Closed),
+        };
         if (!QueueRules.OwnsTopic(snapshot, queue))
         {
             await _catalog.CommitAsync(request, delete, timeoutMs);
@@ -121,7 +134,7 @@ internal sealed class QueueService(ClientServices services)
 
         if (wanted.Id == 0)
         {
-            return QueueActivity.IdOf(Find(snapshot, wanted.Queue));
+            return await KeepAsync(request, Find(snapshot, wanted.Queue), timeoutMs);
         }
 
         var entry = ToEntry(request, Admit(wanted));
@@ -131,10 +144,35 @@ internal sealed class QueueService(ClientServices services)
         }
 
         activity.Add(QueueActivity.IdOf(wanted));
-        return services.Metadata.IsLeader || services.Peers.IsConnected(services.Metadata.Leader)
+        return ReachesController
             ? QueueActivity.IdOf(known!)
             : throw new BrokerException(
                 ErrorCode.MetadataNotAvailable, "This broker cannot forward heartbeats to the controller.");
+    }
+
+    /// <summary>
+    /// Makes sure that a queue which was just touched outlives its idle timeout from now. Its user is about to send to
+    /// it, and a deletion that is under way would drop those records.
+    /// </summary>
+    /// <returns>The queue's id.</returns>
+    private async Task<long> KeepAsync(ServiceRequest request, SubscriptionInfo queue, int timeoutMs)
+    {
+        var id = QueueActivity.IdOf(queue);
+        if (queue.Settings.Policy.IdleMs is null || services.Metadata.Snapshot.FeatureLevel < FeatureLevel.Letters)
+        {
+            return id;
+        }
+
+        var activity = services.CatalogPeers.Activity;
+        var touchedAt = services.Time.GetMilliseconds();
+        if (!activity.IsKept(queue) || !ReachesController)
+        {
+            var use = QueueUse.Note(queue.Name, services.MetadataService.NextChangeId());
+            await services.MetadataService.CommitAsync(use, services.AdminTimeout(timeoutMs), request.Caller.Closed);
+        }
+
+        activity.Keep(id, touchedAt);
+        return id;
     }
 
     private async Task DeleteIfEmptyAsync(

@@ -87,6 +87,15 @@ internal sealed class SubscriptionService(ClientServices services)
     {
         request.Access.Subscription(name, AclOperation.Delete);
         request.AuditChange($"subscription:{name}", "delete the subscription");
+        var snapshot = services.Metadata.Snapshot;
+        if (snapshot.Subscriptions.TryGetValue(name, out var queue)
+            && await services.RetiredQueues.MustRetireAsync(snapshot, queue, request.Caller.Closed))
+        {
+            var retire = new DeleteQueueCommand(name, queue.Id, IfIdle: false) { Retires = true, KeepsTopic = true };
+            await new CatalogService(services).CommitAsync(request, retire, timeoutMs);
+            return;
+        }
+
         await services.MetadataService.DeleteSubscriptionAsync(name, services.AdminTimeout(timeoutMs), request.Caller.Closed);
     }
 

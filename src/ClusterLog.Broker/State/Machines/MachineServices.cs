@@ -17,6 +17,9 @@ internal sealed class MachineServices : ShardServices
     /// <summary>Whether a subscription was declared through AMQP. Its TTL and length follow RabbitMQ's rules.</summary>
     public Func<string, bool> HasExactLimits { get; init; } = static _ => false;
 
+    /// <summary>Says whether brokers empty a topic into an exchange: its dead letters or delayed messages.</summary>
+    public Func<string, bool> IsForwarded { get; init; } = static _ => false;
+
     /// <summary>Says whether a topic's queue is about to be deleted if it is empty.</summary>
     public Func<string, bool> IsSealed { get; init; } = static _ => false;
 

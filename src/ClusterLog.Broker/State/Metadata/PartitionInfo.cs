@@ -127,11 +127,11 @@ internal sealed record PartitionInfo(
 
     /// <summary>
     /// Whether a subscription is paused as of this description, which may be newer than the argument. The readers of an
-    /// AMQP stream are paused with the stream, and all subscriptions of a mirror or a demoted topic.
+    /// AMQP stream are paused with the stream, and so are retired queues and all subscriptions of a read-only topic.
     /// </summary>
     public bool IsPaused(SubscriptionInfo subscription) =>
         Config.IsReadOnly
-        || (FindSubscription(subscription.Id) ?? subscription).Settings.IsPaused
+        || (FindSubscription(subscription.Id) ?? subscription).Settings is { IsPaused: true } or { IsRetired: true }
         || (subscription.Settings.Policy.AutoDeletes is true
             && QueueNames.IsReader(subscription.Name, Topic)
             && FindServed(Topic) is { Settings.IsPaused: true });

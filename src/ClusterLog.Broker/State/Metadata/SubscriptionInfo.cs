@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Filters;
+using ClusterLog.Protocol.Redrives;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation.Features;
 
@@ -64,6 +65,12 @@ internal sealed record SubscriptionInfo(
     /// <summary>Whether it is a <see cref="RedriveSubscription"/>: letters go in their order, however urgent their records were.</summary>
     public bool IsOfLetters => Settings.DeadLetterTopic.Length == 0 && Name.EndsWith(RedriveSubscription.Suffix, StringComparison.Ordinal);
 
+    /// <summary>Its name before it was retired, or else its name.</summary>
+    public string FormerName => Settings.IsRetired ? Settings.RetiredFrom : Name;
+
+    /// <summary>Whether it is retired together with its topic, which therefore takes no more records.</summary>
+    public bool IsRetiredWithTopic => Settings.IsRetired && Name == Topic;
+
     /// <summary>How many producer ids it needs: one for each partition that it may ever get.</summary>
     public long ProducerIdCount => Patterns is null ? MetadataLimits.PartitionsPerTopicMax : MetadataLimits.GroupsMax;
 
@@ -73,7 +80,10 @@ internal sealed record SubscriptionInfo(
     /// </summary>
     public bool Includes(string topic) => Patterns is null
         ? topic == Topic
-        : topic != Settings.DeadLetterTopic && !topic.EndsWith(DeadLetterSuffix, StringComparison.Ordinal) && Patterns.Matches(topic);
+        : topic != Settings.DeadLetterTopic
+            && !topic.EndsWith(DeadLetterSuffix, StringComparison.Ordinal)
+            && !topic.EndsWith(GroupLetters.QueueSuffix, StringComparison.Ordinal)
+            && Patterns.Matches(topic);
 
     /// <summary>The first offset of a partition that is work: 0 in those that were added later.</summary>
     public long StartOf(PartitionInfo partition)

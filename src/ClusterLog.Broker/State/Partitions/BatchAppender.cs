@@ -19,6 +19,7 @@ internal sealed class BatchAppender : IPartitionFeature
     private readonly Partition _partition;
     private readonly Parking<ProduceWork> _parked;
     private readonly DepthGate _gate;
+    private readonly LetterPace _pace;
     private readonly ProducerResumption _resumption = new();
     private Deduplication _deduplication;
 
@@ -28,13 +29,14 @@ internal sealed class BatchAppender : IPartitionFeature
         _partition = partition;
         _parked = new Parking<ProduceWork>(Produce);
         _gate = new DepthGate(partition);
+        _pace = new LetterPace(partition);
         _deduplication = new Deduplication(Producers);
     }
 
     /// <summary>The committed sequences of idempotent producers. Replicated.</summary>
     public ProducerTable Producers { get; private set; }
 
-    public bool HasParked => !_parked.IsEmpty || _gate.IsHolding;
+    public bool HasParked => !_parked.IsEmpty || _gate.IsHolding || _pace.IsHolding;
 
     private Replica Replica => _partition.Replica;
 
@@ -51,6 +53,11 @@ internal sealed class BatchAppender : IPartitionFeature
             return;
         }
 
+        if (!_pace.TryPass(work))
+        {
+            return;
+        }
+
         var usesMessageIds = work.MessageIds is not null || _partition.ExistingMessageIds is not null;
         if (!_partition.AdmitsRecords(work) || (usesMessageIds && !MessageIdSteps.IsReadyFor(_partition, work)))
         {
@@ -63,7 +70,9 @@ internal sealed class BatchAppender : IPartitionFeature
             return;
         }
 
-        var check = _resumption.Review(_partition, Producers, _deduplication, work.Header);
+        var check = work.HoldsLetters
+            ? _deduplication.CheckLetters(work.Header)
+            : _resumption.Review(_partition, Producers, _deduplication, work.Header);
         if (check.Code != ErrorCode.None)
         {
             _gate.Refuse(work, check);
@@ -100,6 +109,7 @@ internal sealed class BatchAppender : IPartitionFeature
         _partition.ExistingMessageIds?.ServeHeld(true);
         _gate.Serve(nowMilliseconds);
         _partition.ExistingMessageIds?.ServeHeld(false);
+        _pace.Serve(nowMilliseconds);
         _parked.Serve(Replica, Address, nowMilliseconds);
     }
 

@@ -70,6 +70,30 @@ internal sealed class Deduplication
         return CheckOrder(batch, next);
     }
 
+    /// <summary>Judges a batch of dead letters. It is new only if none of them is in the log.</summary>
+    public SequenceCheck CheckLetters(in RecordBatchHeader batch)
+    {
+        var first = LetterSequence.FirstOf(batch);
+        var stored = LetterSequence.LastOf(_committed.Find(batch.ProducerId));
+        if (stored == LetterSequence.LastOf(batch))
+        {
+            return SequenceCheck.Duplicate(-1);
+        }
+
+        if (first <= stored)
+        {
+            return SequenceCheck.Refuse(ErrorCode.ProducerFenced, $"The dead letters up to {stored} are stored.");
+        }
+
+        if (_pending.TryGetValue(batch.ProducerId, out var pending)
+            && first <= LetterSequence.LastOf(pending.Newest.Header))
+        {
+            return SequenceCheck.Refuse(ErrorCode.RequestTimedOut, $"Dead letter {first} is not committed yet.");
+        }
+
+        return SequenceCheck.Append;
+    }
+
     /// <summary>Whether an idempotent producer has neither a remembered nor an uncommitted batch.</summary>
     public bool IsUnknown(long producerId) =>
         producerId >= 0 && _committed.Find(producerId) is null && !_pending.ContainsKey(producerId);

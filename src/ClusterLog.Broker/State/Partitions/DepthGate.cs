@@ -126,7 +126,8 @@ internal sealed class DepthGate(Partition partition)
         _isServing = false;
     }
 
-    private static long WeightOf(ProduceWork work) => work.Batch.Length + OverheadBytes;
+    /// <summary>What a held batch counts against <see cref="MachineServices.BytesHeld"/>.</summary>
+    public static long WeightOf(ProduceWork work) => work.Batch.Length + OverheadBytes;
 
     private Limited Limit(DepthLimits limits, SubscriptionInfo? subscription) =>
         new(limits, subscription, limits.AgeMs == DepthLimits.Unlimited ? null : new AgeLimit(partition, subscription, limits.AgeMs));

@@ -45,6 +45,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
     /// <inheritdoc/>
     public void Follow(PartitionInfo address)
     {
+        ReportDeleted(subscription => address.FindSubscription(subscription.Id) is null);
         var isConfigured = address.Config != Address.Config;
         Address = address;
         if (isConfigured)
@@ -254,5 +255,19 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         ServeParked(Replica.NowMilliseconds);
         Waits.WakeAll();
         _queues?.OnLeaderChanged(leads: false);
+    }
+
+    /// <summary>The replica is about to be deleted. If it still leads, that is because its topic was.</summary>
+    public void OnDeleted() => ReportDeleted(static _ => true);
+
+    private void ReportDeleted(Func<SubscriptionInfo, bool> isDeleted)
+    {
+        if (Replica is { IsReadyToServe: true })
+        {
+            foreach (var subscription in Address.ServedSubscriptions.Where(isDeleted))
+            {
+                Queues.Owed.ReportDeleted(subscription);
+            }
+        }
     }
 }

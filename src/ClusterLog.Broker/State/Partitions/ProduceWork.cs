@@ -14,7 +14,7 @@ namespace ClusterLog.Broker.State.Partitions;
 /// One batch on its way through its partition's shard (steps 8 to 13): the work that proposes it, and the proposal that
 /// waits for its commit. Whoever has posted it does not touch it again: it may be used for another batch.
 /// </summary>
-internal sealed class ProduceWork : Proposal, IMessageIdWork
+internal sealed partial class ProduceWork : Proposal, IMessageIdWork
 {
     // Null once it is answered: the reply may be another request's from then on.
     private IProduceReply? _reply;
@@ -56,6 +56,15 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
 
     /// <summary>If set, a full partition refuses the batch even with <c>overflow=hold</c>.</summary>
     public bool MustNotWait { get; set; }
+
+    /// <summary>Whether a broker has made the batch: dead letters, forwarded messages or audit events.</summary>
+    public bool IsFromBroker { get; init; }
+
+    /// <summary>Whether its producer fields are a <see cref="LetterSequence"/>.</summary>
+    public bool HoldsLetters { get; init; }
+
+    /// <summary>Whether <see cref="LetterPace"/> has held it or let it pass.</summary>
+    public bool HasMetPace { get; set; }
 
     /// <summary>If set, the batch is refused unless its producer and epoch have a transaction open here.</summary>
     public bool IsTransactional { get; set; }
@@ -105,31 +114,6 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
         (work.Address, work.Batch, work.Header, work.Acks, work._reply, work._home) = (address, batch, header, acks, reply, spares);
         work.Reopen();
         return work;
-    }
-
-    /// <summary>If the topic uses append times, replaces the batch with one that can take its time.</summary>
-    /// <param name="bytesMax">A batch of several records must not grow beyond this.</param>
-    public void PrepareAppendTime(PayloadMemory? payloads, int bytesMax)
-    {
-        if (!UsesAppendTime || Refusal is not null || Header.Attributes.IsKafka)
-        {
-            return;
-        }
-
-        if (AppendTimeBatch.TryPrepare(Batch, payloads, out var prepared) is { IsValid: false } damaged)
-        {
-            Refusal = damaged with { Message = $"{Address}: {damaged.Message}" };
-            return;
-        }
-
-        if (prepared.Length > Math.Max(bytesMax, Batch.Length) && Header.RecordCount > 1)
-        {
-            Refusal = new(
-                ErrorCode.RecordTooLarge,
-                $"{Address}: with append times the batch has {prepared.Length} bytes; the maximum is {bytesMax}.");
-        }
-
-        Replace(prepared);
     }
 
     /// <summary>Takes over a rewritten batch, before the work is posted.</summary>
@@ -203,8 +187,6 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
 
     private long FirstOffset => Offsets.Length == 0 ? BaseOffset : MessageIdVerdict.OffsetOf(Offsets[0]);
 
-    private bool UsesAppendTime => Address.Config.TimestampType == TimestampType.Append;
-
     protected override void OnCompleted()
     {
         var reply = TakeReply();
@@ -263,20 +245,8 @@ internal sealed class ProduceWork : Proposal, IMessageIdWork
         (Batch, Refusal, TellsBacklog, BaseOffset, IsDuplicate) = (default, null, false, -1, false);
         (MessageIds, Archived, Lookup, Offsets, IsTransactional) = (null, [], null, [], false);
         (Tenant, FreesSpace, Inherited) = (null, false, null);
+        HasMetPace = false;
         home?.Add(this);
-    }
-
-    /// <summary>Null for a retry whose first copy has left memory.</summary>
-    private long? FindAppendTime(Partition partition)
-    {
-        if (!IsDuplicate)
-        {
-            return Header.MaxTimestamp;
-        }
-
-        var (log, offset) = (partition.Replica.Log, FirstOffset);
-        var first = log.FindInMemoryByTimestamp(long.MinValue, offset, log.LastIndex);
-        return first?.BaseOffset <= offset ? first.MaxTimestamp : null;
     }
 
     private long DiskBytesOf(int bytes) => (long)(bytes + LogEntry.OverheadBytes) * Address.Replicas.Length;

@@ -1,31 +1,45 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Queues;
 
 /// <summary>
-/// Notes that a dead letter is in its topic: its record is done, or parked where the subscription wants that. To repeat it does no harm.
+/// Notes that dead letters are in their topic: their records are done, or parked where the subscription wants that. To
+/// repeat it does no harm.
 /// </summary>
-/// <param name="address">The partition that the record is in.</param>
-/// <param name="subscription">Whose queue it was in.</param>
-/// <param name="letter">The letter's number.</param>
-/// <param name="offset">The record's, for those who trace it; -1 where that is not to be noted.</param>
-internal sealed class CopiedWork(PartitionInfo address, SubscriptionInfo subscription, long letter, long offset = -1) : QueueWork(address)
+/// <param name="address">The partition that the records are in.</param>
+/// <param name="subscription">Whose queue they were in.</param>
+/// <param name="dead">The records. Only one below <see cref="FeatureLevel.Letters"/>.</param>
+/// <param name="featureLevel">The cluster's.</param>
+internal sealed class CopiedWork(
+    PartitionInfo address, SubscriptionInfo subscription, IReadOnlyList<QueueRun> dead, int featureLevel)
+    : QueueWork(address)
 {
     private readonly TaskCompletionSource<bool> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>If set, no letter was stored, and the record is delivered again after so many milliseconds.</summary>
-    public long? RetryAfterMs { get; init; }
+    /// <summary>If set, no letter was stored, and the records are delivered again after their backoff.</summary>
+    public bool IsRetried { get; init; }
 
     /// <summary>Whether it is committed; where not, it may still be. Never fails.</summary>
     public Task<bool> Answer => _answer.Task;
 
     /// <inheritdoc/>
-    public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes) =>
-        changes.Add(new CopiedChange(subscription.Id, letter, subscription.Settings.IsParking, offset)
+    public override void AddChanges(PartitionQueues queues, long unixNow, List<QueueChange> changes)
+    {
+        var settings = subscription.Settings;
+        foreach (var run in dead)
         {
-            RetryAt = RetryAfterMs is { } delay ? Math.Max(1, unixNow + delay) : 0,
-        });
+            var offset = featureLevel >= FeatureLevel.QueueControl ? run.First : -1;
+            var backoff = SubscriptionSettings.BackoffAfter(
+                Math.Max(1, run.Failures), settings.BackoffMs, settings.BackoffMaxMs);
+            changes.Add(new CopiedChange(subscription.Id, run.At, settings.IsParking, offset)
+            {
+                RetryAt = IsRetried ? Math.Max(1, unixNow + backoff) : 0,
+                Count = featureLevel >= FeatureLevel.Letters ? (int)run.Count : 0,
+            });
+        }
+    }
 
     /// <inheritdoc/>
     public override void Take(ReadOnlySpan<QueueOutcome> outcomes)

@@ -17,6 +17,10 @@ internal interface IQueueShedder
     /// <summary>Proposes to drop a new excess ahead of this turn's leases, so that they do not get it.</summary>
     void ShedBeforeLeases();
 
+    /// <summary>Whether waiting records below an offset have expired or exceed a limit, or may have.</summary>
+    /// <param name="includesLater">Whether records count that will expire later.</param>
+    bool HasDiscards(SubscriptionInfo subscription, long end, bool includesLater);
+
     /// <summary>The offset below which a subscription's records have outlived its TTL; 0 without one.</summary>
     long TtlEnd(SubscriptionInfo subscription);
 }

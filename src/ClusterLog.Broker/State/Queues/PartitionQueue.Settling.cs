@@ -59,24 +59,33 @@ internal sealed partial class PartitionQueue
         return runs.Count > 0 || end > Next || Aside.CountIn(first, end) > 0;
     }
 
-    /// <summary>The record that has this letter, if any has, is done, or parked where it is to be and has a key.</summary>
+    /// <summary>The records with these letters are done, or parked where they are to be and have a key.</summary>
     /// <param name="retryAt">See <see cref="CopiedChange.RetryAt"/>.</param>
-    public void Copied(long letter, bool isParked, long retryAt = 0)
+    /// <param name="count">See <see cref="CopiedChange.Count"/>.</param>
+    public void Copied(long letter, bool isParked, long retryAt = 0, int count = 0)
     {
-        if (Runs.FindDead(letter) is { } run)
+        // A count shows that all brokers know wider numbers. Skipping ahead records that without further state.
+        if (count > 0 && NextLetter is > LettersMax / 2 and <= LettersMax)
         {
-            var offset = run.First + (letter - run.At);
-            Runs.Remove(offset, offset + 1);
+            NextLetter = LettersMax + 1;
+        }
+
+        var end = letter + Math.Max(1, count);
+        while (Runs.FindDead(letter, end - letter) is { } dead)
+        {
+            var run = dead.Cut(
+                dead.First + Math.Max(0, letter - dead.At), dead.First + Math.Min(dead.Count, end - dead.At));
+            Runs.Remove(run.First, run.End);
             if (retryAt > 0)
             {
-                Runs.Add(run.Cut(offset, offset + 1) with { State = RunState.Waiting, At = retryAt, Reason = "" });
-                return;
+                Runs.Add(run with { State = RunState.Waiting, At = retryAt, Reason = "" });
+                continue;
             }
 
-            _counts += new QueueCounts(Copied: 1);
+            _counts += new QueueCounts(Copied: run.Count);
             if (isParked && run.Key != 0)
             {
-                Runs.Add(run with { First = offset, End = offset + 1, State = RunState.Parked, At = 0 });
+                Runs.Add(run with { State = RunState.Parked, At = 0 });
             }
         }
     }
@@ -193,7 +202,7 @@ internal sealed partial class PartitionQueue
     private bool Dies(QueueRun run, int failuresMax) =>
         run.IsLastAttempt(failuresMax) && HasLetters(run.Count);
 
-    private bool HasLetters(long count) => NextLetter <= LettersMax - count;
+    private bool HasLetters(long count) => NextLetter <= LettersMax - count || NextLetter > LettersMax;
 
     private void Bury(QueueRun run, long now, string reason)
     {

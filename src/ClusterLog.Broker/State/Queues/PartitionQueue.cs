@@ -16,10 +16,13 @@ namespace ClusterLog.Broker.State.Queues;
 internal sealed partial class PartitionQueue(LogIndex subscription, long next, long nextLetter = 0)
 {
     /// <summary>
-    /// How many records of a queue can die, since a letter's number is the epoch of its producer. Whatever fails then is tried
-    /// again for ever.
+    /// How many records of a queue can die below feature level 38, where a letter's number must fit the epoch of its
+    /// producer. Whatever fails then is tried again for ever. From that level on, the numbers skip past this limit.
     /// </summary>
     public const long LettersMax = 1L << 31;
+
+    /// <summary>The highest number that a batch of letters can state.</summary>
+    public const long LetterNumberMax = (1L << 62) - 1;
 
     private readonly LeaseTimes _leaseTimes = new();
     private QueueCounts _counts;
@@ -41,7 +44,7 @@ internal sealed partial class PartitionQueue(LogIndex subscription, long next, l
         }
     } = FreedOffsets.None;
 
-    /// <summary>The number that the letter of the next dead record gets. They are dense, in the order of death.</summary>
+    /// <summary>The number that the letter of the next dead record gets. They rise in the order of death.</summary>
     public long NextLetter { get; private set; } = nextLetter;
 
     /// <summary>The outstanding records, all of them below <see cref="Next"/>.</summary>

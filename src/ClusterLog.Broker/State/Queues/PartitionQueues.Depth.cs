@@ -182,8 +182,13 @@ internal sealed partial class PartitionQueues
         var (head, room) = (queue.Next, deadLetters ? ((LimitsOf(subscription).OutstandingMax + 1L) / 2) - queue.Runs.Dead : long.MaxValue);
         List<(long First, long End)> taken = [];
         var rangesMax = Math.Max(1, DiscardedRangesMax / SubscriptionCount);
-        foreach (var (first, end) in ranges.Take(rangesMax).TakeWhile(_ => room > 0))
+        foreach (var (first, end) in OffsetRanges.Intersect(ranges, [(0, Owed.EndOf(subscription))]).Take(rangesMax))
         {
+            if (room <= 0)
+            {
+                break;
+            }
+
             // A new record is sorted first if it may be filtered or aborted, or lies behind one that stays.
             var isUnsorted = end > queue.Next && (IsSorted(subscription) || first > head);
             if (Math.Min(room, (isUnsorted ? queue.Next : end) - first) is > 0 and var count)
@@ -194,12 +199,14 @@ internal sealed partial class PartitionQueues
 
             if (isUnsorted)
             {
+                _discardsWait = true;
                 _sortedForDiscards.Add(subscription.Id);
                 Replica.Host().OnToSort(Replica.Group, subscription.Id);
                 break;
             }
         }
 
+        _discardsWait |= room <= 0 || taken.Count == rangesMax;
         if (taken.Count > 0)
         {
             changes.Add(new OpenChange(subscription.Id, subscription.StartOf(_partition.Address)));

@@ -93,6 +93,7 @@ internal sealed partial class PartitionQueues : IPartitionFeature
         FreeKeys();
         Count();
         ForgetSought(command);
+        ContinueDiscards(command);
         for (var i = 0; i < command.Changes.Count; i++)
         {
             if (command.Changes[i] is OpenChange open && IsGone(open.Subscription))
@@ -131,6 +132,7 @@ internal sealed partial class PartitionQueues : IPartitionFeature
         DropBacklogs();
         _notes.Clear();
         _goesBackAt = LogIndex.Zero;
+        Owed.OnLeaderChanged();
         OnMetadataChanged();
     }
 
@@ -226,25 +228,6 @@ internal sealed partial class PartitionQueues : IPartitionFeature
         if (Table.Count > 0)
         {
             Replica.CallSoon();
-        }
-    }
-
-    private void CallCourier()
-    {
-        // A mirror's dead records are still the source's to send.
-        if (Table.Count == 0 || !Replica.IsReadyToServe || _partition.Address.Config.IsReadOnly)
-        {
-            return;
-        }
-
-        foreach (var queue in Table.Queues)
-        {
-            // Without a topic, the courier would return parked records to their queue.
-            if (queue.Runs.FirstDead is not null
-                && _partition.Address.FindSubscription(queue.Subscription) is not { Settings.AwaitsLetterTopic: true })
-            {
-                Replica.Host().OnDeadLetters(Replica.Group, queue.Subscription);
-            }
         }
     }
 

@@ -134,6 +134,10 @@ internal sealed partial record CopiedChange(
     [WireOptional(Min = 0)]
     public long RetryAt { get; init; }
 
+    /// <summary>If not 0, the change is about so many letters, whose records are adjacent. From level 38.</summary>
+    [WireOptional(Min = 0)]
+    public int Count { get; init; }
+
     public bool HasOffset => Offset >= 0;
 }
 

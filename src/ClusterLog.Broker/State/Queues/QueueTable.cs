@@ -123,7 +123,7 @@ internal sealed partial class QueueTable
                 explain.Apply(queue.Runs, _queues.Values.Sum(static other => other.Runs.DetailsBytes));
                 break;
             case CopiedChange copied:
-                queue.Copied(copied.Letter, copied.IsParked, copied.RetryAt);
+                queue.Copied(copied.Letter, copied.IsParked, copied.RetryAt, copied.Count);
                 break;
             case SeekChange seek when Find(seek.Source) is { } source:
                 queue.CopyUnfinished(source);

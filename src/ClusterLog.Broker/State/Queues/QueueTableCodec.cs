@@ -63,11 +63,11 @@ internal static class QueueTableCodec
             if (reader.Ok
                 && (table.Find(queue.Subscription) is not null
                     || queue.Next < startOffset
-                    || queue.NextLetter is < 0 or > PartitionQueue.LettersMax))
+                    || queue.NextLetter is < 0 or > PartitionQueue.LetterNumberMax))
             {
                 reader.Fail(
                     $"a queue that has not come before, which goes on at {startOffset} or later, with 0 to "
-                    + $"{PartitionQueue.LettersMax} letters",
+                    + $"{PartitionQueue.LetterNumberMax} letters",
                     $"queue {queue.Subscription}, which goes on at {queue.Next}, with {queue.NextLetter}");
             }
 

@@ -46,6 +46,12 @@ internal static partial class QueuesLog
     [LoggerMessage(5731, LogLevel.Information, "Removed {What} queue {Queue} after its timeout of {TimeoutMs} ms.")]
     public static partial void Reaped(this ILogger logger, string what, string queue, long timeoutMs);
 
+    [LoggerMessage(5736, LogLevel.Information,
+        "Subscription '{Subscription}' was deleted with {Records} unfinished records in {Partition}, of which {Dead} "
+        + "were dead letters that had not been stored.")]
+    public static partial void DeletedWithQueue(
+        this ILogger logger, string subscription, long records, PartitionInfo partition, long dead);
+
     [LoggerMessage(5732, LogLevel.Error, "This broker no longer deletes idle and abandoned queues. Restart it.")]
     public static partial void ReaperFailed(this ILogger logger, Exception exception);
 

@@ -70,6 +70,9 @@ internal sealed class RunSet
     /// <summary>The dead records whose letters go next; null for none.</summary>
     public QueueRun? FirstDead => _dead.Min;
 
+    /// <summary>The dead records, by the numbers of their letters.</summary>
+    public IEnumerable<QueueRun> InLetterOrder => _dead;
+
     /// <summary>Of the records that are to come again those with the lowest offsets; null for none.</summary>
     public QueueRun? FirstWaiting => _waiting.Min;
 

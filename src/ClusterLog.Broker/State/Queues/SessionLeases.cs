@@ -6,8 +6,8 @@ using ClusterLog.Raft;
 namespace ClusterLog.Broker.State.Queues;
 
 /// <summary>
-/// On a partition's leader, requeues the records that are leased in a broker session that has ended. Owned by the
-/// shard of the partition.
+/// On a partition's leader, requeues the records that are leased in a broker session that has ended, or from a queue
+/// that is retired. Owned by the shard of the partition.
 /// </summary>
 internal sealed class SessionLeases(IQueueHost partition)
 {
@@ -48,6 +48,11 @@ internal sealed class SessionLeases(IQueueHost partition)
     /// <summary>Whether a session that has ended holds leases of a queue.</summary>
     public bool HasAbandoned(PartitionQueue queue)
     {
+        if (queue.Runs.Leased > 0 && partition.Address.FindSubscription(queue.Subscription) is { Settings.IsRetired: true })
+        {
+            return true;
+        }
+
         foreach (var session in queue.Runs.Sessions)
         {
             if (partition.Queues.HasEnded(session))
@@ -69,7 +74,8 @@ internal sealed class SessionLeases(IQueueHost partition)
         return
         [
             .. queue.Runs.InOrder
-                .Where(run => partition.Queues.HasEnded(run.Session) && run.At != HeldAck.Until)
+                .Where(static run => run.State == RunState.Leased && run.At != HeldAck.Until)
+                .Where(run => subscription.Settings.IsRetired || partition.Queues.HasEnded(run.Session))
                 .Take(PartitionQueues.ChangesMax)
                 .Select(run => new SettledItem(run.First, (int)run.Count, run.Token, verb, delayMs, Reason: "")),
         ];

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Replication.Foundation.Features;
@@ -65,8 +66,7 @@ internal sealed class QueueExpiry(IRetentionHost partition)
             return;
         }
 
-        _index = _index is not null && _index.Table == Queues.Table ? _index : new ExpiryIndex(partition);
-        _index.Advance();
+        AdvanceIndex();
         CallAt(_index.Expired.Count > 0 ? 0 : _index.NextDue);
         foreach (var subscription in partition.Address.ServedSubscriptions)
         {
@@ -87,6 +87,22 @@ internal sealed class QueueExpiry(IRetentionHost partition)
         }
     }
 
+    /// <summary>Whether waiting records below an offset have expired, or may have.</summary>
+    /// <param name="includesLater">Whether records count that will expire later.</param>
+    public bool HasExpired(SubscriptionInfo subscription, long end, bool includesLater)
+    {
+        AdvanceIndex();
+        var waiting = Queues.WaitingRanges(subscription, end);
+        if (IsBehind || OffsetRanges.Intersect(waiting, _index.Expired.Ranges).Any())
+        {
+            return true;
+        }
+
+        return includesLater
+            ? subscription.Settings.Policy.TtlMs is not null || _index.NextDue != long.MaxValue
+            : OffsetRanges.Intersect(waiting, Outlived(subscription, 0, TtlEnd(subscription))).Any();
+    }
+
     /// <summary>Schedules a sweep on the leader. Timers fire once a second, so 0 means within a second.</summary>
     public void CallAt(long unixMilliseconds)
     {
@@ -94,6 +110,13 @@ internal sealed class QueueExpiry(IRetentionHost partition)
         {
             partition.Replica.CallAt(Now + Math.Max(1, unixMilliseconds - partition.ConfirmedNow));
         }
+    }
+
+    [MemberNotNull(nameof(_index))]
+    private void AdvanceIndex()
+    {
+        _index = _index is not null && _index.Table == Queues.Table ? _index : new ExpiryIndex(partition);
+        _index.Advance();
     }
 
     /// <summary>The records below the TTL's end, except delayed ones whose TTL started later.</summary>

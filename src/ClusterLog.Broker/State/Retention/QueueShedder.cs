@@ -54,6 +54,20 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
     public long TtlEnd(SubscriptionInfo subscription) => _expiry?.TtlEnd(subscription) ?? 0;
 
     /// <inheritdoc/>
+    public bool HasDiscards(SubscriptionInfo subscription, long end, bool includesLater)
+    {
+        var waiting = Queues.WaitingOf(subscription, partition.StableOffset);
+        if (waiting.Count == 0 || waiting.First >= end)
+        {
+            return false;
+        }
+
+        Schedule();
+        return (subscription.Settings.Depth.Sheds && FindExcess(subscription) is not null)
+            || _expiry?.HasExpired(subscription, Math.Min(end, partition.StableOffset), includesLater) == true;
+    }
+
+    /// <inheritdoc/>
     public void ShedBeforeLeases()
     {
         if (_shedAt != partition.HighWatermark && _sparedRanges == 0 && !Queues.IsGoingBack && !IsOff

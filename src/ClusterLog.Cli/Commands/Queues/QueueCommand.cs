@@ -2,6 +2,7 @@ using System.CommandLine;
 using ClusterLog.Cli.Commands.Accounts;
 using ClusterLog.Cli.Output;
 using ClusterLog.Client;
+using ClusterLog.Client.Administration;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
@@ -151,8 +152,15 @@ internal static class QueueCommand
                 return ExitCode.Failed;
             }
 
+            var notice = await DeletionNotice.ForSubscriptionAsync(
+                token => run.Client.Admin.DescribeSubscriptionAsync(queue, token), run.Context.Time, run.Cancel);
             var existed = await Existence.TryAsync(
                 () => run.Client.Admin.Queues.DeleteAsync(queue, run.Cancel), ErrorCode.UnknownSubscription, run.Parse.GetValue(ifExists));
+            if (existed && notice is not null)
+            {
+                run.Context.Warn(notice);
+            }
+
             return await run.WriteAsync(new QueueChangedJson(queue, existed ? "deleted" : "none"), existed ? $"Deleted queue {queue}.\n" : $"Queue {queue} does not exist.\n");
         });
     }

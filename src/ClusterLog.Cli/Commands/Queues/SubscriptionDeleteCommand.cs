@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
+using ClusterLog.Client.Administration;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
@@ -42,12 +43,19 @@ internal static class SubscriptionDeleteCommand
         }
 
         await using var cluster = context.Connect();
+        var notice = await DeletionNotice.ForSubscriptionAsync(
+            token => cluster.DescribeSubscriptionAsync(name, token), context.Time, cancellationToken);
         var existed = await Existence.TryAsync(
             () => cluster.DeleteSubscriptionAsync(name, cancellationToken), ErrorCode.UnknownSubscription, ifExists);
         var text = context.Format == OutputFormat.Json
             ? CliJson.Write(new SubscriptionDeletedJson(existed ? name : null))
             : existed ? $"Deleted subscription {name}.\n" : $"Subscription {name} does not exist.\n";
         await context.Console.WriteAsync(text, cancellationToken);
+        if (existed && notice is not null)
+        {
+            context.Warn(notice);
+        }
+
         return ExitCode.Success;
     }
 }

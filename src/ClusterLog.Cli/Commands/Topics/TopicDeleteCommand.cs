@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
+using ClusterLog.Client.Administration;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
@@ -50,6 +51,9 @@ internal static class TopicDeleteCommand
         }
 
         await using var cluster = context.Connect();
+        var notice = keepsSubscriptions
+            ? null
+            : await DeletionNotice.ForTopicAsync(name, cluster.ListSubscriptionsAsync, context.Time, cancellationToken);
         var existed = await Existence.TryAsync(
             () => keepsSubscriptions
                 ? RetireAsync(context, name, cancellationToken)
@@ -60,6 +64,11 @@ internal static class TopicDeleteCommand
             ? CliJson.Write(new TopicDeletedJson(existed ? name : null))
             : existed ? $"Deleted topic {name}.\n" : $"Topic {name} does not exist.\n";
         await context.Console.WriteAsync(text, cancellationToken);
+        if (existed && notice is not null)
+        {
+            context.Warn(notice);
+        }
+
         var subscriptions = existed
             ? await context.TryLookUpAsync(cluster.ListSubscriptionsAsync, cancellationToken)
             : [];

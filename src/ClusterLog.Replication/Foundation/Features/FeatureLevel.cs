@@ -56,7 +56,8 @@ namespace ClusterLog.Replication.Foundation.Features;
 /// 35     growing a topic in key order (metadata command 231, group command 64, peer question 113)
 /// 36     keys, message ids and mirrors follow a growth (splits in metadata command 181; peer questions 114 to 116)
 /// 37     disputed replicas (metadata commands 232 to 235; peer question 117), and the reasons of moves that wait
-/// 38     dead letters in batches, and removed queues that still owe letters
+/// 38     dead letters in batches; retired queues (peer question 118); replicated exceptions and changes of delays
+///        (queue changes 118 and 123); redrives of groups; parking without a dead-letter topic; retry policies
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.

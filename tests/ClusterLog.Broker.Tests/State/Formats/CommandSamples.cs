@@ -3,6 +3,7 @@ using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Queues.Pending;
+using ClusterLog.Broker.State.Queues.Rescheduling;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Broker.State.Tiering;
 using ClusterLog.Protocol.Batches;
@@ -43,6 +44,7 @@ internal static class CommandSamples
         .With<PendingBudget>("ConsumersMax", static s => Count(s))
         .With<PendingClaim>("RecordsMax", static s => Count(s))
         .With(Changes)
+        .With<DelayChange>("DueAt", static s => Math.Min(s.Next<long>(), DeliveryAttributes.NotBeforeMax))
         .With<SettleChange>("Count", static s => Count(s))
         .With<SettleChange>("Priority", static s => Priority(s))
         .With(static s => new QueuePick(s.Next<long>(), Count(s), s.Next<ulong>(), Priority(s)));

@@ -59,6 +59,7 @@ public sealed class PatternSubscriptionsTests
         Apply(new CreateTopicCommand(InternalTopics.Groups, 1, 1, InternalTopics.CreationId, [[1]]));
         Apply(Create("work", "#", Settings with { DeadLetterTopic = "failed" }));
         Apply(Topic("late.dead"));
+        Apply(Topic("group._redriven"));
         Assert.Equal(["a"], TopicsOf("work"));
 
         // Those of another, of a name that somebody has chosen, are for who asks for them.

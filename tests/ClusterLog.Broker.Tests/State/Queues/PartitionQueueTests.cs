@@ -296,6 +296,19 @@ public sealed class PartitionQueueTests
         Assert.Equal((1, 1), (queue.Runs.Dead, queue.Runs.Waiting));
     }
 
+    [Fact]
+    public void Settle_OnceLettersMoveInBatches_HasNoLimitOnTheirNumber()
+    {
+        var queue = new PartitionQueue(Subscription, 0, nextLetter: PartitionQueue.LettersMax - 1);
+        queue.Lease(new LeaseChange(Subscription, 3, LeaseMs, FailuresMax: 1, new(1_000)), 1, 0, HighWatermark, []);
+        queue.Settle(Change(SettleVerb.Reject, 0, 1, 1), 0, 0);
+
+        queue.Copied(PartitionQueue.LettersMax - 1, isParked: false, count: 1);
+
+        Assert.Equal(ErrorCode.None, queue.Settle(Change(SettleVerb.Reject, 1, 2, 1), 0, 0));
+        Assert.Equal(2, queue.Runs.Dead);
+    }
+
     private static SettleChange Change(
         SettleVerb verb, long first, int count, ulong token, long at = 0, string reason = "") =>
         new(Subscription, first, count, token, verb, at, verb == SettleVerb.Fail ? FailuresMax : 0, reason);

@@ -129,7 +129,7 @@ public sealed class QueueCommandCodecTests
     {
         var decoded = PartitionCommandCodec.Decode(
             Convert.FromHexString("950507" + "93" + "9401070a91c0" + "9e03070a015a010000"
-                + "a0c2c2c0c2" + "c0" + "97040709" + "c20700c0" + "90" + "c0"),
+                + "a0c2c2c0c2" + "c0" + "98040709" + "c2070000c0" + "90" + "c0"),
             out var error);
         Assert.Null(error);
         Assert.Equal(

@@ -211,7 +211,9 @@ internal sealed class QueueModel(LogIndex subscription)
 
     private ErrorCode Copy(CopiedChange copied)
     {
-        if (_outstanding.Values.FirstOrDefault(record => record.State == RunState.Dead && record.At == copied.Letter) is { } dead)
+        var end = copied.Letter + Math.Max(1, copied.Count);
+        var all = _outstanding.Values.Where(static record => record.State == RunState.Dead);
+        foreach (var dead in all.Where(record => record.At >= copied.Letter && record.At < end).ToList())
         {
             _outstanding.Remove(dead.First);
             if (copied.RetryAt > 0)

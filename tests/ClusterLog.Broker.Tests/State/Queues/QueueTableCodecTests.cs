@@ -92,7 +92,7 @@ public sealed class QueueTableCodecTests
     [InlineData("92" + "94070a0090" + "94070a0090", "has not come before")]
     [InlineData("91" + "9407040090", "goes on at 5 or later")]
     [InlineData("91" + "94070aff90", "with -1")]
-    [InlineData("91" + "94070ace8000000190", "with 2147483649")]
+    [InlineData("91" + "94070acf400000000000000090", "with 4611686018427387904")]
     [InlineData("91" + "94070a00" + "91" + "9705020200000000", "at least 8 fields")]
     [InlineData("91" + "94070a00" + "91" + "980402020000000000", "offsets 5 to 9, found 2 at 4 behind 0")]
     [InlineData("91" + "94070a00" + "91" + "980500020000000000", "found 0 at 5 behind 0")]

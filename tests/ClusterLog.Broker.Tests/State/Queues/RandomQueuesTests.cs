@@ -62,6 +62,7 @@ public sealed class RandomQueuesTests
                     Subscription, (Queue.Runs.FirstDead?.At ?? 0) + random.Next(2), random.Next(2) == 0)
                 {
                     RetryAt = random.Next(4) == 0 ? random.Next(3, 1000) : 0,
+                    Count = random.Next(6),
                 },
             });
             if (random.Next(100) == 0)

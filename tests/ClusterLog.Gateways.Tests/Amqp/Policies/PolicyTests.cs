@@ -11,7 +11,7 @@ public sealed class PolicyTests
     /// <summary>The keys that RabbitMQ 3.8 to 4.3 and its bundled plugins register, each with a valid value.</summary>
     private const string RabbitKeys = "alternate-exchange=x consumer-timeout=1 dead-letter-exchange=x "
         + "dead-letter-routing-key=k message-ttl=1 expires=1 max-length=1 max-length-bytes=1 overflow=reject-publish "
-        + "delivery-limit=1 dead-letter-strategy=at-most-once max-in-memory-length=1 max-in-memory-bytes=1 "
+        + "delivery-limit=1 dead-letter-strategy=at-least-once max-in-memory-length=1 max-in-memory-bytes=1 "
         + "queue-mode=lazy queue-version=2 max-age=1D stream-max-segment-size-bytes=1 stream-filter-size-bytes=16 "
         + "queue-leader-locator=random queue-master-locator=min-masters initial-cluster-size=3 target-group-size=3 "
         + "member-placement-tag=az consumer-disconnected-timeout=1 delayed-retry-type=all delayed-retry-min=1 "
@@ -37,6 +37,7 @@ public sealed class PolicyTests
 
             // Delayed retry is for quorum queues, and its type needs a minimum.
             var queue = PolicyKeys.DelayedRetry.Contains(key) ? QueueOf("x-queue-type=quorum") : Plain;
+            queue = key == "dead-letter-strategy" ? QueueOf("x-queue-type=quorum x-overflow=reject-publish") : queue;
             var needed = key == "delayed-retry-type" ? " delayed-retry-min=1" : "";
             var applied = queue.WithPolicy(PolicyOf(definition + needed).Table);
             var isChanged = applied with { ArgumentTable = null } != queue with { ArgumentTable = null };

@@ -36,7 +36,8 @@ public sealed class ArgumentClassTests
 
         var with = Durable.With(TableWith(argument, argument.Valid[0]));
         var without = Durable.With(TableWith(argument, value: null));
-        var hasEffect = with with { ArgumentTable = null } != without with { ArgumentTable = null };
+        var hasEffect = argument.Valid.Select(value => Durable.With(TableWith(argument, value)))
+            .Any(queue => queue with { ArgumentTable = null } != without with { ArgumentTable = null });
         Assert.Equal(argument.Class == Honored, hasEffect);
         Assert.Equal(argument.IsCompared, Mismatch(with, without) is not null);
     }
@@ -151,9 +152,12 @@ public sealed class ArgumentClassTests
 
     private static FieldTable TableWith(Argument argument, object? value)
     {
-        (string, object)[] context = argument.Name == "x-dead-letter-routing-key"
-            ? [("x-dead-letter-exchange", "dead")]
-            : [("x-queue-type", argument.QueueType)];
+        (string, object)[] context = argument.Name switch
+        {
+            "x-dead-letter-routing-key" => [("x-dead-letter-exchange", "dead")],
+            "x-dead-letter-strategy" => [("x-queue-type", argument.QueueType), ("x-overflow", "reject-publish")],
+            _ => [("x-queue-type", argument.QueueType)],
+        };
         return Table(value is null ? context : [.. context, (argument.Name, value)]);
     }
 

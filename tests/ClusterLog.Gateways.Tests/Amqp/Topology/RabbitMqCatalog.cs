@@ -27,7 +27,7 @@ internal static class RabbitMqCatalog
         new("x-queue-version", Accepted, [1, 2], [3]),
         new("x-queue-master-locator", Accepted, ["min-masters", "anything", 1], []),
         new("x-queue-leader-locator", Accepted, ["client-local", "balanced", "random", "least-leaders"], ["near"]),
-        new("x-dead-letter-strategy", Accepted, ["at-most-once", "at-least-once"], ["twice"], "quorum"),
+        new("x-dead-letter-strategy", Honored, ["at-most-once", "at-least-once"], ["twice"], "quorum"),
         new("x-max-in-memory-length", Accepted, [0], [-1], "quorum"),
         new("x-max-in-memory-bytes", Accepted, [0], [-1], "quorum"),
         new("x-quorum-initial-group-size", Honored, [1, 100], [0], "quorum"),

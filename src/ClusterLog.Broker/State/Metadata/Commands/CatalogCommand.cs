@@ -69,6 +69,25 @@ internal sealed partial record DeleteQueueCommand(string Name, LogIndex QueueId,
     [WireOptional]
     public long SealVersion { get; init; }
 
-    public override (int Level, string What) NeededByValues() =>
-        IfUnused || SealVersion != 0 ? (FeatureLevel.Failover, "a conditional deletion") : FeatureGate.None;
+    /// <summary>If not 0, the version of the metadata after which there must be no <see cref="QueueUse"/>.</summary>
+    [WireOptional]
+    public long IdleAsOf { get; init; }
+
+    /// <summary>Retires the queue instead, because it may owe dead letters. <c>IfIdle</c> implies that.</summary>
+    [WireOptional]
+    public bool Retires { get; init; }
+
+    /// <summary>Leaves the topic alone, also if it was created for the queue.</summary>
+    [WireOptional]
+    public bool KeepsTopic { get; init; }
+
+    public override (int Level, string What) NeededByValues()
+    {
+        if (IdleAsOf != 0 || Retires || KeepsTopic)
+        {
+            return (FeatureLevel.Letters, "retiring a queue");
+        }
+
+        return IfUnused || SealVersion != 0 ? (FeatureLevel.Failover, "a conditional deletion") : FeatureGate.None;
+    }
 }

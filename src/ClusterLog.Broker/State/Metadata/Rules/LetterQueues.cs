@@ -66,6 +66,11 @@ internal static class LetterQueues
         subscription.Contains(DeadLetterRoute.BufferMarker, StringComparison.Ordinal)
         && snapshot.Catalog.Find(DeadLetterRoute.KeyOf(subscription)) is not null;
 
+    /// <summary>Whether a queue is retired, and sends its letters to an exchange.</summary>
+    public static bool IsRetiredWithBuffer(MetadataSnapshot snapshot, string queue) =>
+        snapshot.Subscriptions.GetValueOrDefault(queue) is { Settings.IsRetired: true } retired
+        && IsBuffer(snapshot, retired.Settings.DeadLetterTopic);
+
     /// <summary>
     /// Whether the subscription that is named like a topic was made as its queue: together with it, by a gateway, or on
     /// a topic that deletes acknowledged records. Any other only watches the letters.

@@ -15,12 +15,14 @@ internal static class QueueRules
     /// <summary>Whether the topic is deleted with the connection that owns its queue. Backups omit it.</summary>
     public static bool IsTemporary(MetadataSnapshot snapshot, TopicInfo topic) =>
         topic.Subscriptions.Where(static one => one.Patterns is null).ToList() is [var queue]
-        && snapshot.Catalog.OwnerOf(queue.Name) is not null
-        && OwnsTopic(snapshot, queue);
+        && (queue.IsRetiredWithTopic
+            ? queue.Settings.RetiredBy == QueueEnd.Disconnect
+            : snapshot.Catalog.OwnerOf(queue.Name) is not null && OwnsTopic(snapshot, queue));
 
     /// <summary>Whether the subscription ends with one client's connection. Restores and links omit it.</summary>
     public static bool IsTemporary(MetadataSnapshot snapshot, SubscriptionInfo queue) =>
         snapshot.Catalog.OwnerOf(queue.Name) is not null
+        || queue.Settings.RetiredBy == QueueEnd.Disconnect
         || (queue.Settings.Policy.AutoDeletes is true && QueueNames.IsReader(queue.Name, queue.Topic));
 
     /// <summary>Whether the subscription's topic was created together with it.</summary>
@@ -28,7 +30,7 @@ internal static class QueueRules
 
     /// <summary>Whether a queue's idle timeout is running.</summary>
     public static bool CanExpire(MetadataSnapshot snapshot, SubscriptionInfo queue) =>
-        queue.Settings.Policy.IdleMs is not null
+        queue.Settings is { Policy.IdleMs: not null, IsRetired: false }
         && !IsPaused(snapshot, queue)
         && snapshot.Catalog.CountConsumers(queue.Name) == 0;
 
@@ -62,7 +64,7 @@ internal static class QueueRules
     public static Applied Attach(MetadataSnapshot before, AttachQueueCommand command)
     {
         var wanted = Attachment.Of(command.Entry);
-        if (Find(before, wanted.Queue, command.QueueId) is not { } queue)
+        if (Find(before, wanted.Queue, command.QueueId) is not { Settings.IsRetired: false } queue)
         {
             return SubscriptionRules.RefuseUnknownSubscription(before, wanted.Queue);
         }
@@ -97,15 +99,25 @@ internal static class QueueRules
             return Applied.Done(before);
         }
 
-        if ((command.IfIdle && !CanExpire(before, queue)) || (command.IfUnused && IsInUse(before, queue)))
+        var wasUsed = command.IdleAsOf != 0 && QueueUse.IsAfter(before, queue.Name, command.IdleAsOf);
+        if (wasUsed || (command.IfIdle && !CanExpire(before, queue)) || (command.IfUnused && IsInUse(before, queue)))
         {
             return Applied.Refuse(before, ErrorCode.QueueInUse, $"Queue '{queue.Name}' is no longer idle.");
         }
 
         var seal = before.Catalog.Find(QueueSeal.KeyOf(queue.Topic));
-        return command.SealVersion != 0 && seal?.Version != command.SealVersion
-            ? Applied.Refuse(before, ErrorCode.MetadataNotAvailable, $"Queue '{queue.Name}' may have new records.")
-            : Drop(before, queue);
+        if (command.SealVersion != 0 && seal?.Version != command.SealVersion)
+        {
+            return Applied.Refuse(before, ErrorCode.MetadataNotAvailable, $"Queue '{queue.Name}' may have new records.");
+        }
+
+        var cause = command switch
+        {
+            { IfIdle: true } => QueueEnd.IdleTimeout,
+            { Retires: true } => QueueEnd.Request,
+            _ => QueueEnd.None,
+        };
+        return Drop(before, queue, cause, command.KeepsTopic);
     }
 
     /// <summary>Whether it has a consumer, or holds the delayed messages of an exchange that exists.</summary>
@@ -130,11 +142,21 @@ internal static class QueueRules
     private static SubscriptionInfo? Find(MetadataSnapshot snapshot, string name, LogIndex id) =>
         snapshot.Subscriptions.TryGetValue(name, out var queue) && (id == LogIndex.Zero || id == queue.Id) ? queue : null;
 
-    private static Applied Detach(MetadataSnapshot before, SubscriptionInfo queue, Attachment held) =>
-        held.Role == AttachmentRole.Owner
-        || (AutoDeletes(before, queue) && before.Catalog.CountConsumers(queue.Name) == 1)
-            ? Drop(before, queue)
-            : Applied.Done(before with { Catalog = before.Catalog.Without(held.Key) });
+    private static Applied Detach(MetadataSnapshot before, SubscriptionInfo queue, Attachment held)
+    {
+        if (held.Role == AttachmentRole.Owner)
+        {
+            return Drop(before, queue, QueueEnd.Disconnect);
+        }
+
+        if (AutoDeletes(before, queue) && before.Catalog.CountConsumers(queue.Name) == 1)
+        {
+            // An exclusive queue stays temporary while it is retired.
+            return Drop(before, queue, IsTemporary(before, queue) ? QueueEnd.Disconnect : QueueEnd.AutoDelete);
+        }
+
+        return Applied.Done(before with { Catalog = before.Catalog.Without(held.Key) });
+    }
 
     private static bool AutoDeletes(MetadataSnapshot snapshot, SubscriptionInfo queue)
     {
@@ -149,8 +171,20 @@ internal static class QueueRules
         return queue.Settings.Policy.AutoDeletes is true && !isLeftBehind && !isWaiting;
     }
 
-    private static Applied Drop(MetadataSnapshot before, SubscriptionInfo queue) => CatalogRules.RemoveOrphans(
-        OwnsTopic(before, queue) && before.Topics[queue.Topic].Subscriptions.Count(static other => other.Patterns is null) == 1
+    /// <param name="cause">If there is one, a queue that can owe dead letters is only retired.</param>
+    private static Applied Drop(
+        MetadataSnapshot before, SubscriptionInfo queue, QueueEnd cause, bool keepsTopic = false)
+    {
+        var withTopic = !keepsTopic
+            && OwnsTopic(before, queue)
+            && before.Topics[queue.Topic].Subscriptions.Count(static other => other.Patterns is null) == 1;
+        if (cause != QueueEnd.None && RetirementRules.CanRetire(before, queue))
+        {
+            return CatalogRules.RemoveOrphans(RetirementRules.RetireQueue(before, queue, cause, withTopic));
+        }
+
+        return CatalogRules.RemoveOrphans(withTopic
             ? TopicRules.Delete(before, queue.Topic)
             : SubscriptionRules.Delete(before, new DeleteSubscriptionCommand(queue.Name)));
+    }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Naming;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Metadata;
 
@@ -9,6 +10,7 @@ namespace ClusterLog.Broker.State.Metadata;
 /// Deletes a topic but keeps its subscriptions. The topic moves to a new name, where it takes no more records, so a
 /// later topic of the old name is unrelated. Its id and Raft groups stay, and with them all leases. Pure.
 /// Invariant: a retired topic matches no pattern, and is deleted with its last subscription unless it is an old copy.
+/// A deleted queue is retired in the same way, until it has stored the dead letters that it owes.
 /// </summary>
 internal static class RetirementRules
 {
@@ -31,10 +33,46 @@ internal static class RetirementRules
             return deleted;
         }
 
-        var retired = Rename(topic, FindName(before, name), topic.Config with { RetiredFrom = name });
+        var retired = Rename(topic, FindName(before, name, isQueue: false), topic.Config with { RetiredFrom = name });
         var after = With(deleted.Snapshot, retired);
         var moved = kept.Select(one => KeyValuePair.Create(one.Name, one with { Topic = retired.Name }));
         return Applied.Done(after.With(after.Subscriptions.AddRange(moved)));
+    }
+
+    /// <summary>Whether a queue can owe dead letters. Those of a read-only topic are the other site's to send.</summary>
+    public static bool CanRetire(MetadataSnapshot snapshot, SubscriptionInfo queue) =>
+        snapshot.FeatureLevel >= FeatureLevel.Letters
+        && queue.Settings is { IsRetired: false, ShareGroup: "", KeepsRejected: true }
+        && snapshot.Topics.GetValueOrDefault(queue.Topic)?.Config is null or { IsReadOnly: false, IsRestoring: false };
+
+    /// <summary>
+    /// Moves a queue to a new name, where it has no consumers and no catalog entries. It keeps its id, and so its
+    /// state in the partitions and the producer ids that deduplicate its letters.
+    /// </summary>
+    /// <param name="withTopic">Whether its topic is retired too, under the same name.</param>
+    public static Applied RetireQueue(MetadataSnapshot before, SubscriptionInfo queue, QueueEnd cause, bool withTopic)
+    {
+        var name = FindName(before, queue.Name, isQueue: true);
+        var settings = queue.Settings with
+        {
+            RetiredFrom = queue.Name,
+            RetiredBy = cause,
+            Policy = queue.Settings.Policy with { IdleMs = null, AutoDeletes = null },
+
+            // It must not refuse the records of a topic that stays.
+            Depth = queue.Settings.Depth.Guards ? DepthLimits.None : queue.Settings.Depth,
+        };
+        var retired = queue with { Name = name, Settings = settings };
+        var after = before;
+        if (withTopic)
+        {
+            var topic = before.Topics[queue.Topic];
+            var config = topic.Config with { RetiredFrom = FormerNameOf(topic) };
+            after = With(TopicRules.Delete(before, topic.Name).Snapshot, Rename(topic, name, config));
+            retired = retired with { Topic = name };
+        }
+
+        return Applied.Done(after.With(after.Subscriptions.Remove(queue.Name).Add(name, retired)));
     }
 
     /// <summary>
@@ -97,18 +135,22 @@ internal static class RetirementRules
             ? retired.Config.RetiredFrom
             : topic;
 
+    /// <summary>The same for a subscription.</summary>
+    public static string AclNameOfSubscription(MetadataSnapshot snapshot, string name) =>
+        RetiredTopics.IsName(name) && snapshot.Subscriptions.TryGetValue(name, out var found) ? found.FormerName : name;
+
     // The others find their topic by its name: patterns, queues, share groups and the progress of redrives.
     private static bool OutlivesTopic(MetadataSnapshot snapshot, SubscriptionInfo subscription) =>
         subscription is { Patterns: null, IsOfLetters: false, Settings.ShareGroup: "" }
         && !QueueRules.OwnsTopic(snapshot, subscription)
         && !QueueNames.IsReader(subscription.Name, subscription.Topic);
 
-    private static string FindName(MetadataSnapshot snapshot, string name)
+    private static string FindName(MetadataSnapshot snapshot, string name, bool isQueue)
     {
         for (var number = snapshot.Version.Value; ; number++)
         {
             var found = RetiredTopics.NameOf(name, FormattableString.Invariant($"{number}"));
-            if (!snapshot.Topics.ContainsKey(found))
+            if (!snapshot.Topics.ContainsKey(found) && !(isQueue && snapshot.Subscriptions.ContainsKey(found)))
             {
                 return found;
             }

@@ -276,7 +276,8 @@ internal static class SubscriptionDescriptors
         new(LeaseBackoff),
         new(DeadLetterMissing),
         new(Isolation),
-        new(LetterRefusalSetting.Descriptor) { IsInChanges = true });
+        new(LetterRefusalSetting.Descriptor) { IsInChanges = true },
+        new(RetirementDescriptors.RetiredFrom, RetirementDescriptors.RetiredBy));
 
     private static ChoiceType<bool> Either(string whenFalse, string whenTrue) =>
         new((whenFalse, false), (whenTrue, true));

@@ -89,6 +89,13 @@ internal sealed record SubscriptionSettings
     /// <summary>The id of the Kafka share group for which the brokers created it; otherwise empty.</summary>
     public string ShareGroup { get; init; } = string.Empty;
 
+    /// <summary>The name that it had if it was deleted, and stays only for its dead letters; otherwise empty.</summary>
+    public string RetiredFrom { get; init; } = string.Empty;
+
+    public QueueEnd RetiredBy { get; init; }
+
+    public bool IsRetired => RetiredFrom.Length > 0;
+
     /// <summary>Whether delivery is stopped.</summary>
     public bool IsPaused { get; init; }
 

@@ -12,7 +12,7 @@ namespace ClusterLog.Broker.Tests.State.Queues.Sorting;
 /// A log, a queue over it and the backlog of its leader, with entries that are applied some time after they were proposed, or never.
 /// Judges each record that is leased by the log.
 /// </summary>
-/// <param name="spanMax">See <see cref="BacklogSizes.ReadySpanMax"/>.</param>
+/// <remarks>For <c>spanMax</c>, see <see cref="BacklogSizes.ReadySpanMax"/>.</remarks>
 internal sealed class BacklogModel(QueueOrder order, Random random, int spanMax)
 {
     private const long LeaseMs = 1_000_000;

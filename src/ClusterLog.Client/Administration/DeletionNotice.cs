@@ -1,0 +1,86 @@
+using ClusterLog.Protocol.Naming;
+using ClusterLog.Protocol.Text;
+
+namespace ClusterLog.Client.Administration;
+
+/// <summary>
+/// Says what a deletion discards, as the partitions' leaders count it just before. The text has no names, so it also
+/// fits into an HTTP header. It is null if there is nothing to say, or the caller may not see the counts.
+/// </summary>
+internal static class DeletionNotice
+{
+    /// <summary>A deletion must also work while partitions have no leader.</summary>
+    private static readonly TimeSpan LookupMax = TimeSpan.FromSeconds(3);
+
+    public static Task<string?> ForSubscriptionAsync(
+        Func<CancellationToken, Task<SubscriptionDescription>> describe,
+        TimeProvider time,
+        CancellationToken cancellationToken) =>
+        TryAsync(async token => Describe(await describe(token).ConfigureAwait(false)), time, cancellationToken);
+
+    public static Task<string?> ForTopicAsync(
+        string topic,
+        Func<CancellationToken, Task<IReadOnlyList<SubscriptionDescription>>> list,
+        TimeProvider time,
+        CancellationToken cancellationToken) =>
+        TryAsync(async token => Describe(topic, await list(token).ConfigureAwait(false)), time, cancellationToken);
+
+    private static async Task<string?> TryAsync(
+        Func<CancellationToken, Task<string?>> describe, TimeProvider time, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(LookupMax, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return await describe(either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return "The unfinished records could not be counted.";
+        }
+        catch (ClusterLogException)
+        {
+            // The deletion itself reports a missing name or right.
+            return null;
+        }
+    }
+
+    private static string? Describe(SubscriptionDescription subscription)
+    {
+        var unfinished = subscription.Partitions.Sum(CountUnfinished);
+        var dead = subscription.Partitions.Sum(static partition => partition.Dead);
+        List<string> sentences = [];
+        if (unfinished > 0)
+        {
+            sentences.Add($"Discarded {HumanFormat.Count(unfinished, "unfinished record")}.");
+        }
+
+        if (dead > 0)
+        {
+            sentences.Add(RetiredTopics.IsName(subscription.Name) || subscription.DeadLetterTopic is null
+                ? $"Discarded {HumanFormat.Count(dead, "dead letter")} not yet stored."
+                : $"{HumanFormat.Count(dead, "dead letter")} will still be stored, if the dead-letter topic exists.");
+        }
+
+        if (subscription.Unanswered.Count > 0)
+        {
+            sentences.Add($"{HumanFormat.Count(subscription.Unanswered.Count, "partition")} could not be counted.");
+        }
+
+        return sentences.Count == 0 ? null : string.Join(' ', sentences);
+    }
+
+    private static string? Describe(string topic, IReadOnlyList<SubscriptionDescription> subscriptions)
+    {
+        var partitions = subscriptions.SelectMany(static subscription => subscription.Partitions)
+            .Where(partition => partition.Topic == topic)
+            .ToList();
+        var unfinished = partitions.Sum(static partition => CountUnfinished(partition) + partition.Dead);
+        return unfinished == 0
+            ? null
+            : $"Discarded {HumanFormat.Count(unfinished, "unfinished record")} of its subscriptions.";
+    }
+
+    private static long CountUnfinished(SubscriptionProgress partition) =>
+        partition.Ready + partition.Delayed + partition.Retrying + partition.InFlight;
+}

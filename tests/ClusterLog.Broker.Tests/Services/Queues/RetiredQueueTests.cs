@@ -1,0 +1,129 @@
+using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.Tests.Native;
+using ClusterLog.Client;
+using ClusterLog.Protocol;
+using ClusterLog.Raft;
+using static ClusterLog.Broker.Tests.Services.Queues.TestQueue;
+
+namespace ClusterLog.Broker.Tests.Services.Queues;
+
+/// <summary>A deleted queue stays under another name until it has stored its dead letters.</summary>
+public sealed class RetiredQueueTests(DefaultBroker broker) : IClassFixture<DefaultBroker>, IAsyncDisposable
+{
+    private readonly ClusterLogClient _client = broker.Cluster.CreateClient();
+    private readonly string _name = $"q{Guid.NewGuid():N}";
+
+    private Admin Admin => _client.Admin;
+
+    private MetadataSnapshot Metadata => broker.Cluster[1].Metadata.Snapshot;
+
+    private string Letters => _name + "-letters";
+
+    public ValueTask DisposeAsync() => _client.DisposeAsync();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task AutoDelete_WhileTheLettersHaveNoTopic_FreesTheNameAndKeepsThem(bool sharesTopic)
+    {
+        await CreateWithDeadRecordsAsync(sharesTopic, "auto.delete=true");
+        await Admin.DeleteTopicAsync(Letters, Cancelled);
+        var consumer = await Admin.Queues.AttachAsync(_name, false, Cancelled);
+        await RejectAsync("a", "b");
+
+        await consumer.DisposeAsync();
+
+        var retired = Assert.Single(FindRetired());
+        Assert.Equal(QueueEnd.AutoDelete, retired.Settings.RetiredBy);
+        Assert.Equal(sharesTopic, Metadata.Topics.ContainsKey(_name));
+        await Admin.Queues.CreateAsync(_name, null, Cancelled);
+        await Admin.CreateTopicAsync(Letters, 1, cancellationToken: Cancelled);
+        await UntilAsync(() => Task.FromResult(FindRetired().Count == 0));
+        Assert.Equal([("a", _name, _name), ("b", _name, _name)], await ReadLettersAsync());
+        Assert.False(Metadata.Topics.ContainsKey(retired.Name));
+    }
+
+    [Fact]
+    public async Task Delete_WhileTheLettersWaitForRoom_KeepsThem_UntilTheRetiredQueueIsDeletedToo()
+    {
+        await CreateWithDeadRecordsAsync(sharesTopic: true);
+        await Admin.CreateSubscriptionAsync(
+            Letters, Letters, new() { Settings = Parse("depth.records=1 overflow=reject") }, Cancelled);
+        await RejectAsync("stored");
+        await UntilAsync(async () => (await ReadLettersAsync()).Count == 1);
+        await RejectAsync("waits");
+
+        await Admin.DeleteSubscriptionAsync(_name, Cancelled);
+
+        var retired = Assert.Single(FindRetired());
+        Assert.Equal(1, (await Admin.DescribeSubscriptionAsync(retired.Name, Cancelled)).Partitions[0].Dead);
+        await Admin.DeleteSubscriptionAsync(retired.Name, Cancelled);
+        Assert.Empty(FindRetired());
+    }
+
+    [Fact]
+    public async Task Delete_OfAQueueThatOwesNothing_LeavesNothing()
+    {
+        await CreateWithDeadRecordsAsync(sharesTopic: false);
+        await RejectAsync("a");
+        await UntilAsync(async () => (await Admin.DescribeSubscriptionAsync(_name, Cancelled)).Partitions[0].Dead == 0);
+
+        await Admin.Queues.DeleteAsync(_name, Cancelled);
+
+        Assert.Empty(FindRetired());
+        Assert.False(Metadata.Topics.ContainsKey(_name));
+    }
+
+    [Fact]
+    public async Task Touch_AfterTheControllerHasFoundTheQueueIdle_MakesThatDeletionFail()
+    {
+        await Admin.Queues.CreateAsync(_name, null, Cancelled);
+        await Admin.AlterSubscriptionAsync(_name, Parse("idle.timeout=1h"), Cancelled);
+        var foundIdleAt = (long)Metadata.Version.Value;
+
+        await Admin.Queues.TouchAsync(_name, Cancelled);
+
+        var delete = new DeleteQueueCommand(_name, LogIndex.Zero, IfIdle: true) { IdleAsOf = foundIdleAt };
+        Assert.Equal(ErrorCode.QueueInUse, MetadataState.Apply(Metadata, delete).Result.Error);
+
+        // Further uses cost no commit.
+        var usedAt = (long)Metadata.Version.Value;
+        await Admin.Queues.TouchAsync(_name, Cancelled);
+        Assert.True(MetadataState.Apply(Metadata, delete with { IdleAsOf = usedAt }).Result.IsOk);
+    }
+
+    private async Task CreateWithDeadRecordsAsync(bool sharesTopic, string more = "")
+    {
+        await Admin.CreateTopicAsync(Letters, 1, cancellationToken: Cancelled);
+        if (sharesTopic)
+        {
+            await Admin.CreateTopicAsync(_name, 1, cancellationToken: Cancelled);
+        }
+
+        var settings = Parse($"dead.letter.topic={Letters} {more}".Trim());
+        await Admin.Queues.CreateAsync(_name, new() { Settings = settings }, Cancelled);
+    }
+
+    private async Task RejectAsync(params string[] values)
+    {
+        await using var producer = _client.CreateProducer();
+        await using var worker = _client.OpenWorker(_name);
+        foreach (var value in values)
+        {
+            await producer.ProduceAsync(new ProducerRecord(_name, System.Text.Encoding.UTF8.GetBytes(value)), Cancelled);
+            var leased = await worker.ReceiveAsync(1, TimeSpan.FromSeconds(30), Cancelled);
+            await worker.RejectAsync(leased, "no", Cancelled);
+        }
+    }
+
+    private List<SubscriptionInfo> FindRetired() =>
+        [.. Metadata.Subscriptions.Values.Where(queue => queue.Settings.RetiredFrom == _name)];
+
+    private async Task<List<(string Value, string? Subscription, string? Topic)>> ReadLettersAsync() => await _client
+        .ConsumeAsync(new() { Topic = Letters, From = StartPosition.Earliest, UntilEnd = true }, Cancelled)
+        .Select(static letter => (
+            System.Text.Encoding.UTF8.GetString(letter.Value!.Value.Span),
+            letter.GetHeader("clusterlog.failed.subscription"),
+            letter.GetHeader("clusterlog.failed.topic")))
+        .ToListAsync(Cancelled);
+}
