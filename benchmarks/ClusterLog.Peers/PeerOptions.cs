@@ -17,7 +17,7 @@ internal static class PeerOptions
         .AcceptOnlyFromAmong(
         [
             "produce", "latency", "turns", "consume", "create", "delete", "produce-rounds", "consume-rounds",
-            "latency-rounds", .. LargeStream.Steps, "pipeline",
+            "latency-rounds", .. LargeStream.Steps, .. LetterLoads.Names, "pipeline",
         ]);
 
     public static readonly Option<long> Count = Define("--count", "Records to consume", 0L);
@@ -73,6 +73,9 @@ internal static class PeerOptions
 
     public static PubSubPipeline ReadPipeline(ParseResult parse) =>
         new(ReadPorts(parse), ReadLoad(parse), usesApiClients: parse.GetValue(Peer) == "pubsub-api");
+
+    public static LetterLoads ReadLetterLoads(ParseResult parse) =>
+        new(ReadPorts(parse)[0], parse.GetValue(Count), ReadLoad(parse), TimeProvider.System);
 
     public static PeerLoad ReadLoad(ParseResult parse) => new(
         parse.GetValue(Partitions),

@@ -2,6 +2,7 @@ using System.CommandLine;
 using ClusterLog.Peers;
 using ClusterLog.Peers.Kafka;
 using ClusterLog.Peers.Load;
+using ClusterLog.Peers.RabbitMq;
 using ClusterLog.Peers.Redis;
 
 var command = PeerOptions.CreateCommand();
@@ -25,6 +26,7 @@ command.SetAction(async (parse, _) =>
         "produce-rounds" => Rounds.ProduceAsync(peer, load, time),
         "consume-rounds" => Rounds.ConsumeAsync(peer, load, count, time),
         "latency-rounds" => Rounds.LatencyAsync(peer, load, time),
+        var name when LetterLoads.Names.Contains(name) => PeerOptions.ReadLetterLoads(parse).RunAsync(name),
         var step when LargeStream.Steps.Contains(step) && peer is RedisPeer redis =>
             PrintAsync(new LargeStream(redis.Connect().GetDatabase(), count, load.RecordBytes).RunAsync(step, time)),
         _ => Workloads.TurnsAsync(peer, load, time),
