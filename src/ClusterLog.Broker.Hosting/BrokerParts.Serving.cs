@@ -121,7 +121,10 @@ internal sealed partial class BrokerParts
             partition => WriteCheck.RefuseLetters(Shards.Services, partition, Options.BrokerId)
                 ?? Health.Sync.Tenants.RefuseLetter(Metadata.Snapshot, partition),
             Options.Limits.FrameBytesMax,
-            Time);
+            Time)
+        {
+            Payloads = Payloads,
+        };
         Courier = new DeadLetterCourier(
             Options.BrokerId,
             Shards,

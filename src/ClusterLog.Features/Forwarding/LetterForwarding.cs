@@ -135,7 +135,9 @@ internal sealed class LetterForwarding(
     {
         try
         {
-            var (error, message) = await append(target.Partition.Group, Build(target, copies), cancellationToken);
+            using var batch = new RecordBatchBuilder();
+            var bytes = Build(batch, target, copies);
+            var (error, message) = await append(target.Partition.Group, bytes, cancellationToken);
             return error == ErrorCode.None ? null : message;
         }
         catch (Exception error) when (error is BrokerException or Replication.Peers.PeerUnavailableException)
@@ -144,17 +146,16 @@ internal sealed class LetterForwarding(
         }
     }
 
-    private byte[] Build(LetterTarget target, IEnumerable<Copy> copies)
+    private Memory<byte> Build(RecordBatchBuilder batch, LetterTarget target, IEnumerable<Copy> copies)
     {
         var now = time.GetUtcNow().ToUnixTimeMilliseconds();
-        using var batch = new RecordBatchBuilder();
         foreach (var copy in copies)
         {
             copy.Message.AppendTo(batch, target, copy.IsLetter, now);
         }
 
         batch.Compress(batch.SizeBytes > batchBytesMax ? CompressionType.Gzip : CompressionType.None);
-        return batch.Build().ToArray();
+        return batch.Build();
     }
 
     private readonly record struct Copy(LetterTarget Target, long Offset, RoutedLetter Message, bool IsLetter);

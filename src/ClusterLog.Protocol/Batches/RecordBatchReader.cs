@@ -21,6 +21,8 @@ namespace ClusterLog.Protocol.Batches;
 /// </summary>
 internal ref struct RecordBatchReader
 {
+    private static readonly NameCache HeaderNames = new();
+
     private const int FieldCount = 4;
 
     private readonly DeliveryBlock _deliveries;
@@ -35,7 +37,7 @@ internal ref struct RecordBatchReader
     private RecordBatchReader(ReadOnlyMemory<byte> records, DeliveryBlock deliveries, scoped in RecordBatchHeader header)
     {
         (Records, _deliveries) = (records, deliveries);
-        _reader = new WireReader(records);
+        _reader = new WireReader(records) { Names = HeaderNames };
         Header = header;
     }
 
@@ -292,7 +294,7 @@ internal ref struct RecordBatchReader
         var headers = new RecordHeader[count];
         for (var i = 0; i < count && _reader.Ok; i++)
         {
-            headers[i] = new(_reader.ReadString(), ReadBytesOrNil());
+            headers[i] = new(_reader.ReadName(), ReadBytesOrNil());
         }
 
         return headers;

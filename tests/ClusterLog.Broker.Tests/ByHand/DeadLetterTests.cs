@@ -177,7 +177,7 @@ public sealed class DeadLetterTests : IDisposable
     {
         using var batch = new LetterBatch(_info, HandQueue.Subscription, Guid.Empty, unixNow: 0);
         batch.TryAdd(record, new QueueRun(record.Offset, record.Offset + 1, RunState.Dead) { At = number }, number);
-        return batch.Build();
+        return batch.Build().ToArray();
     }
 
     private void Reject(int broker, string reason)

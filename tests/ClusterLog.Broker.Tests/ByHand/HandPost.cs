@@ -75,7 +75,7 @@ internal sealed class HandPost(HandCluster cluster, MetadataSnapshot metadata) :
     public ErrorCode Append(int broker, GroupId group, Memory<byte> letter)
     {
         LetterResponse? answer = null;
-        _context.Begin(async () => answer = await _boxes[broker].AppendAsync(group, letter, holdsLetters: true));
+        _context.Begin(async () => answer = await _boxes[broker].AppendAsync(group, new(letter), holdsLetters: true));
         Settle();
         return answer!.Error;
     }

@@ -175,13 +175,18 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
             return (0, "the topic does not exist");
         }
 
-        var (batch, count) = dead.Count > 1 ? await _writer.TryWriteSeveralAsync(dead) : default;
-        var response = count > 0
-            ? await SendAsync(target.Group, batch, holdsLetters: true, cancellationToken)
+        using var batch = _writer.NewBatch(dead);
+        if (dead.Count > 1)
+        {
+            await _writer.WriteSeveralAsync(dead, batch);
+        }
+
+        var response = batch.Count > 0
+            ? await SendAsync(target.Group, batch.Build(), holdsLetters: true, cancellationToken)
             : await SendFirstAsync(dead, target.Group, cancellationToken);
         var stored = response.Error switch
         {
-            ErrorCode.None => Math.Max(1, count),
+            ErrorCode.None => Math.Max(1, batch.Count),
 
             // An earlier attempt has stored at least the first one, perhaps in a batch of another size.
             ErrorCode.ProducerFenced => Math.Clamp(response.NextLetter - dead.FirstLetter, 1, dead.Count),
@@ -231,7 +236,7 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         var leader = _leaders.LeaderOf(group).Leader;
         if (leader.Value == _broker)
         {
-            return await _box.AppendAsync(group, batch, holdsLetters).WaitAsync(cancellationToken);
+            return await _box.AppendAsync(group, new(batch), holdsLetters).WaitAsync(cancellationToken);
         }
 
         var response = await LetterQuestion.Call.AskAsync(

@@ -69,11 +69,12 @@ internal sealed class LetterBatch : IDisposable
     }
 
     /// <summary>However often the result is sent, it is appended once, and only before later letters.</summary>
+    /// <returns>Valid until this is disposed.</returns>
     public Memory<byte> Build(CompressionType compression = CompressionType.None)
     {
         _builder.Compress(compression);
         var epoch = LetterSequence.EpochOf(_lastLetter);
-        return _builder.Build(_producerId, epoch, LetterSequence.BaseSequenceOf(_lastLetter)).ToArray();
+        return _builder.Build(_producerId, epoch, LetterSequence.BaseSequenceOf(_lastLetter));
     }
 
     public void Dispose() => _builder.Dispose();
@@ -94,14 +95,14 @@ internal sealed class LetterBatch : IDisposable
             _topic,
             _topicId,
             _partition,
-            Number("offset", record.Offset),
+            new(DeadLetter.Prefix + "offset", Digits(record.Offset)),
             _failure.Attempts,
             _failure.Failures,
             _subscription,
             _failure.First,
             _lastFailure,
-            Number("timestamp", record.Timestamp),
-            Text("id", id),
+            new(DeadLetter.Prefix + "timestamp", Digits(record.Timestamp)),
+            new(DeadLetter.Prefix + "id", Encoding.UTF8.GetBytes(id)),
         ];
         if (RedriveMessageId.Hide(record.Delivery.MessageId) is { } messageId)
         {
@@ -113,7 +114,9 @@ internal sealed class LetterBatch : IDisposable
             added = [.. added, Text("exception", exception)];
         }
 
-        return [.. Array.FindAll(record.Headers, header => !IsReplaced(header.Key, added)), .. added];
+        return record.Headers.Length == 0
+            ? added
+            : [.. Array.FindAll(record.Headers, header => !IsReplaced(header.Key, added)), .. added];
     }
 
     private static bool IsReplaced(string key, RecordHeader[] added) =>
@@ -123,8 +126,9 @@ internal sealed class LetterBatch : IDisposable
     private static RecordHeader Text(string name, string value) =>
         new(DeadLetter.Prefix + name, Encoding.UTF8.GetBytes(value));
 
-    private static RecordHeader Number(string name, long value) =>
-        Text(name, value.ToString(CultureInfo.InvariantCulture));
+    private static RecordHeader Number(string name, long value) => new(DeadLetter.Prefix + name, Digits(value));
+
+    private static byte[] Digits(long value) => Encoding.UTF8.GetBytes(value.ToString(CultureInfo.InvariantCulture));
 
     private static RecordHeader Time(string name, long unixMilliseconds) => Text(
         name,

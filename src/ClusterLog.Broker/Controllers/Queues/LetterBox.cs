@@ -8,6 +8,7 @@ using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Replication.Shards;
+using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Broker.Controllers.Queues;
 
@@ -27,6 +28,9 @@ internal sealed class LetterBox(
     /// <summary>The maximum size of a letter's batch. Record size limits do not apply: the record has already been accepted.</summary>
     public int BytesMax => frameBytesMax - ProtocolLimits.ProduceOverheadBytesMax;
 
+    /// <summary>Null gives each batch an array of its own.</summary>
+    public PayloadMemory? Payloads { get; init; }
+
     /// <summary>Called after a letter is committed.</summary>
     public Action<PartitionInfo>? OnAppended { get; set; }
 
@@ -39,10 +43,10 @@ internal sealed class LetterBox(
 
     /// <summary>Appends a batch, and waits for its commit.</summary>
     /// <param name="group">The partition's.</param>
-    /// <param name="letter">One batch, which is the partition's from now on.</param>
+    /// <param name="batch">One batch, which is copied before the call returns.</param>
     /// <param name="holdsLetters">Whether it has a <see cref="LetterSequence"/>.</param>
     /// <returns>As for a <see cref="LetterQuestion"/>.</returns>
-    public async Task<LetterResponse> AppendAsync(GroupId group, Memory<byte> letter, bool holdsLetters = false)
+    public async Task<LetterResponse> AppendAsync(GroupId group, ReadOnlySequence<byte> batch, bool holdsLetters)
     {
         if (!metadata().ByGroup.TryGetValue(group, out var partition))
         {
@@ -55,9 +59,12 @@ internal sealed class LetterBox(
             return new(refusal.Code, refusal.Message);
         }
 
+        var letter = Payloads?.Rent((int)batch.Length) ?? new byte[batch.Length];
+        batch.CopyTo(letter.Span);
         var validation = RecordBatchValidator.Validate(letter.Span, recordBytesMax: int.MaxValue);
         if (!validation.IsValid || !RecordBatchHeader.TryRead(letter.Span, out var header))
         {
+            PayloadSlice.Discard(letter);
             return new(validation.Error, $"{partition}: {validation.Message}");
         }
 
@@ -68,7 +75,7 @@ internal sealed class LetterBox(
             IsFromBroker = true,
             HoldsLetters = holdsLetters,
         };
-        work.PrepareAppendTime(payloads: null, bytesMax: int.MaxValue);
+        work.PrepareAppendTime(Payloads, bytesMax: int.MaxValue);
         shards.PostOrAbandon(group, work);
         var answer = await reply.Answer;
         if (answer.Error == ErrorCode.None)
@@ -84,7 +91,7 @@ internal sealed class LetterBox(
 
     /// <summary>Does so for a peer.</summary>
     public Task<LetterResponse> AnswerAsync(LetterRequest request) =>
-        AppendAsync(request.Group, request.Batch.ToArray(), request.HoldsLetters);
+        AppendAsync(request.Group, request.Batch, request.HoldsLetters);
 
     private static long FindLastLetter(Shard shard, GroupId group, long producerId) =>
         LetterSequence.LastOf((shard.Find(group)?.Machine as Partition)?.Producers.Find(producerId));

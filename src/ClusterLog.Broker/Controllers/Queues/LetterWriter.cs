@@ -11,14 +11,23 @@ namespace ClusterLog.Broker.Controllers.Queues;
 internal sealed class LetterWriter(
     LeaseReader reader, LetterBox box, Func<MetadataSnapshot> metadata, TimeProvider time, ILogger logger)
 {
-    /// <summary>The size of a batch with several letters. It also limits the memory of one queue.</summary>
-    public const int BatchBytesMax = 512 << 10;
+    /// <summary>The size of a batch with several letters. Its copies stay out of the large object heap.</summary>
+    public const int BatchBytesMax = 480 << 10;
+
+    public LetterBatch NewBatch(DeadRecords dead)
+    {
+        // The topic may have been deleted or retired since the records were found.
+        var snapshot = metadata();
+        var name = snapshot.ByGroup.GetValueOrDefault(dead.Partition.Group)?.Topic;
+        var topicId = snapshot.Topics.GetValueOrDefault(name ?? "")?.Id ?? Guid.Empty;
+        return new(dead.Partition, dead.Subscription, topicId, time.GetUtcNow().ToUnixTimeMilliseconds());
+    }
 
     /// <summary>
-    /// The letters of as many of the first records as fit. Empty if the first one needs <see cref="ReadFirstAsync"/>,
+    /// Adds the letters of as many of the first records as fit: none if the first needs <see cref="ReadFirstAsync"/>,
     /// because it is large, malformed or gone.
     /// </summary>
-    public async Task<(Memory<byte> Batch, int Count)> TryWriteSeveralAsync(DeadRecords dead)
+    public async Task WriteSeveralAsync(DeadRecords dead, LetterBatch batch)
     {
         using var buffers = reader.NewBuffers();
         using var memory = new RecordMemory();
@@ -27,7 +36,6 @@ internal sealed class LetterWriter(
         QueueLease[] leases = [.. dead.Runs.OrderBy(static run => run.First).Select(LeaseOf)];
         var records = Decode(await reader.ReadAsync(dead.Partition, leases, 2 * BatchBytesMax, buffers), memory);
 
-        using var batch = NewBatch(dead);
         var bytesMax = Math.Min(BatchBytesMax, box.BytesMax);
         foreach (var (run, offset) in OffsetsOf(dead.Runs))
         {
@@ -39,8 +47,6 @@ internal sealed class LetterWriter(
                 break;
             }
         }
-
-        return batch.Count == 0 ? default : (batch.Build(), batch.Count);
     }
 
     /// <summary>Reads the batch that holds the first record; none if that was deleted.</summary>
@@ -67,7 +73,7 @@ internal sealed class LetterWriter(
                 logger.LetterSubstituted(run.First, dead.Partition, dead.Subscription.Name);
             }
 
-            return letter;
+            return letter.ToArray();
         }
 
         throw new InvalidOperationException($"No form of the letter of offset {run.First} fits {bytesMax} bytes.");
@@ -112,14 +118,5 @@ internal sealed class LetterWriter(
         }
 
         return records;
-    }
-
-    private LetterBatch NewBatch(DeadRecords dead)
-    {
-        // The topic may have been deleted or retired since the records were found.
-        var snapshot = metadata();
-        var name = snapshot.ByGroup.GetValueOrDefault(dead.Partition.Group)?.Topic;
-        var topicId = snapshot.Topics.GetValueOrDefault(name ?? "")?.Id ?? Guid.Empty;
-        return new(dead.Partition, dead.Subscription, topicId, time.GetUtcNow().ToUnixTimeMilliseconds());
     }
 }

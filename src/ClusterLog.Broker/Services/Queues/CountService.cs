@@ -35,7 +35,9 @@ internal sealed class CountService(ClientServices services)
         var end = count.End;
         for (var looks = 1; (count.IsShedding || count.UnsortedFrom < end) && services.Time.GetElapsedTime(request.StartedAt) < SettlingMax; looks++)
         {
-            await Task.Delay(ReceiveService.SortingPause, services.Time, request.Caller.Closed);
+            // Most waits are for one commit, and some clients declare a queue before each message.
+            var pause = TimeSpan.FromMilliseconds(Math.Min(looks, ReceiveService.SortingPause.TotalMilliseconds));
+            await Task.Delay(pause, services.Time, request.Caller.Closed);
             count = await LookAsync(found, sweeps: looks < SweepsMax || count.UnsortedFrom < end);
         }
 

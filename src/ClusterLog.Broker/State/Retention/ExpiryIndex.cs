@@ -11,7 +11,7 @@ internal sealed class ExpiryIndex(IRetentionHost partition)
 {
     private const int ReadBytesMax = 1 << 20;
     private const int ReadBytesPerRecord = 4 << 10;
-    private const int ReadsPerSecondMax = 64;
+    private const int ReadsPerSecondMax = 256;
 
     /// <summary>Beyond this, neighbouring spans merge.</summary>
     private const int SpansMax = 4_096;

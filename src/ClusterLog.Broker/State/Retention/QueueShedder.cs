@@ -20,6 +20,9 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
     private int _sparedRanges;
     private QueueExpiry? _expiry;
 
+    // Whether a sweep was due while the last proposal was under way.
+    private bool _isSweepOwed;
+
     // The high watermark at the last look for an excess.
     private long _shedAt;
 
@@ -47,6 +50,13 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
         var hasTtl = partition.Address.ServedSubscriptions.Any(static subscription => subscription.Settings.Policy.TtlMs is not null);
         _expiry = hasTtl || Queues.Table.ExpiriesEnd > partition.StartOffset ? _expiry ?? new QueueExpiry(partition) : null;
         _expiry?.OnChanged(hasTtl);
+        if (_isSweepOwed && CanPropose)
+        {
+            // The timer alone would go on only once a second.
+            _isSweepOwed = false;
+            Replica.CallSoon();
+        }
+
         Schedule(_sparedRanges > ScheduledWork.RangesPerCommitMax ? RecheckMilliseconds : 0);
     }
 
@@ -82,6 +92,7 @@ internal sealed class QueueShedder(IRetentionHost partition) : IQueueShedder
     {
         if (!CanPropose)
         {
+            _isSweepOwed = _expiry is not null;
             _expiry?.CallAt(0);
             return;
         }
