@@ -24,7 +24,7 @@ internal sealed record ScheduleState(
     string? Error = null)
 {
     public static CatalogKey Key { get; } =
-        new("clusterlog.backup-schedule", AclResourceType.Cluster, SecurityNames.Any);
+        new(BackupHistory.ScheduleKind, AclResourceType.Cluster, SecurityNames.Any);
 
     /// <summary>A missing or malformed entry gives the initial state.</summary>
     public static ScheduleState Decode(CatalogEntry? entry, string clusterId)

@@ -21,8 +21,6 @@ namespace ClusterLog.Protocol.Batches;
 /// </summary>
 internal ref struct RecordBatchReader
 {
-    private static readonly NameCache HeaderNames = new();
-
     private const int FieldCount = 4;
 
     private readonly DeliveryBlock _deliveries;
@@ -37,7 +35,7 @@ internal ref struct RecordBatchReader
     private RecordBatchReader(ReadOnlyMemory<byte> records, DeliveryBlock deliveries, scoped in RecordBatchHeader header)
     {
         (Records, _deliveries) = (records, deliveries);
-        _reader = new WireReader(records) { Names = HeaderNames };
+        _reader = new WireReader(records) { Names = NameCache.OfHeaders };
         Header = header;
     }
 

@@ -8,6 +8,9 @@ namespace ClusterLog.Protocol.Catalog;
 internal static class BackupHistory
 {
     public const string Kind = "clusterlog.backup-history";
+
+    /// <summary>The kind of the entry with the state of scheduled backups.</summary>
+    public const string ScheduleKind = "clusterlog.backup-schedule";
     public const int RunsMax = 30;
 
     /// <summary>Longer locations and errors are cut, so that three runs always fit in the entry.</summary>

@@ -14,6 +14,9 @@ internal sealed class NameCache
 
     private readonly string?[] _names = new string?[Places];
 
+    /// <summary>For the names of records' headers, which most records of a topic share.</summary>
+    public static NameCache OfHeaders { get; } = new();
+
     /// <summary>The text of these bytes; null where they are too many for a name, or not ASCII.</summary>
     public string? Find(ReadOnlySpan<byte> bytes)
     {

@@ -87,6 +87,15 @@ public sealed class ConfigurationLoaderTests
             && error.Found == "1 MiB, the default");
     }
 
+    [Fact]
+    public void Load_WithoutAValueThatIsNeeded_SaysThatThereIsNone()
+    {
+        var loaded = ConfigurationLoader.Load(
+            Json("""{ "BrokerId": 1, "Cluster": "1=a:1", "ClientListen": "0.0.0.0:9400" }"""));
+
+        Assert.Contains(loaded.Errors, static error => error.Found == "nothing, with ClientListen 0.0.0.0:9400");
+    }
+
     [Theory]
     [InlineData("Shards", "1.5", "a whole number; 1 to 64")]
     [InlineData("Shards", "99999999999", "a whole number; 1 to 64")]

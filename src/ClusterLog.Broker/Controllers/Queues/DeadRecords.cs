@@ -33,5 +33,5 @@ internal sealed record DeadRecords(
 
     /// <summary>The exception for a letter of one of the runs, if it is known.</summary>
     public string? FindException(QueueRun run, long letter) =>
-        run.Details.Length > 0 ? run.Details : Details.FindRecent(new(Partition.Group, Subscription.Id, letter));
+        Details.Find(new(Partition.Group, Subscription.Id, letter), run);
 }

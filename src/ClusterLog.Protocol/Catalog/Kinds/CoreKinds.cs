@@ -43,7 +43,7 @@ internal static class CoreKinds
         new(BackupHistory.Kind, Writers.Clients, TenantCharge.Definition, RestoreScope.Never,
             LinkScope.None, LinkLevel: 0, Secret: null, Hide: null, Audit: null,
             TopicClaim.None, ExportScope.None, Listing: null, Blocks: null),
-        new("clusterlog.backup-schedule", Writers.Clients, TenantCharge.Definition, RestoreScope.Cluster,
+        new(BackupHistory.ScheduleKind, Writers.Clients, TenantCharge.Definition, RestoreScope.Cluster,
             LinkScope.None, LinkLevel: 0, Secret: null, Hide: null, Audit: null,
             TopicClaim.None, ExportScope.None, Listing: null, Blocks: null),
         new(PushFailure.Kind, Writers.Clients, TenantCharge.Definition, RestoreScope.Never,

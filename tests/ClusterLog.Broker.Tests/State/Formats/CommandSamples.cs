@@ -45,6 +45,7 @@ internal static class CommandSamples
         .With<PendingClaim>("RecordsMax", static s => Count(s))
         .With(Changes)
         .With<DelayChange>("DueAt", static s => Math.Min(s.Next<long>(), DeliveryAttributes.NotBeforeMax))
+        .With<DelayChange>("Priority", static s => Math.Min(s.Next<byte>(), DeliveryAttributes.PriorityMax))
         .With<SettleChange>("Count", static s => Count(s))
         .With<SettleChange>("Priority", static s => Priority(s))
         .With(static s => new QueuePick(s.Next<long>(), Count(s), s.Next<ulong>(), Priority(s)));
