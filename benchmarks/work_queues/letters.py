@@ -66,7 +66,8 @@ def measure(servers: ClusterLog | RabbitMq, options: argparse.Namespace) -> Rate
     rates: Rates = {}
     for turn in range(options.rounds + 1):
         measured = run_round(servers, options)
-        harness.say(f"{type(servers).__name__}: " + ", ".join(f"{name} {rate:,.0f}/s" for name, rate in measured.items()))
+        line = ", ".join(f"{name} {rate:,.0f}/s" for name, rate in measured.items())
+        harness.say(f"{type(servers).__name__}: {line}")
         for name, rate in measured.items() if turn else ():
             rates.setdefault(name, []).append(rate)
     for name, values in rates.items():

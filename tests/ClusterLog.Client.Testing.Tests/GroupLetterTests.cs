@@ -184,7 +184,9 @@ public sealed class GroupLetterTests : IAsyncLifetime
         string topic, long offset, string value, int partition, params (string Name, string Value)[] more)
     {
         (string Name, string Value)[] headers =
-            [("reason", "no"), ("topic", topic), ("partition", "0"), ("offset", $"{offset}"), ("attempts", "5"), .. more];
+        [
+            ("reason", "no"), ("topic", topic), ("partition", "0"), ("offset", $"{offset}"), ("attempts", "5"), .. more,
+        ];
         var letter = new ProducerRecord("billing.dead", Encoding.UTF8.GetBytes(value))
         {
             Partition = partition,

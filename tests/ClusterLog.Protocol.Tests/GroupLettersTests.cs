@@ -18,7 +18,8 @@ public sealed class GroupLettersTests
     public void IsLetterOf_GoesByWhoWroteLast(string headers, bool expected)
     {
         var parsed = headers.Split(' ').Select(static header => header.Split('='))
-            .Select(static parts => new RecordHeader("clusterlog.failed." + parts[0], Encoding.UTF8.GetBytes(parts[^1])));
+            .Select(static parts =>
+                new RecordHeader("clusterlog.failed." + parts[0], Encoding.UTF8.GetBytes(parts[^1])));
         Assert.Equal(expected, GroupLetters.IsLetterOf("billing", [.. parsed]));
     }
 }

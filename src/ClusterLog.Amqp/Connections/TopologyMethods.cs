@@ -144,7 +144,8 @@ internal sealed class TopologyMethods(ConnectionState connection, int channel, V
             : new QueueDefinition(isDurable, isExclusive, autoDelete).With(arguments, host.DefaultQueueType);
         var (queue, messages) = await (definition is null ? CountAsync(name) : DeclareAndCountAsync(name, definition));
         var consumers = queues.Streams.CountConsumers(queue);
-        connection.Reply(noWait, channel, Method.QueueDeclareOk, writer => writer.Text(name).Long(messages).Long(consumers));
+        connection.Reply(
+            noWait, channel, Method.QueueDeclareOk, writer => writer.Text(name).Long(messages).Long(consumers));
     }
 
     private async Task<(Queue Queue, int Messages)> CountAsync(string name)

@@ -43,7 +43,8 @@ public sealed class DeadLetterTests : IAsyncDisposable
     public async Task Show_OfAPosition_PrintsTheExceptionAsText()
     {
         var exception = RecordHeader.Text("clusterlog.failed.exception", "IOException: \u001b[2J\n   at Send()\n");
-        _cluster.DeadLetters[1] = _cluster.DeadLetters[1] with { Headers = [.. _cluster.DeadLetters[1].Headers, exception] };
+        var second = _cluster.DeadLetters[1];
+        _cluster.DeadLetters[1] = second with { Headers = [.. second.Headers, exception] };
 
         var shown = await RunAsync("dlq", "show", "mails", "orders/1@5");
 

@@ -57,7 +57,8 @@ internal sealed partial class MemoryCluster
     public Task<IReadOnlyList<GroupDeadLetterSummary>> ListGroupDeadLettersAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<GroupDeadLetterSummary>>([]);
 
-    public Task<string> FindLetterSourceAsync(string name, CancellationToken cancellationToken) => Task.FromResult(name);
+    public Task<string> FindLetterSourceAsync(string name, CancellationToken cancellationToken) =>
+        Task.FromResult(name);
 
     public IAsyncEnumerable<ConsumedRecord> ReadDeadLettersAsync(string subscription, CancellationToken cancellationToken) =>
         DeadLetters.ToAsyncEnumerable();

@@ -49,7 +49,8 @@ internal sealed class RetirementWorkload : IWorkload
 
     public async void Start(World world)
     {
-        await UntilAsync(() => _newest.Topics.ContainsKey(Letters), Propose(new CreateTopicCommand(Letters, 1, 3, 1, [])));
+        await UntilAsync(
+            () => _newest.Topics.ContainsKey(Letters), Propose(new CreateTopicCommand(Letters, 1, 3, 1, [])));
         await Task.WhenAll(Enumerable.Range(0, NameCount).Select(number => UseNameAsync($"queue-{number}")));
         while ((_missing = FindLeftOver()) is not null)
         {
@@ -208,7 +209,8 @@ internal sealed class RetirementWorkload : IWorkload
         var work = at.Life.NewSettle(
             at.Partition,
             queue.Info,
-            rejected.ConvertAll(lease => new SettledItem(lease.First, lease.Count, lease.Token, SettleVerb.Reject, 0, "")));
+            rejected.ConvertAll(
+                lease => new SettledItem(lease.First, lease.Count, lease.Token, SettleVerb.Reject, 0, "")));
         at.Life.Post(at.Partition.Group, work);
         var errors = await work.Answer;
         foreach (var lease in rejected.Where((_, index) => errors[index] == ErrorCode.None))
@@ -294,7 +296,8 @@ internal sealed class RetirementWorkload : IWorkload
             {
                 await request(life);
             }
-            catch (Exception error) when (error is BrokerException || (error is OperationCanceledException && life.IsDead))
+            catch (Exception error)
+                when (error is BrokerException || (error is OperationCanceledException && life.IsDead))
             {
                 _world.Trace.Note($"client: retirement: {error.Message}");
             }

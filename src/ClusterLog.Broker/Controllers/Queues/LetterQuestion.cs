@@ -7,8 +7,8 @@ using ClusterLog.Replication.Peers;
 namespace ClusterLog.Broker.Controllers.Queues;
 
 /// <summary>
-/// How a broker has another append dead letters to a partition that the other one leads, over the mesh. A reader skips fields that it
-/// does not know.
+/// How a broker has another append dead letters to a partition that the other one leads, over the mesh. A reader skips
+/// fields that it does not know.
 /// <code>
 /// request   [8, group, batch, holdsLetters]
 /// response  [error, message, nextLetter]      0: all letters are there; ProducerFenced: those below nextLetter are

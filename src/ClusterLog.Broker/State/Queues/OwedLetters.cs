@@ -18,7 +18,7 @@ internal sealed class OwedLetters(IQueueHost partition)
 
     private PartitionQueues Queues => partition.Queues;
 
-    /// <summary>The offset from which records are no longer a subscription's: its topic may still take new ones.</summary>
+    /// <summary>The offset from which records are not a retired queue's: its topic may still take new ones.</summary>
     public long EndOf(SubscriptionInfo subscription)
     {
         if (!subscription.Settings.IsRetired || subscription.IsRetiredWithTopic)

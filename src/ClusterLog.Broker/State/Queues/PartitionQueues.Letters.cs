@@ -10,7 +10,7 @@ internal sealed partial class PartitionQueues
 
     public OwedLetters Owed => field ??= new(_partition);
 
-    /// <summary>Half of the dead records that discards can cause in one queue. So many mean that it is behind.</summary>
+    /// <summary>A queue with so many dead records is behind. Discards can cause twice as many.</summary>
     public long DeadMax => Math.Max(1, Replica.Host().QueueRecordsMax / SubscriptionCount / 4);
 
     private void CallCourier()

@@ -46,7 +46,7 @@ internal sealed record QueueRun(long First, long End, RunState State)
     /// <summary>Of dead and parked ones why they failed last, in words; else empty.</summary>
     public string Reason { get; init; } = string.Empty;
 
-    /// <summary>Of dead ones the exception for their letters, if it is known; see <see cref="ExplainChange"/>.</summary>
+    /// <summary>The exception for the letters of dead records, if known; see <see cref="ExplainChange"/>.</summary>
     public string Details { get; init; } = string.Empty;
 
     /// <summary>What workers have said of the failures after which they came again, as a <see cref="ReasonList"/>.</summary>

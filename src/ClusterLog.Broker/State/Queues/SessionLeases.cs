@@ -48,7 +48,8 @@ internal sealed class SessionLeases(IQueueHost partition)
     /// <summary>Whether a session that has ended holds leases of a queue.</summary>
     public bool HasAbandoned(PartitionQueue queue)
     {
-        if (queue.Runs.Leased > 0 && partition.Address.FindSubscription(queue.Subscription) is { Settings.IsRetired: true })
+        if (queue.Runs.Leased > 0
+            && partition.Address.FindSubscription(queue.Subscription) is { Settings.IsRetired: true })
         {
             return true;
         }

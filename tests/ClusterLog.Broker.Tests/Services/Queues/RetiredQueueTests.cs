@@ -110,7 +110,8 @@ public sealed class RetiredQueueTests(DefaultBroker broker) : IClassFixture<Defa
         await using var worker = _client.OpenWorker(_name);
         foreach (var value in values)
         {
-            await producer.ProduceAsync(new ProducerRecord(_name, System.Text.Encoding.UTF8.GetBytes(value)), Cancelled);
+            var record = new ProducerRecord(_name, System.Text.Encoding.UTF8.GetBytes(value));
+            await producer.ProduceAsync(record, Cancelled);
             var leased = await worker.ReceiveAsync(1, TimeSpan.FromSeconds(30), Cancelled);
             await worker.RejectAsync(leased, "no", Cancelled);
         }

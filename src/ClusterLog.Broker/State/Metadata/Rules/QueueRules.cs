@@ -108,7 +108,8 @@ internal static class QueueRules
         var seal = before.Catalog.Find(QueueSeal.KeyOf(queue.Topic));
         if (command.SealVersion != 0 && seal?.Version != command.SealVersion)
         {
-            return Applied.Refuse(before, ErrorCode.MetadataNotAvailable, $"Queue '{queue.Name}' may have new records.");
+            return Applied.Refuse(
+                before, ErrorCode.MetadataNotAvailable, $"Queue '{queue.Name}' may have new records.");
         }
 
         var cause = command switch

@@ -39,7 +39,7 @@ internal static class RetirementRules
         return Applied.Done(after.With(after.Subscriptions.AddRange(moved)));
     }
 
-    /// <summary>Whether a queue can owe dead letters. Those of a read-only topic are the other site's to send.</summary>
+    /// <summary>Whether a queue can owe dead letters. The other site sends those of a read-only topic.</summary>
     public static bool CanRetire(MetadataSnapshot snapshot, SubscriptionInfo queue) =>
         snapshot.FeatureLevel >= FeatureLevel.Letters
         && queue.Settings is { IsRetired: false, ShareGroup: "", KeepsRejected: true }
