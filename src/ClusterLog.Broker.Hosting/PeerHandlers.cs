@@ -12,7 +12,6 @@ using ClusterLog.Broker.Hosting.Joining;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.Services.Groups;
-using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Broker.Hosting;

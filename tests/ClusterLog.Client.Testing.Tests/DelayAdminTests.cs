@@ -189,6 +189,20 @@ public sealed class DelayAdminTests : IAsyncLifetime
         Assert.Equal(DelayOutcome.Cancelled, (await Admin.Delays.CancelAsync(sent[0], Token)).Outcome);
     }
 
+    [Fact]
+    public async Task Cancel_InAFullQueue_MakesRoom()
+    {
+        await SubscribeAsync("work", (SubscriptionSetting.DepthRecords, "2"));
+        foreach (var record in await ProduceAsync(Delayed("a"), Delayed("b")))
+        {
+            await Admin.Delays.CancelAsync(record, Token);
+        }
+
+        await ProduceAsync(Record("c"));
+
+        Assert.Equal("c", await TakeAsync("work", 1));
+    }
+
     private static ProducerRecord Record(string value) => new("t", Encoding.UTF8.GetBytes(value)) { Partition = 0 };
 
     private static ProducerRecord Delayed(string value) => Record(value) with { DeliverAfter = Day };

@@ -173,6 +173,19 @@ public sealed class GroupLetterTests : IAsyncLifetime
         Assert.Equal(1, (await SummaryAsync()).Unhandled);
     }
 
+    [Fact(Timeout = TimeoutMs)]
+    public async Task Redrive_WithAKeyInATopicThatNobodyReads_HoldsUpNoOtherTopic()
+    {
+        await WriteReleasedLetterAsync("refunds", 0, "waits", 0);
+        await WriteReleasedLetterAsync("orders", 0, "goes", 0);
+        await using var member = Start("orders");
+
+        await Admin.RedriveAsync(Source, null, Token);
+
+        await UntilAsync(async () => await SummaryAsync() is { Count: 0, Unhandled: 1 });
+        Assert.Equal("a/b"u8.ToArray(), Assert.Single(_handled).Key!.Value.ToArray());
+    }
+
     private async Task<GroupDeadLetterSummary> SummaryAsync() =>
         Assert.Single(await Admin.ListGroupDeadLettersAsync(Token));
 
@@ -189,6 +202,7 @@ public sealed class GroupLetterTests : IAsyncLifetime
         ];
         var letter = new ProducerRecord("billing.dead", Encoding.UTF8.GetBytes(value))
         {
+            Key = "a/b"u8.ToArray(),
             Partition = partition,
             Headers = [.. headers.Select(static one => RecordHeader.Text("clusterlog.failed." + one.Name, one.Value))],
         };

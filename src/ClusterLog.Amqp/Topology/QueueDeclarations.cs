@@ -77,11 +77,14 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
     }
 
     /// <summary>Counts ready messages. Like any use, this restarts <c>x-expires</c>.</summary>
-    public async Task<int> CountAsync(Queue queue, CancellationToken cancellationToken)
+    public async Task<int> CountAsync(Queue queue, CancellationToken cancellationToken) =>
+        int.CreateSaturating((await CountByStateAsync(queue, cancellationToken)).Ready);
+
+    private async Task<QueueDepth> CountByStateAsync(Queue queue, CancellationToken cancellationToken)
     {
         await (queue.Definition.Expires is null ? Task.CompletedTask : host.Admin.Queues.TouchAsync(queue.Subscription, cancellationToken));
         await host.ResolveAsync(queue, cancellationToken);
-        return int.CreateSaturating((await host.Admin.Queues.CountAsync(queue.Subscription, cancellationToken)).Ready);
+        return await host.Admin.Queues.CountAsync(queue.Subscription, cancellationToken);
     }
 
     /// <summary>Returns the number of deleted messages. A missing queue is no error.</summary>
@@ -101,7 +104,8 @@ internal sealed class QueueDeclarations(VirtualHost host) : IAsyncDisposable
 
         try
         {
-            var count = await CountAsync(queue, cancellationToken);
+            var counts = await CountByStateAsync(queue, cancellationToken);
+            var count = int.CreateSaturating(counts.Ready + counts.Delayed + counts.Retrying);
             if ((ifEmpty && count > 0) || (ifUnused && Streams.CountConsumers(queue) > 0))
             {
                 throw AmqpException.Precondition($"{host.Describe("queue", name)} {(ifEmpty && count > 0 ? "not empty" : "in use")}");

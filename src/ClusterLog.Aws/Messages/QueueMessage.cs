@@ -11,7 +11,7 @@ namespace ClusterLog.Aws.Messages;
 internal sealed record QueueMessage(ReadOnlyMemory<byte> Body, IReadOnlyList<MessageAttribute> Attributes)
 {
     public const int AttributesMax = 10;
-    public const string IdHeader = "aws.message.id";
+    public const string IdHeader = Protocol.Batches.MessageIdHeaders.Aws;
     public const string SenderHeader = "aws.sender";
     private const string DeduplicationHeader = "aws.deduplication.id";
     public const string TraceHeader = "aws.trace";

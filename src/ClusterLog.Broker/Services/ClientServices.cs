@@ -9,7 +9,6 @@ using ClusterLog.Broker.Controllers.Transactions;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
-using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.Services.Registry;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;

@@ -100,7 +100,7 @@ internal static class DeadLetterText
         var gone = result.Gone == 0 ? string.Empty
             : areCopies
                 ? $"{kept} whose topic or filter the subscription no longer matches.\n"
-            : $"{kept} whose original is no longer in the topic. Use --copies to produce copies.\n";
+            : $"{kept} whose original is deleted or has expired. Use --copies to produce copies.\n";
         return $"Redrove {HumanFormat.Count(result.Redriven, "record")} to {Source(subscription)}.\n{gone}";
     }
 }

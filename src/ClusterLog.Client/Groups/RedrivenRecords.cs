@@ -102,7 +102,7 @@ internal sealed class RedrivenRecords(
     /// <summary>The record as the handler gets it; null unless this member has its partition.</summary>
     private (GroupPartition Partition, ConsumedRecord Record)? FindPartition(LeasedRecord leased) =>
         LetterOrigin.Restore(leased.Record) is { } record && assignment.Find(record.Partition) is { } partition
-            ? (partition, record with { IsRedriven = true })
+            ? (partition, record with { Key = RedrivenKey.Restore(record.Key), IsRedriven = true })
             : null;
 
     private static Task PassOnAsync(Worker worker, List<LeasedRecord> records)

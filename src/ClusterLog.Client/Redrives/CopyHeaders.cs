@@ -21,7 +21,8 @@ internal sealed class CopyHeaders(ClusterAccess access, string source, RedriveOp
                 .Concat(letter.Headers.Where(static header => header.Name == RecordIdentities.Header));
             var own = headers.Where(static header => header.Name != RecordIdentities.Header
                 && !header.Name.StartsWith(LetterHeaders.Prefix, StringComparison.Ordinal));
-            return copy with { Headers = [.. own, .. origin] };
+            var key = RedrivenKey.Of(letter.GetHeader(LetterHeaders.Topic) ?? string.Empty, copy.Key);
+            return copy with { Key = key, Headers = [.. own, .. origin] };
         }
 
         // Copies that nobody asked for, and moves, have only one reader, which has not handled the original.

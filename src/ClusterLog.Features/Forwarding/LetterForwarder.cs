@@ -83,13 +83,31 @@ internal sealed class LetterForwarder : IAsyncDisposable
         return records;
     }
 
+    /// <summary>
+    /// A policy gives its queue a new buffer. Letters that wait for a route follow it, because it may correct theirs.
+    /// </summary>
+    private static CatalogEntry? FindRoute(MetadataSnapshot snapshot, string buffer)
+    {
+        var own = snapshot.Catalog.Find(DeadLetterRoute.KeyOf(buffer));
+        var queue = DeadLetterRoute.QueueOf(buffer) ?? string.Empty;
+        if (DeadLetterRoute.Of(own) is not { KeepsUnroutable: true }
+            || snapshot.Subscriptions.GetValueOrDefault(queue) is not { } source)
+        {
+            return own;
+        }
+
+        // Only a route that keeps them too: a new queue of the same name must not have them dropped.
+        var current = snapshot.Catalog.Find(DeadLetterRoute.KeyOf(source.Settings.DeadLetterTopic));
+        return DeadLetterRoute.Of(current) is { Exchange: not null, KeepsUnroutable: true } ? current : own;
+    }
+
     private async Task<QueueStep> RunAsync(
         GroupId group, LogIndex id, bool isRetry, CancellationToken cancellationToken)
     {
         var snapshot = Metadata();
         if (snapshot.ByGroup.GetValueOrDefault(group) is not { Config.IsReadOnly: false } partition
             || partition.FindSubscription(id) is not { } subscription
-            || snapshot.Catalog.Find(DeadLetterRoute.KeyOf(subscription.Name)) is not { } entry
+            || FindRoute(snapshot, subscription.Name) is not { } entry
             || DeadLetterRoute.Of(entry) is not { } route
             || await Letters.TryListAsync(partition, subscription, skipsLeased: true) is not { Count: > 0 } waiting)
         {

@@ -84,7 +84,7 @@ public sealed class DeadLetterTests : IAsyncDisposable
     {
         Assert.Equal(
             "Redrove 1 record to mails.\n"
-            + "Kept 1 dead letter whose original is no longer in the topic. Use --copies to produce copies.\n",
+            + "Kept 1 dead letter whose original is deleted or has expired. Use --copies to produce copies.\n",
             await RunAsync("dlq", "redrive", "mails", "--where", "tenant=8", "--rate", "10", "--limit", "5"));
         Assert.Equal((10.0, 5), (_cluster.RedriveOptions!.Rate, _cluster.RedriveOptions.RecordsMax));
         using var document = JsonDocument.Parse(await RunAsync("dlq", "redrive", "mails", "--copies", "-o", "json"));

@@ -229,6 +229,18 @@ public sealed class SubscriptionTests
         Assert.Empty(runner.Output);
     }
 
+    [Fact]
+    public async Task Describe_WithLettersThatWaitForAnExchange_WarnsOfThem()
+    {
+        using var runner = NewRunner();
+        runner.Cluster.Subscriptions["mails"] = Mails with { LetterPlaces = [new("mails._dlx-1", true, true, 0)] };
+        runner.Cluster.Subscriptions["mails._dlx-1"] = Mails;
+
+        Assert.Equal(0, await runner.RunAsync("subscription", "describe", "mails"));
+
+        Assert.Contains("'mails._dlx-1' holds 1,003 dead letters not yet", runner.Error, StringComparison.Ordinal);
+    }
+
     private static CommandRunner NewRunner(string? input = null)
     {
         var cluster = new MemoryCluster().With("orders");

@@ -5,8 +5,8 @@ using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Controllers.Sessions;
 using ClusterLog.Broker.Controllers.Tiering;
+using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Groups;
-using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Replication.Peers;
 

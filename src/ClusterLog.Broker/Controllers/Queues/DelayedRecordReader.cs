@@ -1,5 +1,7 @@
+using System.Text;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues.Rescheduling;
+using ClusterLog.Broker.State.Retention;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
@@ -29,24 +31,25 @@ internal static class DelayedRecordReader
         return null;
     }
 
-    /// <summary>Adds an entry's delayed records that have a message id. Most batches need not be opened.</summary>
+    /// <summary>Adds an entry's delayed records that have a message id, of any protocol.</summary>
     public static void Find(LogEntry entry, string messageId, List<FoundDelayed> found)
     {
         if (entry.Kind != EntryKind.Data
             || !RecordBatchHeader.TryRead(entry.Payload.Span, out var header)
-            || !header.Attributes.HasDeliveries
-            || !DeliveryBlock.TryRead(entry.Payload.Span, header, out var block, out _)
-            || !block.HasMessageIds)
+            || !DelayedRanges.HasDelays(entry.Payload, header))
         {
             return;
         }
 
-        for (var i = 0; i < header.RecordCount; i++)
+        using var memory = new RecordMemory();
+        var idBytes = Encoding.UTF8.GetBytes(messageId);
+        var isReadable = RecordBatchReader.TryOpen(entry.Payload, memory, out var batch).IsValid;
+        while (isReadable && batch.TryRead(out var record))
         {
-            if (block[i].NotBefore != 0 && block[i].MessageId == messageId)
+            if (record.Delivery.NotBefore != 0
+                && (record.Delivery.MessageId == messageId || MessageIdHeaders.HasId(record.Headers, idBytes)))
             {
-                var offset = header.Attributes.IsCompacted ? OffsetInCompacted(entry, i) : entry.BaseOffset + i;
-                found.Add(new FoundDelayed(offset, header.MaxTimestamp));
+                found.Add(new FoundDelayed(record.Offset, header.MaxTimestamp));
             }
         }
     }
@@ -82,21 +85,5 @@ internal static class DelayedRecordReader
         }
 
         return null;
-    }
-
-    // In a batch with holes, only the records know their offsets.
-    private static long OffsetInCompacted(LogEntry entry, int index)
-    {
-        using var memory = new RecordMemory();
-        var isReadable = RecordBatchReader.TryOpen(entry.Payload, memory, out var batch).IsValid;
-        for (var i = 0; isReadable && batch.TryRead(out var record); i++)
-        {
-            if (i == index)
-            {
-                return record.Offset;
-            }
-        }
-
-        throw new InvalidDataException($"The compacted batch at offset {entry.BaseOffset} has no record {index}.");
     }
 }

@@ -45,7 +45,7 @@ internal sealed class ShareLeaders(ClientServices services)
         LogIndex subscription, (PartitionInfo, long)[] offsets, CancellationToken cancellationToken) =>
         AskAsync(ShareOperation.Seek, subscription, offsets, cancellationToken);
 
-    /// <summary>Counts the records that are ready or being written, once the leaders know a queue's seal.</summary>
+    /// <summary>Counts the records that wait or are being written, once the leaders know a queue's seal.</summary>
     public Task<ShareOffset[]> CountSealedAsync(
         LogIndex subscription, IEnumerable<PartitionInfo> partitions, long seal, CancellationToken cancellationToken) =>
         AskAsync(
@@ -137,7 +137,8 @@ internal sealed class ShareLeaders(ClientServices services)
         {
             var next = partition.Replica.Log.NextOffset;
             var beingWritten = next - partition.StableOffset;
-            return new(ErrorCode.None, next, partition.Queues.EstimateOf(subscription).Ready + beingWritten);
+            var count = partition.Queues.EstimateOf(subscription);
+            return new(ErrorCode.None, next, count.Ready + count.Delayed + count.Retrying + beingWritten);
         }
     }
 

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues.Rescheduling;
 using ClusterLog.Broker.State.Queues.Sorting;
@@ -14,6 +15,15 @@ internal sealed partial class PartitionQueues
         if (outcome is not (DelayOutcome.Cancelled or DelayOutcome.Rescheduled))
         {
             return;
+        }
+
+        // A cancelled record counts against a depth limit until the sorter has passed it.
+        foreach (var subscription in _partition.Address.ServedSubscriptions)
+        {
+            if (change.Cancels && IsServing && subscription.Settings.Depth.Guards)
+            {
+                Replica.Host().OnToSort(Replica.Group, subscription.Id);
+            }
         }
 
         foreach (var (id, backlog) in _backlogs)

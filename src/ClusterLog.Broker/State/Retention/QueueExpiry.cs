@@ -122,9 +122,15 @@ internal sealed class QueueExpiry(IRetentionHost partition)
     /// <summary>The records below the TTL's end, except delayed ones whose TTL started later.</summary>
     private List<(long First, long End)> Outlived(SubscriptionInfo subscription, long first, long ttlEnd)
     {
-        var younger = Queues.DueTtlOf(subscription) is > 0 and var ttl
-            ? partition.Delays.DueSince(first, ttlEnd, Excess.CutoffOf(ttl, partition.ConfirmedNow))
-            : [];
+        IEnumerable<(long First, long End)> younger = [];
+        if (Queues.DueTtlOf(subscription) is > 0 and var ttl)
+        {
+            // The index of delays keeps the later time of a record that was rescheduled to an earlier one.
+            var cutoff = Excess.CutoffOf(ttl, partition.ConfirmedNow);
+            var advanced = Queues.Table.Delays?.DueBefore(first, ttlEnd, cutoff) ?? [];
+            younger = OffsetRanges.Except(partition.Delays.DueSince(first, ttlEnd, cutoff), advanced);
+        }
+
         return [.. OffsetRanges.Except([(0, ttlEnd)], younger)];
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterLog.Cli.Output;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -40,6 +41,19 @@ internal static class SubscriptionDescribeCommand
         if (topics.FirstOrDefault(topic => topic.Name == subscription.Topic) is { MirrorLink: { } link })
         {
             context.Warn(DescribeMirror(link));
+        }
+
+        foreach (var buffer in subscription.LetterPlaces.Where(static place => place.IsBuffer))
+        {
+            var partitions = await context.TryLookUpAsync(
+                async token => (await cluster.DescribeSubscriptionAsync(buffer.Topic, token)).Partitions,
+                cancellationToken);
+            if (partitions.Sum(static partition => partition.Ready) is > 0 and var waiting)
+            {
+                context.Warn(
+                    $"The queue '{buffer.Topic}' holds {HumanFormat.Count(waiting, "dead letter")} not yet forwarded. "
+                    + "If that lasts, the brokers' logs say why.");
+            }
         }
 
         context.WarnUnanswered(subscription.Unanswered);

@@ -3,6 +3,7 @@ using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Amqp.Clusters;
 using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Routing;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 
@@ -62,6 +63,36 @@ public sealed class ExchangeTypeTests(SharedCluster shared) : AmqpTest(shared)
 
         Assert.Equal(DelayOutcome.Rescheduled, result.Outcome);
         Assert.Equal("m", (await (await Two.ListenAsync("work")).NextAsync()).Body);
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Delayed_AdvancedByItsMessageId_StartsTheTtlAtItsNewTime()
+    {
+        await One.DeclareAsync("dead");
+        await One.DeclareAsync(
+            "work", ("x-message-ttl", 100), ("x-dead-letter-exchange", ""), ("x-dead-letter-routing-key", "dead"));
+        await using var producer = Cluster.Client.CreateProducer();
+        var record = new ProducerRecord(QueueNames.Of("work", Host), "m"u8.ToArray()) { MessageId = "id" };
+        await producer.ProduceAsync(record with { DeliverAfter = TimeSpan.FromHours(1) });
+
+        await Cluster.Client.Admin.Delays.RescheduleAsync(
+            DelayedRecord.WithMessageId(record.Topic, "id"), TimeSpan.Zero);
+
+        Assert.Equal("m", (await (await Two.ListenAsync("dead")).NextAsync()).Body);
+    }
+
+    [Fact]
+    public async Task Delayed_WithAMessageIdProperty_CanBeCancelledByIt()
+    {
+        await DeclareDelayedAsync("work");
+        var properties = Delay(Hour);
+        properties.MessageId = "invoice-1";
+        await One.SendAsync("k", "m", properties, "later");
+
+        var waiting = DelayedRecord.WithMessageId(RouteTopics.DelayedOf(QueueNames.Of("later", Host)), "invoice-1");
+
+        Assert.Equal(DelayOutcome.Cancelled, (await Cluster.Client.Admin.Delays.CancelAsync(waiting)).Outcome);
     }
 
     [Fact]

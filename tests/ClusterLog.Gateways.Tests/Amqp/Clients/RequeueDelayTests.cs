@@ -106,6 +106,20 @@ public sealed class RequeueDelayTests(SharedCluster shared) : AmqpTest(shared)
         Assert.Contains("needs feature level 38", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Delete_WithAMessageThatWaitsForItsRetry_IsRefusedIfEmpty_AndOtherwiseCountsIt()
+    {
+        await One.DeclareAsync("q", ("x-delayed-retry-type", "all"), ("x-delayed-retry-min", HourMs));
+        await One.SendAsync("q", "a");
+        await One.BasicRejectAsync((await GetAsync(One)).DeliveryTag, requeue: true);
+        await GatewayCluster.UntilAsync(async () => (await Admin.Queues.CountAsync(Stored)).Retrying == 1);
+
+        var deleting = Admin.Queues.DeleteIfAsync(Stored, false, true, TestContext.Current.CancellationToken);
+
+        Assert.Equal(ErrorCode.QueueInUse, (await Assert.ThrowsAsync<ClusterLogException>(() => deleting)).Code);
+        Assert.Equal(1u, await One.QueueDeleteAsync("q"));
+    }
+
     private static async Task<BasicGetResult> GetAsync(IChannel channel) =>
         (await channel.BasicGetAsync("q", autoAck: false))!;
 

@@ -116,6 +116,23 @@ public sealed class PolicyJobTests(SharedCluster shared) : AmqpTest(shared)
         }
     }
 
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task CorrectedRoute_ReleasesTheLettersThatWaitForOne()
+    {
+        const string Keys = "dead-letter-strategy=at-least-once overflow=reject-publish dead-letter-exchange=";
+        await PutAsync($"{Keys} dead-letter-routing-key=typo", "^q$");
+        await Task.WhenAll(One.DeclareAsync("q", ("x-queue-type", "quorum")), Two.DeclareAsync("dead"));
+        await One.SendAsync("q", "a");
+        await One.BasicRejectAsync((await One.BasicGetAsync("q", autoAck: false))!.DeliveryTag, requeue: false);
+        var buffer = (await Cluster.Client.Admin.DescribeSubscriptionAsync($"{Host}._.q")).DeadLetterTopic!;
+        await GatewayCluster.UntilAsync(async () => (await Cluster.Client.Admin.Queues.CountAsync(buffer)).Ready == 1);
+
+        await PutAsync($"{Keys} dead-letter-routing-key=dead", "^q$");
+
+        Assert.Equal("a", (await (await Two.ListenAsync("dead")).NextAsync()).Body);
+    }
+
     private Task<long> PutAsync(string definition, string pattern = "") => Cluster.Client.Admin.Catalog.ChangeAsync(
         [CatalogChange.Put(PolicyOf(definition, pattern, host: Host).ToEntry())]);
 

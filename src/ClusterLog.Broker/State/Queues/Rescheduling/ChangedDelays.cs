@@ -71,6 +71,11 @@ internal sealed class ChangedDelays
         .Where(time => time.AgesFrom >= since)
         .Select(static time => (time.Offset, time.Offset + 1));
 
+    /// <summary>The others: those that have started to age before a time.</summary>
+    public IEnumerable<(long First, long End)> DueBefore(long first, long end, long before) => Within(first, end)
+        .Where(time => time.AgesFrom < before)
+        .Select(static time => (time.Offset, time.Offset + 1));
+
     /// <summary>What remains of ascending ranges without the cancelled records.</summary>
     public List<(long First, long End)> WithoutCancelled(IEnumerable<(long First, long End)> ranges) =>
         [.. ranges.SelectMany(range => OffsetRanges.Except([range], Cancelled.RangesIn(range.First, range.End)))];

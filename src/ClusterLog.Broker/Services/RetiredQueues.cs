@@ -8,7 +8,7 @@ using ClusterLog.Replication.Foundation.Threads;
 using ClusterLog.Replication.Peers;
 using ClusterLog.Replication.Shards;
 
-namespace ClusterLog.Broker.Services.Queues;
+namespace ClusterLog.Broker.Services;
 
 /// <summary>
 /// Asks the leaders of partitions whether a queue owes dead letters. On the controller, it deletes each retired queue
