@@ -159,33 +159,59 @@ internal sealed class LetterForwarder : IAsyncDisposable
         }
 
         buffer.Forwarding.BeginPass();
-        var isHeld = false;
-        for (var offset = 0L; waiting.Find(range => range.End > offset) is { End: > 0 } next;)
+        var (isHeld, removal) = (false, Task.FromResult(true));
+        try
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            offset = Math.Max(offset, next.First);
-            using var memory = Reader.NewBuffers();
-            var (start, entries) = await Reader.ReadFromAsync(buffer.Partition, offset, PageBytes, memory);
-            var end = entries.Count > 0 ? entries[^1].NextOffset : start;
-            if (end <= offset)
+            for (var offset = 0L; waiting.Find(range => range.End > offset) is { End: > 0 } next;)
             {
-                return $"Offset {offset} of {buffer.Partition} cannot be read.";
-            }
+                cancellationToken.ThrowIfCancellationRequested();
+                (offset, var done) = await ForwardPageAsync(
+                    buffer, Math.Max(offset, next.First), waiting, route, router, cancellationToken);
 
-            var page = OffsetRanges.Intersect([(offset, end)], waiting).ToList();
-            var batches = entries.Where(static one => one.Kind == EntryKind.Data).Select(static one => one.Payload);
-            var records = Decode(batches)
-                .Where(one => page.Exists(range => range.First <= one.Offset && one.Offset < range.End));
-            var kept = await buffer.Forwarding.ForwardAsync(records, route, router, cancellationToken);
-            var done = OffsetRanges.Except(page, kept.Select(static one => (one, one + 1))).ToList();
-            var removed = await Letters.DiscardAsync(buffer.Partition, buffer.Subscription, done);
-            isHeld |= removed < done.Sum(static one => one.End - one.First);
-            offset = end;
+                // A page is removed while the next one is forwarded.
+                isHeld |= !await removal;
+                removal = TryRemoveAsync(buffer, done);
+            }
+        }
+        finally
+        {
+            // Also after a failure, or the next pass would forward that page again.
+            isHeld |= !await removal;
         }
 
         return buffer.Forwarding.Refusal
             ?? (isHeld ? $"A consumer holds dead letters of '{entry.Key.Resource}'." : null);
     }
+
+    /// <returns>Where the page ends, and which of its letters are in all of their queues.</returns>
+    private async Task<(long End, List<(long First, long End)> Done)> ForwardPageAsync(
+        Buffer buffer,
+        long offset,
+        List<(long First, long End)> waiting,
+        DeadLetterRoute route,
+        LetterRouter router,
+        CancellationToken cancellationToken)
+    {
+        using var memory = Reader.NewBuffers();
+        var (start, entries) = await Reader.ReadFromAsync(buffer.Partition, offset, PageBytes, memory);
+        var end = entries.Count > 0 ? entries[^1].NextOffset : start;
+        if (end <= offset)
+        {
+            throw new InvalidDataException($"Offset {offset} of {buffer.Partition} cannot be read.");
+        }
+
+        var page = OffsetRanges.Intersect([(offset, end)], waiting).ToList();
+        var batches = entries.Where(static one => one.Kind == EntryKind.Data).Select(static one => one.Payload);
+        var records = Decode(batches)
+            .Where(one => page.Exists(range => range.First <= one.Offset && one.Offset < range.End));
+        var kept = await buffer.Forwarding.ForwardAsync(records, route, router, cancellationToken);
+        return (end, [.. OffsetRanges.Except(page, kept.Select(static one => (one, one + 1)))]);
+    }
+
+    /// <summary>False if a consumer holds some of the letters.</summary>
+    private async Task<bool> TryRemoveAsync(Buffer buffer, List<(long First, long End)> done) =>
+        await Letters.DiscardAsync(buffer.Partition, buffer.Subscription, done)
+            >= done.Sum(static range => range.End - range.First);
 
     private async Task<bool> TryOpenDelaysAsync(DeadLetterRoute route, CancellationToken cancellationToken)
     {

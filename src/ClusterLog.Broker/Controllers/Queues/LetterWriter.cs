@@ -12,7 +12,7 @@ internal sealed class LetterWriter(
     LeaseReader reader, LetterBox box, Func<MetadataSnapshot> metadata, TimeProvider time, ILogger logger)
 {
     /// <summary>The size of a batch with several letters. Its copies stay out of the large object heap.</summary>
-    public const int BatchBytesMax = 480 << 10;
+    public const int BatchBytesMax = 416 << 10;
 
     public LetterBatch NewBatch(DeadRecords dead)
     {
