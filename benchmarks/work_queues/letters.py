@@ -22,6 +22,7 @@ import samples
 
 MOVES = {"reject": "reject", "redrive": "redrive", "expire": "expire", "delay": "expire"}  # Ours, and RabbitMQ's.
 PUBLISH_SHARE_MIN = 0.5
+LEAD_SECONDS = 5  # Publishing must end before the messages are due, also if it stalls.
 Rates = dict[str, list[float]]
 
 
@@ -58,7 +59,7 @@ def run_round(servers: ClusterLog | RabbitMq, options: argparse.Namespace) -> di
         servers.redrive()
         results["redrive"] = json.loads(waiting.stdout.readline())
     for load in ("expire", "delay") if isinstance(servers, ClusterLog) else ("expire",):
-        results[load] = run(load, 3 * published["seconds"] + 1)[1]
+        results[load] = run(load, 3 * published["seconds"] + LEAD_SECONDS)[1]
     return {name: result["recordsPerSecond"] for name, result in results.items()}
 
 
