@@ -145,6 +145,25 @@ public sealed class LetterBatchTests : IDisposable
 
     private long Now => _cluster[1].Replica(_info.Group).NowMilliseconds;
 
+    [Fact]
+    public void Letters_OfSeveralCompressedBatches_HaveTheirOwnValues()
+    {
+        string[] values = [new('a', 500), new('b', 500), new('c', 500)];
+        foreach (var value in values)
+        {
+            using var batch = new RecordBatchBuilder();
+            batch.Append(0, null, Encoding.UTF8.GetBytes(value));
+            batch.Compress(CompressionType.Zstd);
+            _cluster.Produce(1, _info, batch.Build().ToArray());
+        }
+
+        Reject(1, values.Length);
+        _post.TickUntil(() => Outstanding(1) == 0);
+
+        var letters = Assert.Single(StoredBatches());
+        Assert.Equal(values, letters.Select(static letter => Encoding.UTF8.GetString(letter.Value!.Value.Span)));
+    }
+
     private static string[] Numbers(int count) => [.. Enumerable.Range(0, count).Select(static number => $"{number}")];
 
     private HandReply Produce()

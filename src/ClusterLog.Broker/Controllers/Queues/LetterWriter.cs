@@ -30,11 +30,10 @@ internal sealed class LetterWriter(
     public async Task WriteSeveralAsync(DeadRecords dead, LetterBatch batch)
     {
         using var buffers = reader.NewBuffers();
-        using var memory = new RecordMemory();
 
         // Up to half of a batch that is read can be other records.
         QueueLease[] leases = [.. dead.Runs.OrderBy(static run => run.First).Select(LeaseOf)];
-        var records = Decode(await reader.ReadAsync(dead.Partition, leases, 2 * BatchBytesMax, buffers), memory);
+        var records = Decode(await reader.ReadAsync(dead.Partition, leases, 2 * BatchBytesMax, buffers));
 
         var bytesMax = Math.Min(BatchBytesMax, box.BytesMax);
         foreach (var (run, offset) in OffsetsOf(dead.Runs))
@@ -93,7 +92,7 @@ internal sealed class LetterWriter(
     }
 
     /// <summary>The records by offset, as far as they can be decoded in bounded memory.</summary>
-    private static Dictionary<long, BatchRecord> Decode(LeaseRead read, RecordMemory memory)
+    private static Dictionary<long, BatchRecord> Decode(LeaseRead read)
     {
         Dictionary<long, BatchRecord> records = [];
         var plainBytes = 0L;
@@ -104,9 +103,10 @@ internal sealed class LetterWriter(
                 break;
             }
 
+            // The records of all batches are needed at once, so each is decompressed into memory of its own.
             plainBytes += Math.Max(header.PlainBytes, stored.Length);
             if (plainBytes > ProtocolLimits.LargeBytesMin
-                || !RecordBatchReader.TryOpen(stored.First, memory, out var batch).IsValid)
+                || !RecordBatchReader.TryOpen(stored.First, out var batch).IsValid)
             {
                 break;
             }

@@ -43,6 +43,8 @@ public sealed class RouteTests(SecureCluster secure)
                 "changePush" => reply.IsProblem(404, "UnknownSubscription"),
                 "describeSecurity" => reply.Has("aclsEnforced", "true"),
                 "listTenants" or "listPush" or "listChannels" or "listSnapshots" => reply.Has("items", ""),
+                "countGroupDeadLetters" or "listGroupRedrives" => reply.Has("items", ""),
+                "describeGroupRedrive" or "cancelGroupRedrive" => reply.IsProblem(400, "InvalidArgument"),
                 "describeTenant" => reply.IsProblem(404, "UnknownTenant"),
                 "listQueues" or "listExchanges" or "listBindings" or "listSnsTopics" or "listSnsSubscriptions" =>
                     reply.Has("items", ""),
@@ -147,7 +149,7 @@ public sealed class RouteTests(SecureCluster secure)
         "seekSubscription" or "resetGroup" => "{'to':0}",
         "ack" or "nack" => $"{{{Receipts}}}",
         "extend" => $"{{{Receipts},'leaseMs':1}}",
-        "redrive" or "startRedrive" or "alterTenant" => "{}",
+        "redrive" or "startRedrive" or "redriveGroup" or "startGroupRedrive" or "alterTenant" => "{}",
         "createLink" or "checkPlannedLink" => "{'name':'x','protocol':'kafka'}",
         "alterLink" => "{}",
         "rebalance" => "{'dryRun':false}",

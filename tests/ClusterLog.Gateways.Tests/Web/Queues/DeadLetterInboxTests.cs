@@ -68,7 +68,11 @@ public sealed class DeadLetterInboxTests : IAsyncLifetime
                 var work = await ReceiveAsync();
                 var row = RecordRow.Of(work.Record);
                 Assert.Equal((RecordRow.Of(letter).Key, step % 3 == 0 ? "new" : "old", 3, "eu"), (row.Key, row.Value, work.Record.Priority, work.Record.RoutingKey));
-                Assert.Equal([("raw", 0xff), ("none", null)], work.Record.Headers.Select(header => (header.Name, (int?)header.Value?.Span[0])));
+
+                // An edited copy names its original, whose topic is "t".
+                (string, int?)[] identity = step % 3 == 0 ? [("clusterlog.outbox.id", 't')] : [];
+                var headers = work.Record.Headers.Select(header => (header.Name, (int?)header.Value?.Span[0]));
+                Assert.Equal([("raw", 0xff), ("none", null), .. identity], headers);
                 await _worker.AckAsync([work], Token);
             }
         }
