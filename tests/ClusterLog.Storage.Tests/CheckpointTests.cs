@@ -237,6 +237,25 @@ public sealed class CheckpointTests
         Assert.Equal((1ul, 0L), (log.FirstIndex.Value, log.FirstOffset));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Open_MissingFirstSegmentAndANewerCheckpoint_BeginsBlankRatherThanLater(bool isTrimmed)
+    {
+        var log = isTrimmed ? Trimmed() : Written();
+        log.SaveCheckpoint(SnapshotAt(9, null));
+        _machine.RunAll();
+        var segments = _machine.Disk.Paths(".log").Order(StringComparer.Ordinal).ToList();
+        _machine.Disk.Delete(segments[0]);
+
+        _machine.Restart(powerLost: false);
+
+        Assert.True(_machine.Engine.HasLostIdentity(Group));
+        Assert.True(_machine.Engine.OpenLog(Group).IsBlank);
+        Assert.NotEmpty(_machine.Disk.Paths(".log"));
+        Assert.All(_machine.Disk.Paths(".log"), path => Assert.StartsWith("damaged/", path, StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Open_DamagedNewerCheckpoint_FallsBackToTheOneBefore()
     {

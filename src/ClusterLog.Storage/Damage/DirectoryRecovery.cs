@@ -139,8 +139,8 @@ internal sealed partial class DirectoryRecovery
         foreach (var (group, error) in damaged)
         {
             var incarnation = wal.Find(group)?.Incarnation ?? 0;
+            _lost = _lost.With(new LostIdentity(group, incarnation, voidBefore, GroupDamage.Of(error), error.LostFrom));
             plans.Add(Plan(group, voidBefore, GroupDamage.Of(error), epoch => epoch < _lost.FirstEpoch));
-            _lost = _lost.With(new LostIdentity(group, incarnation, voidBefore, GroupDamage.Of(error)));
         }
 
         _lost = _lost with { FirstSequence = voidBefore };

@@ -105,12 +105,18 @@ internal sealed class SegmentRecovery
         var reachesBack = previous is null && segment.BaseIndex < index && segment.BaseOffset <= offset;
         if (!continues && !reachesBack)
         {
+            // Without its first segment, a log would look like one that was trimmed to the second. Index 1 holds no
+            // record, and losing it would delete the other files instead of setting them aside.
+            var lacksStart = previous is null && segment.BaseIndex > index;
             throw new CorruptLogException(
                 segment.Group,
                 segment.Path,
                 0,
                 $"base index {index}, base offset {offset}",
-                $"base index {segment.BaseIndex}, base offset {segment.BaseOffset}");
+                $"base index {segment.BaseIndex}, base offset {segment.BaseOffset}")
+            {
+                LostFrom = lacksStart ? LogIndex.Max(index, new LogIndex(2)) : LogIndex.Zero,
+            };
         }
     }
 
