@@ -125,7 +125,9 @@ public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<Linke
             await File.WriteAllTextAsync(file, Queues.Replace("SECONDS", seconds, StringComparison.Ordinal), Cancelled);
             await sites.RunAsync($"apply --file {file}");
             await sites.RunAsync($"apply --file {file} -b SOURCE");
-            await sites.UntilAsync("both", static link => link.Mirrors.Any(static one => one.Topic == "both"));
+
+            // The link takes a queue over only while it is the same on both sites.
+            await sites.UntilAsync("both", _ => CreationIdOn(sites.Target) == CreationIdOn(sites.Source));
         }
 
         await sites.RunAsync("produce both -b SOURCE", input: "a\n");
@@ -136,6 +138,9 @@ public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<Linke
         var original = (await sites.RunAsync("subscription describe both-amqp -o json -b SOURCE")).Output;
         var buffer = original.Split('"').First(static text => text.Contains("._dlx-", StringComparison.Ordinal));
         Assert.Matches(buffer, (await sites.RunAsync("subscription describe both-amqp -o json")).Output);
+
+        static long? CreationIdOn(TestCluster site) =>
+            site.HostOf(1).Metadata.Snapshot.Subscriptions.GetValueOrDefault("both")?.CreationId;
     }
 
     [Fact]
