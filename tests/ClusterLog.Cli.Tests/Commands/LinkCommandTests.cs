@@ -238,6 +238,12 @@ public sealed class LinkCommandTests(LinkedClusters sites) : IClassFixture<Linke
         var password = Path.Combine(sites.Target.Folder, "source-password");
         await File.WriteAllTextAsync(password, "a long test password", Cancelled);
         await using var source = await TestCluster.StartAsync(new() { Configure = Secure }, Cancelled);
+        while (!source.HostOf(1).Metadata.Snapshot.Security.HasAdmin)
+        {
+            // Until then the broker refuses logins, and a check does not retry.
+            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, Cancelled);
+        }
+
         var (certificate, key) = ca.IssueClient("admin");
         var check = $"link check --clusterlog {source.Bootstrap[0]} --topic *";
         var (tls, login) = ($"--source-ca-file {ca.CaFile}", $"--source-user admin --source-password-file {password}");

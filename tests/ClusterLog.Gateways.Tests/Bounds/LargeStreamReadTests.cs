@@ -61,7 +61,8 @@ public sealed class LargeStreamReadTests(SmallHeapServer server) : IClassFixture
         await socket.ConnectAsync(server["Redis.Listen"], Cancellation);
         await socket.Client.SendAsync(Encoding.ASCII.GetBytes(command + "\r\n"), Cancellation);
         using var reader = new StreamReader(socket.GetStream(), bufferSize: 1 << 20);
-        Assert.Equal($"*{Entries}", await reader.ReadLineAsync(Cancellation));
+        var first = await reader.ReadLineAsync(Cancellation);
+        Assert.True(first == $"*{Entries}", $"{first}\n{server.Log}");
         var buffer = new char[_value.Length];
         foreach (var expected in Enumerable.Range(0, Entries).SelectMany(i => new[] { startOf(i), _value, "\r\n" }))
         {

@@ -25,6 +25,9 @@ public sealed class SmallHeapServer : IAsyncLifetime
 
     internal HttpClient Http { get; } = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Patience };
 
+    /// <summary>The last lines that the server has logged.</summary>
+    internal string Log => string.Join('\n', _process.Output.Concat(_process.Error).TakeLast(60));
+
     internal IPEndPoint this[string setting] => new(IPAddress.Loopback, _ports[setting].Number);
 
     public async ValueTask InitializeAsync()
