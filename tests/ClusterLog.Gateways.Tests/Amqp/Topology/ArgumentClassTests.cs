@@ -36,8 +36,10 @@ public sealed class ArgumentClassTests
 
         var with = Durable.With(TableWith(argument, argument.Valid[0]));
         var without = Durable.With(TableWith(argument, value: null));
-        var hasEffect = argument.Valid.Select(value => Durable.With(TableWith(argument, value)))
-            .Any(queue => queue with { ArgumentTable = null } != without with { ArgumentTable = null });
+
+        // The first strategy is the default, which has no effect.
+        var changed = name == "x-dead-letter-strategy" ? Durable.With(TableWith(argument, "at-least-once")) : with;
+        var hasEffect = changed with { ArgumentTable = null } != without with { ArgumentTable = null };
         Assert.Equal(argument.Class == Honored, hasEffect);
         Assert.Equal(argument.IsCompared, Mismatch(with, without) is not null);
     }
