@@ -58,6 +58,7 @@ namespace ClusterLog.Replication.Foundation.Features;
 /// 37     disputed replicas (metadata commands 232 to 235; peer question 117), and the reasons of moves that wait
 /// 38     dead letters in batches; retired queues (peer question 118); replicated exceptions and changes of delays
 ///        (queue changes 118 and 123); redrives of groups; parking without a dead-letter topic; retry policies
+/// 39     what topics and groups choose for a growth; parents refuse batches of an earlier partition count
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -189,6 +190,9 @@ internal static class FeatureLevel
     /// <summary>Enables the replicated state of dead letters and delays: see level 38 in the table above.</summary>
     public const int Letters = 38;
 
+    /// <summary>Enables the replicated state of exact growths: see level 39 in the table above.</summary>
+    public const int ExactGrowth = 39;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, Letters);
+    public static FeatureLevels Spoken { get; } = new(First, ExactGrowth);
 }
