@@ -122,7 +122,7 @@ internal sealed class ApiTable
         {
             var (epoch, assignment) = await groups.HeartbeatAsync(request, new(
                 body.Group, body.MemberId, body.MemberEpoch, body.WaitMs, body.SessionMs,
-                body.InstanceId, body.Rack, body.Topics, body.Pattern, body.Owned));
+                body.InstanceId, body.Rack, body.Topics, body.Pattern, body.Owned, body.KeepsOrder));
             request.Succeed(new GroupHeartbeatResponse(epoch, assignment));
         }),
         ApiRoute.Command<LeaveGroupRequest, LeaveGroupResponse>((request, body) =>

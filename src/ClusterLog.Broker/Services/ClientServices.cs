@@ -185,8 +185,8 @@ internal sealed class ClientServices
     /// <summary>True once the broker has begun to stop: new work is refused with ShuttingDown.</summary>
     public bool IsStopping { get; set; }
 
-    public ParentProbe Parents => field ?? LazyInitializer.EnsureInitialized(
-        ref field, () => new(Shards, Metadata, LeaderPaths, new(() => ColdFetches.Leases), Time));
+    public ParentProbe Parents =>
+        field ?? LazyInitializer.EnsureInitialized(ref field, () => new(Shards, Metadata, LeaderPaths, Time));
 
     public AncestorIds AncestorIds =>
         field ?? LazyInitializer.EnsureInitialized(ref field, () => new(Shards, Metadata, LeaderPaths, Time));

@@ -24,7 +24,10 @@ internal sealed class GroupAssignment
     public GroupAssignment(ClusterAccess access, GroupConsumerOptions options, FetchLoop fetching, RebalanceCalls calls)
     {
         (_access, _options, _fetching, _calls) = (access, options, fetching, calls);
+        Holds = new(Find);
     }
+
+    public ParentHolds Holds { get; }
 
     /// <summary>Set when partitions are to be started or let go, and when nothing goes on any more in one that is to be let go.</summary>
     public AsyncSignal HasWork { get; } = new();
@@ -92,7 +95,10 @@ internal sealed class GroupAssignment
         GroupPartition[] known = GetAll();
         foreach (var partition in known.Where(partition => !granted.ContainsKey(partition.Id)))
         {
-            partition.End(endsAt);
+            if (!Holds.IsBehindOwnParent(partition.Id))
+            {
+                partition.End(endsAt);
+            }
         }
 
         // Of a topic that was deleted and made anew; of others nothing is granted again before it was let go.
@@ -104,12 +110,14 @@ internal sealed class GroupAssignment
             foreach (var (id, grant) in granted.Where(pair => !_isClosed && !_partitions.ContainsKey(pair.Key)))
             {
                 _access.Metadata.Watch(id.Topic);
-                var partition = new GroupPartition(grant, session, FindStart(grant), _fetching, HasWork.Set);
+                var partition = new GroupPartition(
+                    grant, session, FindStart(grant), _fetching, HasWork.Set, Holds.Update);
                 _partitions.Add(id, partition);
                 _new.Add(partition);
             }
         }
 
+        Holds.Follow(assignment);
         HasWork.Set();
     }
 

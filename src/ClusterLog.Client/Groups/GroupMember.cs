@@ -12,6 +12,9 @@ namespace ClusterLog.Client.Groups;
 /// </summary>
 internal sealed class GroupMember : IAsyncDisposable
 {
+    /// <summary>How often to ask while a partition waits for a split offset, or for another member's commit.</summary>
+    private static readonly TimeSpan AwaitingInterval = TimeSpan.FromMilliseconds(200);
+
     private readonly CancellationTokenSource _stopping = new();
     private readonly ClusterAccess _access;
     private readonly GroupConsumerOptions _options;
@@ -140,7 +143,7 @@ internal sealed class GroupMember : IAsyncDisposable
                 end.CancelAfter(left > TimeSpan.Zero ? left : TimeSpan.Zero);
                 (_hasJoined, failures, last) = (true, 0, null);
                 _assignment.LearnTopicIds(response.Assignment);
-                if (response.MemberEpoch != epoch)
+                if (response.MemberEpoch != epoch || _assignment.Holds.HasChildren)
                 {
                     epoch = response.MemberEpoch;
                     await _assignment.FollowAsync(session, response.Assignment).ConfigureAwait(false);
@@ -181,6 +184,11 @@ internal sealed class GroupMember : IAsyncDisposable
         }
 
         var wait = _assignment.IsLettingGo ? TimeSpan.Zero : _heartbeatInterval;
+        if (_assignment.Holds.AwaitsCoordinator && wait > AwaitingInterval)
+        {
+            wait = AwaitingInterval;
+        }
+
         var request = new GroupHeartbeatRequest(
             _options.Group,
             _memberId,
@@ -192,7 +200,10 @@ internal sealed class GroupMember : IAsyncDisposable
             _options.Topics,
             _options.TopicPattern ?? string.Empty,
             [.. _assignment.GetAll().GroupBy(static partition => partition.Id.Topic).Select(static topic =>
-                new TopicPartitions(topic.Key, [.. topic.Select(static partition => partition.Id.Partition)]))]);
+                new TopicPartitions(topic.Key, [.. topic.Select(static partition => partition.Id.Partition)]))])
+        {
+            KeepsOrder = true,
+        };
 
         // A third of the session for the answer to be held, a third for it to be late, a third to ask somebody else.
         var timeout = epoch == 0 ? _access.Options.RequestTimeout : wait + (_options.SessionTimeout / 3);

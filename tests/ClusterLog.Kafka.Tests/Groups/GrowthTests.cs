@@ -27,8 +27,7 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
         using var consumer = Subscribe(name, strategy, "auto.offset.reset=latest");
         var first = consumer.Consume(Patience);
 
-        using var admin = cluster.Admin();
-        await admin.CreatePartitionsAsync([new PartitionsSpecification { Topic = name, IncreaseTo = 2 }]);
+        await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
         await ProduceAsync(name, 1, "c");
 
         await UntilAsync(async () => await WaitOfAsync(name, 1) == new ParentWait(0, new(2)));
@@ -40,25 +39,68 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
         Assert.Null(await WaitOfAsync(name, 1));
     }
 
-    [Fact]
-    public async Task Grow_Twice_GivesANewGroupItsRecordsInOrder()
+    [Theory]
+    [InlineData("range")]
+    [InlineData("consumer")]
+    public async Task NewGroup_WithoutCommits_GetsAllPartitionsAtOnceAndKeepsThem(string strategy)
     {
         var name = await cluster.CreateTopicAsync();
         await ProduceAsync(name, 0, "a", "b");
         await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
-        await Admin.GrowTopicAsync(name, 4, cancellationToken: Cancelled);
-        await ProduceAsync(name, 3, "c");
+        using var consumer = Subscribe(name, strategy);
 
-        await using var consumer = cluster.Native.JoinGroup(new() { Group = name, Topics = [name] });
-        await using var records = consumer.ConsumeAsync(Cancelled).GetAsyncEnumerator(Cancelled);
-        Assert.True(await records.MoveNextAsync());
+        var first = consumer.Consume(Patience);
+        Assert.Equal(2, consumer.Assignment.Count);
+        consumer.Commit(first);
+        await ProduceAsync(name, 1, "c");
 
-        // Its parent is empty, but waits itself.
-        Assert.Equal(new ParentWait(1, new(0)), await WaitOfAsync(name, 3));
-        Assert.Equal(0, Assert.Single(consumer.Assignment).Partition.Partition);
-        Assert.True(await records.MoveNextAsync());
-        Assert.True(await records.MoveNextAsync());
-        Assert.Equal("c", Encoding.UTF8.GetString(records.Current.Value!.Value.Span));
+        string?[] rest = [consumer.Consume(Patience).Message.Value, consumer.Consume(Patience).Message.Value];
+        Assert.Equal(["b", "c"], rest.Order());
+        Assert.Null(await WaitOfAsync(name, 1));
+    }
+
+    [Fact]
+    public async Task NewGroup_ThatReadsParentsFirst_WaitsWithoutACommitAndSkipsNothing()
+    {
+        var name = await CreateGrownAsync();
+        using var admin = cluster.Admin();
+        ConfigEntry entry = new()
+        {
+            Name = "consumer.parents.first", Value = "true", IncrementalOperation = AlterConfigOpType.Set,
+        };
+        ConfigResource group = new() { Type = ResourceType.Group, Name = name };
+        await admin.IncrementalAlterConfigsAsync(new() { [group] = [entry] });
+        using var consumer = Subscribe(name, "cooperative-sticky");
+
+        var first = consumer.Consume(Patience);
+
+        // Asking for the parent's end says nothing about where the group starts.
+        consumer.QueryWatermarkOffsets(first.TopicPartition, Patience);
+        Assert.Equal(new ParentWait(0, new(1)), await WaitOfAsync(name, 1));
+        consumer.Commit(first);
+        Assert.Equal(("parent", "child"), (first.Message.Value, consumer.Consume(Patience).Message.Value));
+    }
+
+    [Theory]
+    [InlineData("cooperative-sticky")]
+    [InlineData("consumer")]
+    [Trait("Category", "Sweep")]
+    public async Task Grow_UnderAGroupAtTheEndThatNeverCommits_StartsTheChildAtItsFirstRecord(string strategy)
+    {
+        var name = await cluster.CreateTopicAsync();
+        using var consumer = Subscribe(name, strategy, "auto.offset.reset=latest");
+        await UntilAsync(async () =>
+        {
+            await ProduceAsync(name, 0, "live");
+            return consumer.Consume(20) is not null;
+        });
+
+        await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
+        await ProduceAsync(name, 1, "child");
+
+        await UntilAsync(() => consumer.Consume(50)?.Message.Value == "child");
+        var group = await Admin.DescribeGroupAsync(name, Cancelled);
+        Assert.All(group.Partitions, one => Assert.Null(one.CommittedOffset));
     }
 
     [Fact]
@@ -80,22 +122,6 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
 
     [Fact]
     [Trait("Category", "Sweep")]
-    public async Task Group_WhoseOffsetWasDeleted_GetsTheChildWhenItStartsAtTheEnd()
-    {
-        var name = await cluster.CreateTopicAsync();
-        await Admin.ResetGroupAsync(name, new() { Topic = name, Create = true, To = StartPosition.Latest }, Cancelled);
-        await ProduceAsync(name, 0, "deleted", "skipped");
-        await Admin.TrimTopicAsync(name, StartPosition.AtOffset(1), cancellationToken: Cancelled);
-        await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
-        await ProduceAsync(name, 1, "child");
-
-        using var consumer = Subscribe(name, "cooperative-sticky", "auto.offset.reset=latest");
-
-        Assert.Equal("child", consumer.Consume(Patience).Message.Value);
-    }
-
-    [Fact]
-    [Trait("Category", "Sweep")]
     public async Task Group_ThatSkippedTheParentAndIsResetWhilePaused_WaitsAgain()
     {
         var name = await CreateGrownAsync();
@@ -111,14 +137,19 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
 
     [Fact]
     [Trait("Category", "Sweep")]
-    public async Task Group_ThatNeverCommits_GetsTheChildAfterTheTimeout()
+    public async Task Group_ThatNoLongerCommits_GetsTheChildFromItsStartAfterTheTimeout()
     {
         await using var impatient = new QuickBroker { CommitTimeout = TimeSpan.FromMilliseconds(500) };
         await impatient.InitializeAsync();
         var tests = new GrowthTests(impatient);
-        var name = await tests.CreateGrownAsync();
+        var name = await impatient.CreateTopicAsync();
+        await tests.Admin.ResetGroupAsync(
+            name, new() { Topic = name, Create = true, To = StartPosition.Latest }, Cancelled);
+        await tests.ProduceAsync(name, 0, "parent");
+        await tests.Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
+        await tests.ProduceAsync(name, 1, "child");
 
-        using var consumer = tests.Subscribe(name, "range");
+        using var consumer = tests.Subscribe(name, "range", "auto.offset.reset=latest");
 
         await UntilAsync(() => consumer.Consume(50)?.Message.Value == "child");
     }
@@ -128,6 +159,7 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
     public async Task Group_ThatCommitsBeforeATransactionMarker_GetsTheChild()
     {
         var name = await cluster.CreateTopicAsync();
+        await Admin.ResetGroupAsync(name, new() { Topic = name, Create = true, To = StartPosition.Latest }, Cancelled);
         using var producer = cluster.Producer($"transactional.id={name}", "message.timeout.ms=60000");
         producer.InitTransactions(Patience);
         producer.BeginTransaction();
@@ -266,25 +298,6 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
             () => Admin.GrowTopicAsync(name, 3, cancellationToken: Cancelled));
 
         Assert.Equal(ErrorCode.InvalidPartitionCount, refusal.Code);
-    }
-
-    [Fact]
-    [Trait("Category", "Sweep")]
-    public async Task NewGroup_ThatStartsAtTheEnd_GetsWhatReachesAChildWhileItWaits()
-    {
-        var name = await CreateGrownAsync();
-        using var consumer = Subscribe(name, "cooperative-sticky", "auto.offset.reset=latest");
-        await UntilAsync(async () =>
-        {
-            await ProduceAsync(name, 0, "live");
-            return consumer.Consume(20) is not null;
-        });
-
-        await ProduceAsync(name, 1, "meanwhile");
-
-        ConsumeResult<string?, string?>? next = null;
-        await UntilAsync(() => (next = consumer.Consume(50))?.Partition.Value == 1);
-        Assert.Equal("meanwhile", next!.Message.Value);
     }
 
     [Fact]

@@ -47,6 +47,8 @@ public sealed class CoordinatorFaultTests
             coordinator = await CoordinatorOfAsync(cluster, group);
             return !cluster.Hosts[coordinator - 1].Metadata.IsLeader;
         });
+        await cluster.Native.Admin.ResetGroupAsync(
+            group, new() { Topic = name, Create = true, To = Client.StartPosition.Earliest }, Cancelled);
         using RawClient member = cluster.Connect(coordinator), admin = cluster.Connect((coordinator % 3) + 1);
         var joined = await JoinAsync(member, group, name);
 

@@ -9,16 +9,13 @@ using ClusterLog.Replication.Shards;
 namespace ClusterLog.Broker.Controllers.Growth;
 
 /// <summary>Carries <see cref="ParentQuestion"/>s to the parents' leaders, and answers them. Thread safe.</summary>
-internal sealed class ParentProbe(
-    IShards shards, IMetadataGroup metadata, LeaderPaths paths, RemainingRecords remaining, TimeProvider time)
+internal sealed class ParentProbe(IShards shards, IMetadataGroup metadata, LeaderPaths paths, TimeProvider time)
 {
     public static readonly PeerCall<ParentQuestions, ParentAnswers> Call = new(113);
 
     private const int QuestionsPerRequest = 100;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
-
-    public StartLookups Lookups { get; } = new(time);
 
     public async Task<ParentAnswer[]> AskAsync(IReadOnlyList<ParentQuestion> questions, TimeSpan pause)
     {
@@ -35,10 +32,7 @@ internal sealed class ParentProbe(
     public async Task<ParentAnswers> AnswerAsync(ParentQuestions request)
     {
         var answers = await Task.WhenAll(request.Questions.Select(AnswerAsync));
-        return new(Array.ConvertAll(answers, static answer => (int)answer.State))
-        {
-            Ends = Array.ConvertAll(answers, static answer => answer.End),
-        };
+        return new(Array.ConvertAll(answers, static answer => (int)answer.State));
     }
 
     /// <summary>On the shard of a leader that serves.</summary>
@@ -66,37 +60,22 @@ internal sealed class ParentProbe(
 
         // Readers need not commit past transaction markers and aborted records.
         var hasRecords = position < end && parent.Records.Count(position, end) > 0;
-        if (!hasRecords)
-        {
-            return ParentState.Finished;
-        }
-
-        return question.Committed < parent.FirstOffset ? ParentState.NotStarted : ParentState.Unfinished;
+        return hasRecords ? ParentState.Unfinished : ParentState.Finished;
     }
 
     private async Task<ParentAnswer> AnswerAsync(ParentQuestion question)
     {
         // A deposed leader may lack records below the split, or a seek.
-        if (Find(question) is not { Group: var group } partition
+        if (Find(question) is not { Group: var group }
             || !await ReplicaRead.TryCatchUpAsync(shards, group, time, (long)Timeout.TotalMilliseconds))
         {
             return ParentAnswer.Unknown;
         }
 
-        var answer = await shards.AskAsync(group, shard =>
+        return await shards.AskAsync(group, shard =>
             shard.Find(group) is { IsReadyToServe: true, Machine: Partition parent }
-                ? new(Judge(parent, question), LatestOffsetWork.EndOf(parent, isUncommitted: false))
+                ? new(Judge(parent, question))
                 : ParentAnswer.Unknown);
-        if (answer.State == ParentState.NotStarted && Lookups.StartsAtEnd(group, question.Member, question.AssignedMs))
-        {
-            return answer with { State = ParentState.Skipped };
-        }
-
-        var isCompacted = answer.State is ParentState.Unfinished or ParentState.NotStarted
-            && partition.Config.MayHaveCompacted
-            && question.Subscription == LogIndex.Zero
-            && await remaining.AreGoneAsync(partition, Math.Max(0, question.Committed), question.SplitOffset);
-        return isCompacted ? answer with { State = ParentState.Compacted } : answer;
     }
 
     private PartitionInfo? Find(ParentQuestion question) =>
@@ -110,9 +89,5 @@ internal sealed partial record ParentQuestions(IReadOnlyList<ParentQuestion> Que
 [WireRecord]
 internal sealed partial record ParentAnswers(IReadOnlyList<int> States) : IPeerMessage<ParentAnswers>
 {
-    [WireOptional]
-    public IReadOnlyList<long> Ends { get; init; } = [];
-
-    public ParentAnswer[] ToAnswers() =>
-        [.. States.Select((state, i) => new ParentAnswer((ParentState)state, i < Ends.Count ? Ends[i] : -1))];
+    public ParentAnswer[] ToAnswers() => [.. States.Select(static state => new ParentAnswer((ParentState)state))];
 }

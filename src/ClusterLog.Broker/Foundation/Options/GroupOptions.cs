@@ -36,7 +36,7 @@ internal sealed class GroupOptions
     [Setting("Session timeout of Kafka consumers with group.protocol=consumer.", Min = "3 s", Max = "30 min")]
     public TimeSpan KafkaSession { get; set; } = TimeSpan.FromSeconds(45);
 
-    [Setting("In a grown topic, how long new partitions wait for a group's first commit in their parent.",
+    [Setting("In a grown topic, how long new partitions wait for a Kafka group's next commit in their parent.",
         Min = "100 ms", Max = "1 h")]
     public TimeSpan ParentCommitTimeout { get; set; } = TimeSpan.FromSeconds(30);
 }

@@ -1,4 +1,3 @@
-using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
@@ -61,12 +60,6 @@ internal sealed class OffsetService(ClientServices services)
         if (wanted is { AllowsStale: true, Timestamp: Latest })
         {
             return await ReadStaleAsync(partition, wanted, request.ReadsUncommitted);
-        }
-
-        if (partition.Config.Splits is not null && wanted.CountFrom is null)
-        {
-            var client = ParentQuestion.NameOf(request.Caller.ClientName, request.Caller.Host);
-            services.Parents.Lookups.Add(partition.Group, client, isEnd: wanted.Timestamp == Latest);
         }
 
         // Also before a search: a deposed leader's "no such record" would make the caller skip or trim newer ones.

@@ -6,6 +6,7 @@ using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Services.Groups;
 
@@ -111,7 +112,10 @@ internal sealed partial class GroupService
         return new Heartbeat(
             body.Group,
             new MemberInfo(
-                body.MemberId, body.InstanceId, caller.ClientName, caller.Host, body.Rack, sessionMs, subscription),
+                body.MemberId, body.InstanceId, caller.ClientName, caller.Host, body.Rack, sessionMs, subscription)
+            {
+                KeepsOrder = body.KeepsOrder && services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.ExactGrowth,
+            },
             body.MemberEpoch,
             body.Owned,
             Math.Clamp(body.WaitMs, 0, sessionMs / 3));

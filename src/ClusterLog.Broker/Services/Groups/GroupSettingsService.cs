@@ -46,6 +46,11 @@ internal sealed class GroupSettingsService(ClientServices services)
     {
         Admit(request, group, AclOperation.AlterConfigs);
         FeatureGate.Require(FeatureLevel.KafkaTools, "a group setting", services.Metadata);
+        if (changes.Any(static change => change.Name == GroupSetting.ParentsFirst.Name && change.Value is not null))
+        {
+            FeatureGate.Require(FeatureLevel.ExactGrowth, GroupSetting.ParentsFirst.Name, services.Metadata);
+        }
+
         if (isValidation)
         {
             services.MetadataService.Preview(Prepare(request, group, changes, isReplacement));

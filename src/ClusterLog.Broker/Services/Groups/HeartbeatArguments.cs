@@ -13,4 +13,5 @@ internal sealed record HeartbeatArguments(
     string Rack,
     IReadOnlyList<string> Topics,
     string Pattern,
-    IReadOnlyList<TopicPartitions> Owned);
+    IReadOnlyList<TopicPartitions> Owned,
+    bool KeepsOrder = false);

@@ -114,8 +114,14 @@ internal sealed partial class GroupCoordinator
     }
 
     /// <summary>A group may need another plan.</summary>
-    public void Replan(string group)
+    /// <param name="isForced">Whether it needs one although the last is valid, because it could be more even.</param>
+    public void Replan(string group, bool isForced)
     {
+        if (isForced)
+        {
+            _planner.Force(group);
+        }
+
         _planner.Add(group);
         Replica.CallSoon();
     }

@@ -1,3 +1,5 @@
+using ClusterLog.Broker.State.Groups.Growth;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Replication.Foundation.Clocks;
 
@@ -102,8 +104,10 @@ internal sealed partial class GroupCoordinator
 
     private void SendAssignment(HeartbeatWork work, Heartbeat heartbeat, Member member)
     {
-        var metadata = heartbeat.WantsIds ? Metadata : null;
-        if (metadata is not null && member.Held.Any(partition => partition.Topic.CreatedAt > (long)metadata.Version.Value))
+        var (group, known) = (Find(heartbeat.Group)!, Metadata);
+        var metadata = heartbeat.WantsIds ? known : null;
+        var needsMetadata = heartbeat.WantsIds || member.Info.KeepsOrder;
+        if (needsMetadata && member.Held.Any(partition => IsUnknown(partition, known)))
         {
             work.Fail(ErrorCode.MetadataNotAvailable, $"The coordinator of group '{heartbeat.Group}' does not know all its topics yet.");
             return;
@@ -111,8 +115,16 @@ internal sealed partial class GroupCoordinator
 
         // An assignment carries the offsets to start from, which an earlier owner's transaction may still change.
         var withheld = _table.FindHandedOver(heartbeat.Group, PendingOf(heartbeat.Group)).ToHashSet();
-        work.Complete(new HeartbeatAnswer(GroupDescription.AssignmentOf(member, metadata, withheld)));
+        var assignment = GroupDescription.AssignmentOf(member, metadata, withheld);
+        work.Complete(new HeartbeatAnswer(AwaitedParents.AddTo(assignment, group, known)));
     }
+
+    /// <summary>Whether the metadata here is from before the partition's topic was created or grew.</summary>
+    private static bool IsUnknown(GroupPartition partition, MetadataSnapshot metadata) =>
+        partition.Topic.CreatedAt > (long)metadata.Version.Value
+        || (metadata.Topics.TryGetValue(partition.Topic.Name, out var topic)
+            && (long)topic.CreatedAt.Value == partition.Topic.CreatedAt
+            && partition.Number >= topic.Partitions.Length);
 
     /// <summary>Has the log say what the member does not consume any more. What it does not name though it may have it, it may go on with.</summary>
     private void Release(Session session, Heartbeat heartbeat)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterLog.Broker.State.Groups.Growth;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Raft;
@@ -19,13 +20,15 @@ internal static class GroupPlan
     /// <summary>The plan to propose; null where the last one still holds.</summary>
     /// <param name="room">How large it may be.</param>
     /// <param name="leftOut">Topics that the group does not consume, since there is no room for them.</param>
-    /// <param name="withheld">The partitions of grown topics that nobody is to have yet.</param>
+    /// <param name="waits">The partitions of grown topics that wait for their parents.</param>
+    /// <param name="isForced">Whether to plan even if the last plan still holds.</param>
     public static PlanCommand? Make(
         ConsumerGroup group,
         MetadataSnapshot snapshot,
         PlanRoom room,
         out int leftOut,
-        Dictionary<string, HashSet<int>>? withheld = null)
+        Dictionary<string, TopicWaits>? waits = null,
+        bool isForced = false)
     {
         // Those for which there is no room go with the next plan.
         ImmutableArray<(string Topic, long CreatedAt)> deleted =
@@ -39,14 +42,14 @@ internal static class GroupPlan
             metadataAt = group.MetadataAt;
         }
 
-        return group.IsPlanned && deleted.IsEmpty && IsAsPlanned(group, consumed) && IsWithheld(group, withheld)
+        return !isForced && group.IsPlanned && deleted.IsEmpty && IsAsPlanned(group, consumed) && Follows(group, waits)
             ? null
             : new PlanCommand(
                 group.Name,
                 group.ChangedAt,
                 metadataAt,
                 [.. members.Select(static member => member.Number)],
-                [.. Share(group, snapshot, members, consumed).Select(topic => Withhold(topic, withheld))],
+                Share(group, snapshot, members, consumed, waits),
                 deleted);
     }
 
@@ -125,36 +128,79 @@ internal static class GroupPlan
             && known.CreatedAt == (long)topic.Topic.CreatedAt.Value
             && known.PlannedCount == topic.Topic.Partitions.Length);
 
-    /// <summary>Whether the last plan leaves out exactly these partitions of the grown topics.</summary>
-    private static bool IsWithheld(ConsumerGroup group, Dictionary<string, HashSet<int>>? withheld) =>
-        withheld is null || withheld.All(grown =>
-            !group.Topics.TryGetValue(grown.Key, out var known)
-            || known.Partitions.Take(known.PlannedCount)
-                .All(one => (one.Target is null) == grown.Value.Contains(one.Number)));
+    /// <summary>Whether the last plan leaves out just the waiting partitions, or keeps them with their parents.</summary>
+    private static bool Follows(ConsumerGroup group, Dictionary<string, TopicWaits>? waits)
+    {
+        foreach (var (name, topicWaits) in waits ?? [])
+        {
+            var topic = group.Topics.GetValueOrDefault(name);
+            foreach (var partition in topic?.Partitions.Take(topic.PlannedCount) ?? [])
+            {
+                var isInPlace = topicWaits.Waiting.TryGetValue(partition.Number, out var parent)
+                    ? partition.Target == (topicWaits.IsKeptByMembers ? topic!.Partitions[parent].Target : null)
+                    : partition.Target is not null;
+                if (!isInPlace)
+                {
+                    return false;
+                }
+            }
+        }
 
-    private static PlannedTopic Withhold(PlannedTopic topic, Dictionary<string, HashSet<int>>? withheld) =>
-        withheld?.GetValueOrDefault(topic.Name) is { Count: > 0 } partitions
-            ? topic with { Members = [.. topic.Members.Select((member, i) => partitions.Contains(i) ? 0 : member)] }
-            : topic;
+        return true;
+    }
 
     private static ImmutableArray<PlannedTopic> Share(
-        ConsumerGroup group, MetadataSnapshot snapshot, Member[] members, List<(TopicInfo Topic, int[] Subscribers)> topics)
+        ConsumerGroup group,
+        MetadataSnapshot snapshot,
+        Member[] members,
+        List<(TopicInfo Topic, int[] Subscribers)> topics,
+        Dictionary<string, TopicWaits>? waits)
     {
         var places = members.Select(static (member, place) => (member, place))
             .ToDictionary(static member => member.member, static member => member.place);
         var areNear = members.Any(static member => member.Info.Rack.Length > 0);
         SharedTopic[] shared = [.. topics.Select(topic => new SharedTopic(
             topic.Subscribers,
-            [.. topic.Topic.Partitions.Select(partition => HolderOf(group, topic.Topic, partition.Partition, places))],
-            areNear ? [.. topic.Topic.Partitions.Select(partition => RackOf(partition, snapshot))] : []))];
+            [.. Shared(topic.Topic).Select(partition => HolderOf(group, topic.Topic, partition.Partition, places))],
+            areNear ? [.. Shared(topic.Topic).Select(partition => RackOf(partition, snapshot))] : []))];
         var shares = ServerAssignors.Of(group) == ServerAssignors.Range
             ? RangeAssignor.Assign([.. members.Select(static member => member.Info.InstanceId)], shared)
             : Assignor.Assign([.. members.Select(static member => member.Info.Rack)], shared);
         return [.. topics.Select((topic, i) => new PlannedTopic(
             topic.Topic.Name,
             (long)topic.Topic.CreatedAt.Value,
-            [.. shares[i].Select(static place => place + 1)],
+            Place(topic.Topic, shares[i], waits?.GetValueOrDefault(topic.Topic.Name)),
             AddedPartitions.FindFirst(group, topic.Topic, snapshot)))];
+
+        // Those that follow their parents are left out, so that the parents are spread evenly.
+        IEnumerable<PartitionInfo> Shared(TopicInfo topic) =>
+            waits?.GetValueOrDefault(topic.Name) is { IsKeptByMembers: true } kept
+                ? topic.Partitions.Where(partition => !kept.Waiting.ContainsKey(partition.Partition))
+                : topic.Partitions;
+    }
+
+    /// <summary>The place of each partition's member, counted from 1; 0 for none.</summary>
+    private static ImmutableArray<int> Place(TopicInfo topic, int[] shares, TopicWaits? waits)
+    {
+        var places = new int[topic.Partitions.Length];
+        var next = 0;
+        for (var partition = 0; partition < places.Length; partition++)
+        {
+            if (waits is null || !waits.Waiting.TryGetValue(partition, out var parent))
+            {
+                places[partition] = shares[next++] + 1;
+            }
+            else if (waits.IsKeptByMembers)
+            {
+                places[partition] = places[parent];
+            }
+            else
+            {
+                next++;
+            }
+        }
+
+        return [.. places];
     }
 
     private static int HolderOf(ConsumerGroup group, TopicInfo topic, int partition, Dictionary<Member, int> places)

@@ -19,6 +19,7 @@ internal sealed class GroupPlanner(GroupCoordinator coordinator, GroupServices s
     private const long LookAgainMilliseconds = 1_000;
 
     private readonly HashSet<string> _due = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _forced = new(StringComparer.Ordinal);
     private readonly Dictionary<string, UnattendedProposal?> _waiting = new(StringComparer.Ordinal);
     private MetadataSnapshot _seen = MetadataSnapshot.Empty;
 
@@ -40,6 +41,9 @@ internal sealed class GroupPlanner(GroupCoordinator coordinator, GroupServices s
 
     /// <summary>A group may need another plan.</summary>
     public void Add(string group) => IsDue |= _due.Add(group);
+
+    /// <summary>The group's next plan is made even if the last one still holds.</summary>
+    public void Force(string group) => _forced.Add(group);
 
     /// <summary>The metadata has changed: adds the groups that have to do with what is new.</summary>
     public void OnMetadata()
@@ -94,6 +98,7 @@ internal sealed class GroupPlanner(GroupCoordinator coordinator, GroupServices s
     public void Clear()
     {
         _due.Clear();
+        _forced.Clear();
         _waiting.Clear();
         (IsDue, LookAt, _seen) = (false, long.MaxValue, MetadataSnapshot.Empty);
     }
@@ -112,7 +117,8 @@ internal sealed class GroupPlanner(GroupCoordinator coordinator, GroupServices s
         }
 
         var room = services.RoomFor(group, coordinator.StateBytes);
-        var plan = GroupPlan.Make(group, snapshot, room, out var leftOut, coordinator.Gate.Withheld(name, snapshot));
+        var waits = coordinator.Gate.WaitsOf(name, snapshot);
+        var plan = GroupPlan.Make(group, snapshot, room, out var leftOut, waits, _forced.Remove(name));
         if (plan is null)
         {
             return;

@@ -22,10 +22,15 @@ internal sealed partial record MemberInfo(
     [WireField(Inline = true)] Subscription Subscription)
 {
     /// <summary>Null for a native member.</summary>
-    [WireOptional]
+    [WireOptional(IfNull = NullField.WriteNil)]
     public KafkaMember? Kafka { get; init; }
+
+    /// <summary>Whether it holds back a grown topic's partitions by itself. Set from feature level 39 on.</summary>
+    [WireOptional]
+    public bool KeepsOrder { get; init; }
 
     /// <summary>Whether a member that says this now has to be written down anew. Where it connects from may change.</summary>
     public bool DiffersFrom(MemberInfo known) =>
-        SessionMs != known.SessionMs || Rack != known.Rack || !Subscription.Equals(known.Subscription) || Kafka != known.Kafka;
+        SessionMs != known.SessionMs || Rack != known.Rack || !Subscription.Equals(known.Subscription) || Kafka != known.Kafka
+        || (KeepsOrder && !known.KeepsOrder);
 }

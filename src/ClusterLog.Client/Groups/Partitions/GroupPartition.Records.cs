@@ -14,6 +14,10 @@ internal sealed partial class GroupPartition
     // The first offset that was handed out since the last seek and is not committed. An aborted transaction rewinds to it.
     private long _firstUncommitted = long.MaxValue;
 
+    // How far the reader has come, also if it has found no record yet; and the lowest offset that a child waits for.
+    private long _reached = NoOffset;
+    private long _awaited = long.MaxValue;
+
     /// <summary>The last offset that is known to be committed, or <see cref="NoOffset"/>.</summary>
     public long Committed => Volatile.Read(ref _committed);
 
@@ -41,6 +45,21 @@ internal sealed partial class GroupPartition
             {
                 return _records.First ?? (_position == NoOffset && _start.Kind == StartPositionKind.Earliest ? NoOffset : FindPosition());
             }
+        }
+    }
+
+    /// <summary>Whether all records below the offset are processed or skipped. If not, that is reported later.</summary>
+    public bool HasProcessed(long offset)
+    {
+        lock (_gate)
+        {
+            if (FindProgress() >= offset)
+            {
+                return true;
+            }
+
+            _awaited = Math.Min(_awaited, offset);
+            return false;
         }
     }
 
@@ -105,9 +124,9 @@ internal sealed partial class GroupPartition
                 return null;
             }
 
-            if (isStarted && _session.IsOver)
+            if (_isHeld || (isStarted && _session.IsOver))
             {
-                // It is about to be lost. Until then it must not look as if this record had been read.
+                // It waits, or is about to be lost. Until then it must not look as if this record had been read.
                 Change(static () => { });
                 return null;
             }
@@ -131,6 +150,8 @@ internal sealed partial class GroupPartition
         {
             _records.FinishAll();
         }
+
+        ReportProgress();
     }
 
     /// <summary>The application says that all records before this offset are processed.</summary>
@@ -140,6 +161,8 @@ internal sealed partial class GroupPartition
         {
             _records.FinishBefore(offset);
         }
+
+        ReportProgress();
     }
 
     /// <summary>More is committed than was handed out: so where it began is to be known, be it the earliest record, to go back to that.</summary>
@@ -161,7 +184,11 @@ internal sealed partial class GroupPartition
                 _position = next;
                 _uncounted.RemoveBelow(next);
             }
+
+            _reached = _cursor == cursor ? next : _reached;
         }
+
+        ReportProgress();
     }
 
     /// <summary>Whether the processing of a record that was handed out may begin.</summary>
@@ -232,5 +259,29 @@ internal sealed partial class GroupPartition
         {
             _onIdle();
         }
+
+        ReportProgress();
+    }
+
+    private long FindProgress() => _records.First ?? (_position == NoOffset ? _reached : _position);
+
+    private void ReportProgress()
+    {
+        if (Volatile.Read(ref _awaited) == long.MaxValue)
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            if (FindProgress() < _awaited)
+            {
+                return;
+            }
+
+            _awaited = long.MaxValue;
+        }
+
+        _onMoved();
     }
 }

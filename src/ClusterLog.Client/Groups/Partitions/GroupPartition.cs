@@ -23,6 +23,7 @@ internal sealed partial class GroupPartition
     private readonly MemberSession _session;
     private readonly FetchLoop _fetching;
     private readonly Action _onIdle;
+    private readonly Action _onMoved;
     private StartPosition _start;
     private long _position;
     private long _highWatermark = NoOffset;
@@ -31,14 +32,19 @@ internal sealed partial class GroupPartition
     private UncountedOffsets _uncounted = new();
     private bool _isStarted;
     private bool _isPaused;
+    private volatile bool _isHeld;
 
     /// <param name="grant">The partition as it was assigned.</param>
     /// <param name="session">The life of the member that has it.</param>
     /// <param name="start">Where it begins.</param>
     /// <param name="fetching">What fetches it.</param>
     /// <param name="onIdle">Called when it is to be let go, and nothing of it is being processed any more.</param>
-    public GroupPartition(Grant grant, MemberSession session, StartPosition start, FetchLoop fetching, Action onIdle)
+    /// <param name="onMoved">Called after a seek, and when an offset of <see cref="HasProcessed"/> is reached.</param>
+    public GroupPartition(
+        Grant grant, MemberSession session, StartPosition start, FetchLoop fetching, Action onIdle, Action onMoved)
     {
+        _onMoved = onMoved;
+        _isHeld = grant.Parents.Count > 0;
         (Id, Epoch, _session) = (new TopicPartition(grant.Topic, grant.Partition), grant.Epoch, session);
         (_committed, _start, _fetching, _onIdle) = (Math.Max(grant.CommittedOffset, NoOffset), start, fetching, onIdle);
         (TopicId, GrantedStart) = (grant.TopicId, start);
@@ -93,13 +99,27 @@ internal sealed partial class GroupPartition
 
     public void Resume() => Change(() => _isPaused = false);
 
-    /// <summary>Goes on elsewhere. What is being processed has no effect on what is committed any more.</summary>
-    public void Seek(StartPosition position) => Change(() =>
+    /// <summary>Stops or resumes handing out records, for <see cref="ParentHolds"/>.</summary>
+    public void Hold(bool isHeld)
     {
-        (_records, _start, _firstUncommitted) = (new OpenRecords(), position, long.MaxValue);
-        _uncounted = new();
-        _position = position.Kind == StartPositionKind.Offset ? position.Value : NoOffset;
-    });
+        if (_isHeld != isHeld)
+        {
+            Change(() => _isHeld = isHeld);
+        }
+    }
+
+    /// <summary>Goes on elsewhere. What is being processed has no effect on what is committed any more.</summary>
+    public void Seek(StartPosition position)
+    {
+        Change(() =>
+        {
+            (_records, _start, _firstUncommitted) = (new OpenRecords(), position, long.MaxValue);
+            _uncounted = new();
+            _position = position.Kind == StartPositionKind.Offset ? position.Value : NoOffset;
+            _reached = NoOffset;
+        });
+        _onMoved();
+    }
 
     /// <summary>Reads from the first offset on that is not processed: for another reader, after the one before has ended.</summary>
     public void Rewind() => Change(() =>
@@ -162,7 +182,10 @@ internal sealed partial class GroupPartition
             }
 
             change();
-            _cursor = !_isStarted || _isPaused || IsEnding || _session.IsOver
+
+            // A held partition looks up its end now. Later, that would skip what is written in the meantime.
+            var waits = _isHeld && (_position != NoOffset || _start.Kind != StartPositionKind.Latest);
+            _cursor = !_isStarted || _isPaused || waits || IsEnding || _session.IsOver
                 ? null
                 : new PartitionCursor(Id, _position == NoOffset ? _start : StartPosition.AtOffset(_position))
                 {

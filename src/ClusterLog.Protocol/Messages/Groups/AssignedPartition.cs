@@ -16,4 +16,8 @@ internal sealed partial record AssignedPartition(string Topic, int Partition, lo
     /// <summary>The topic's id. Needs <c>wantsIds</c>.</summary>
     [WireOptional]
     public Guid TopicId { get; init; }
+
+    /// <summary>In a grown topic, what to process first. Needs <c>keepsOrder</c>. Any response may change it.</summary>
+    [WireOptional]
+    public IReadOnlyList<AwaitedParent> Parents { get; init; } = [];
 }

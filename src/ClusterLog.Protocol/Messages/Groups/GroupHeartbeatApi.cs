@@ -28,7 +28,12 @@ internal sealed partial record GroupHeartbeatRequest(
     string Rack,
     IReadOnlyList<string> Topics,
     string Pattern,
-    IReadOnlyList<TopicPartitions> Owned);
+    IReadOnlyList<TopicPartitions> Owned)
+{
+    /// <summary>Whether the member holds back a partition until its <c>parents</c> are processed.</summary>
+    [WireOptional]
+    public bool KeepsOrder { get; init; }
+}
 
 /// <summary>The member's assignment. It must release all other partitions.</summary>
 /// <param name="MemberEpoch">Increases with each assignment change.</param>

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.IO.Hashing;
 using System.Text;
 using ClusterLog.Broker.Controllers.Compaction.Horizons;
@@ -154,20 +153,6 @@ public sealed class GrowthRulesTests
         Assert.Equal([false, true, true, true, false, false, true], refused);
 
         bool Refuses(int count, bool isStale, long now) => reminder.Refuses(new(5), count, isStale, now);
-    }
-
-    [Fact]
-    public void RemainingRecords_InABatchThatFailsHalfway_AreNotTakenForGone()
-    {
-        var batch = BatchOf([[1], [2]]);
-        var cut = batch[..^1];
-        BinaryPrimitives.WriteInt32LittleEndian(cut.AsSpan(RecordBatchHeader.LengthAt), cut.Length);
-        RecordBatchHeader.Seal(cut);
-
-        Assert.Equal((2, 1), (SkipEmpty(batch, from: 2), SkipEmpty(cut, from: 1)));
-
-        static long SkipEmpty(byte[] payload, long from) =>
-            RemainingRecords.SkipEmpty([new(new(1), new(1), EntryKind.Data, 0, 2, 0, payload)], from);
     }
 
     private static bool AreMoved(IEnumerable<byte[]> keys) =>

@@ -3,51 +3,76 @@ using System.Collections.Immutable;
 namespace ClusterLog.Broker.State.Groups.Growth;
 
 /// <summary>
-/// Tells a Kafka group where to start in added partitions. Its consumers would otherwise follow auto.offset.reset, and
-/// skip what was written while they waited. Owned by the shard.
+/// Starts a Kafka group at offset 0 in the partitions that are newer than it, or that it had to wait for. Its consumers
+/// would otherwise follow auto.offset.reset, and skip what was written before they got them. Owned by the shard.
 /// </summary>
-/// <param name="firstAdded">Children from this number on are newer than the group.</param>
-internal sealed class ChildStarts(int firstAdded, TopicWaits waits)
+internal sealed class ChildStarts
 {
-    /// <summary>Enough for a released partition to be assigned, and its offset to be fetched.</summary>
-    private const long UnstoredMs = 60_000;
+    /// <summary>A growth causes several rebalances, and a member may lose a partition before it has read any.</summary>
+    private const long RebalancingMs = 60_000;
     private const long RetryMs = 2_000;
 
-    private long _waitedAt;
+    /// <summary>For each partition that has yet to start: its first assignment, or null before that.</summary>
+    private readonly Dictionary<int, Assignment?> _unstarted = [];
     private long _storeAt;
 
-    /// <summary>The start of each added partition that has no offset, if it is known.</summary>
-    public IEnumerable<CommittedOffset> Of(GroupProgress progress, long now)
-    {
-        // A group that never commits must not read them from the start after every rebalance.
-        if (!progress.HasOffsets && now - _waitedAt > UnstoredMs)
-        {
-            return [];
-        }
+    /// <summary>Whether a commit or a rebalance can change anything here.</summary>
+    public bool IsEmpty => _unstarted.Count == 0;
 
-        var createdAt = (long)progress.Topic.CreatedAt.Value;
-        return from child in progress.Children
-               where progress.CommittedIn(child) == GroupPartition.NoOffset
-               let start = child >= firstAdded ? 0 : waits.SkippedTo(child)
-               where start is not null
-               select new CommittedOffset(progress.Topic.Name, createdAt, child, Epoch: 0, start.Value, "");
+    public void Add(IEnumerable<int> children)
+    {
+        foreach (var child in children)
+        {
+            _unstarted[child] = null;
+        }
     }
 
-    /// <summary>Partitions are waiting, or have just been released.</summary>
-    public void OnWaiting(long now) => _waitedAt = now;
+    /// <summary>A new leader cannot know which members have fetched their offsets. Offset 0 at worst repeats.</summary>
+    public void TakeOver(GroupProgress progress, long now)
+    {
+        foreach (var child in progress.Children)
+        {
+            _unstarted[child] = progress.GrantOf(child) is { } grant ? new(grant, KeptUntil: now) : null;
+        }
+    }
+
+    public IEnumerable<CommittedOffset> Of(GroupProgress progress) =>
+        from child in _unstarted.Keys
+        where progress.CommittedIn(child) == GroupPartition.NoOffset
+        select new CommittedOffset(progress.Topic.Name, (long)progress.Topic.CreatedAt.Value, child, Epoch: 0, 0, "");
 
     /// <summary>Stores the starts of a group that commits, so that they outlive its members and this leader.</summary>
-    /// <returns>Whether any is not stored yet.</returns>
-    public bool Store(GroupProgress progress, GroupCoordinator coordinator, long now)
+    public void Update(GroupProgress progress, GroupCoordinator coordinator, long now)
     {
-        ImmutableArray<CommittedOffset> starts = [.. Of(progress, now)];
-        if (!starts.IsEmpty && progress.HasOffsets && now >= _storeAt)
+        foreach (var (child, first) in _unstarted.ToArray())
+        {
+            // A group that never commits must not read the partition from its start after every rebalance.
+            var grant = progress.GrantOf(child);
+            var isOver = first is not null && first.Grant != grant && now >= first.KeptUntil;
+            if (isOver || progress.CommittedIn(child) != GroupPartition.NoOffset)
+            {
+                _unstarted.Remove(child);
+            }
+            else if (first is null && grant is not null)
+            {
+                _unstarted[child] = new(grant.Value, now + RebalancingMs);
+            }
+        }
+
+        if (!progress.HasOffsets || now < _storeAt)
+        {
+            return;
+        }
+
+        ImmutableArray<CommittedOffset> starts =
+            [.. Of(progress).Where(start => _unstarted[start.Partition] is not { } first || now < first.KeptUntil)];
+        if (!starts.IsEmpty)
         {
             _storeAt = now + RetryMs;
             var group = progress.Group.Name;
             coordinator.Propose(new StartOffsetsCommand(group, coordinator.UnixNow, coordinator.Limits, starts));
         }
-
-        return !starts.IsEmpty;
     }
+
+    private sealed record Assignment(long Grant, long KeptUntil);
 }

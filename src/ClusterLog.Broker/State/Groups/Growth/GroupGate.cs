@@ -6,9 +6,8 @@ using ClusterLog.Protocol.Messages;
 namespace ClusterLog.Broker.State.Groups.Growth;
 
 /// <summary>
-/// Keeps the partitions that a growth has added out of a group's assignments, until the group has committed the earlier
-/// records of their keys. Only the leader tracks this; the log holds ordinary plans and assignments.
-/// Owned by the shard.
+/// Tracks which partitions of grown topics wait for their parents in each group; see docs/internals/growth.md. Only the
+/// leader does this; the log holds ordinary plans and assignments. Owned by the shard.
 /// </summary>
 internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices services)
 {
@@ -97,8 +96,8 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
         Ask();
     }
 
-    /// <summary>The partitions to withhold as of this metadata, for each grown topic that the group reads.</summary>
-    public Dictionary<string, HashSet<int>>? Withheld(string group, MetadataSnapshot snapshot)
+    /// <summary>The waits as of this metadata, for each grown topic that the group reads.</summary>
+    public Dictionary<string, TopicWaits>? WaitsOf(string group, MetadataSnapshot snapshot)
     {
         Follow(snapshot);
         if (_grown.Count == 0)
@@ -108,7 +107,7 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
 
         Update(group);
         Ask();
-        return _groups.GetValueOrDefault(group)?.ToDictionary(one => one.Key, one => one.Value.Waits.Withheld);
+        return _groups.GetValueOrDefault(group)?.ToDictionary(one => one.Key, one => one.Value.Waits);
     }
 
     /// <summary>Whether a classic group has to rebalance, to get or to give up partitions.</summary>
@@ -116,11 +115,11 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
 
     /// <summary>See <see cref="ChildStarts"/>.</summary>
     public IEnumerable<CommittedOffset> StartsOf(ConsumerGroup group) =>
-        TrackedOf(group.Name).SelectMany(tracked => tracked.Starts.Of(new(group, tracked.Topic), Now));
+        TrackedOf(group.Name).SelectMany(tracked => tracked.Starts.Of(new(group, tracked.Topic)));
 
     public IEnumerable<GroupWait> Describe(string name) =>
         from tracked in TrackedOf(name)
-        from partition in tracked.Waits.Withheld.Order()
+        from partition in tracked.Waits.Waiting.Keys.Order()
         let split = tracked.Topic.Config.Splits!.ParentOf(partition).GetValueOrDefault()
         select new GroupWait(tracked.Topic.Name, partition, split.Parent, split.Offset);
 
@@ -149,20 +148,21 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
     {
         _due.Add(group.Name);
         var progress = new GroupProgress(group, topic);
-        if (before is not null)
+        var tracked = Track(progress);
+        if (before is null)
         {
-            Track(progress, before.Id == topic.Id ? before.Partitions.Length : null);
-            return;
+            tracked.Starts.TakeOver(progress, Now);
+            tracked.Waits.ReleaseAssigned(progress);
+            tracked.RebalancesLeft = RebalancesMax;
         }
-
-        // Without offsets, nothing shows when the group began. If it is waiting, it must not skip the records so far.
-        var isWaiting = !progress.HasOffsets && !group.IsPaused;
-        var unassigned = progress.Children.Where(child => isWaiting && !progress.Owners.ContainsKey(child));
-        Track(progress, unassigned.Cast<int?>().FirstOrDefault()).Waits.ReleaseAssigned(progress);
+        else if (before.Id == topic.Id && before.Partitions.Length < topic.Partitions.Length)
+        {
+            tracked.Starts.Add(progress.Children.Where(child => child >= before.Partitions.Length));
+            tracked.RebalancesLeft = RebalancesMax;
+        }
     }
 
-    /// <param name="firstAdded">The first partition that is known to be newer than the group.</param>
-    private Tracked Track(GroupProgress progress, int? firstAdded)
+    private Tracked Track(GroupProgress progress)
     {
         var topic = progress.Topic;
         if (!_groups.TryGetValue(progress.Group.Name, out var topics))
@@ -172,13 +172,16 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
 
         if (!topics.TryGetValue(topic.Name, out var tracked) || tracked.Topic.Id != topic.Id)
         {
-            var predated = progress.Splits.Steps.FirstOrDefault(progress.Predates)?.From ?? topic.Partitions.Length;
-            topics[topic.Name] = tracked = new(topic, Math.Min(predated, firstAdded ?? int.MaxValue));
+            topics[topic.Name] = tracked = new(topic, new(services.Options.ParentCommitTimeout, CountUnordered));
+            var firstNewer = progress.Splits.Steps.FirstOrDefault(progress.Predates)?.From;
+            tracked.Starts.Add(progress.Children.Where(child => child >= firstNewer));
         }
 
         tracked.Topic = topic;
         return tracked;
     }
+
+    private void CountUnordered() => coordinator.Replica.Host().Metrics.GrowthUnordered("no_commit");
 
     private void Update(string name)
     {
@@ -192,10 +195,11 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
             return;
         }
 
+        var parentsFirst = GroupSettings.Of(_seen, name).ReadsParentsFirst;
         foreach (var topic in read)
         {
-            var progress = new GroupProgress(group!, _seen.Topics[topic]);
-            Update(Track(progress, firstAdded: null), progress);
+            var progress = new GroupProgress(group!, _seen.Topics[topic]) { ReadsParentsFirst = parentsFirst };
+            Update(Track(progress), progress);
         }
 
         foreach (var unread in _groups[name].Keys.Except(read).ToArray())
@@ -207,23 +211,22 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
     private void Update(Tracked tracked, GroupProgress progress)
     {
         var group = progress.Group;
-        var hasChanged = tracked.Waits.Update(progress, Now);
-        var withheld = tracked.Waits.Withheld;
-        if (hasChanged)
+        if (tracked.Waits.Update(progress, Now))
         {
             tracked.RebalancesLeft = RebalancesMax;
-            coordinator.Replan(group.Name);
-        }
-
-        if (hasChanged || withheld.Count > 0)
-        {
-            tracked.Starts.OnWaiting(Now);
+            coordinator.Replan(group.Name, isForced: progress.KeepsOrder);
         }
 
         // Native members are told where to start in their assignments.
+        var withheld = tracked.Waits.Waiting.Keys;
         var isKafka = group.Members.Values.Any(static member => member.Info.Kafka is not null);
-        var lacksStarts = isKafka && tracked.Starts.Store(progress, coordinator, Now);
-        if (lacksStarts || withheld.Count > 0)
+        if (isKafka)
+        {
+            tracked.Starts.Add(withheld);
+            tracked.Starts.Update(progress, coordinator, Now);
+        }
+
+        if (withheld.Count > 0 || (isKafka && !tracked.Starts.IsEmpty))
         {
             _waiting.Add(group.Name);
         }
@@ -245,7 +248,7 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
             from name in _waiting
             from tracked in TrackedOf(name)
             from open in tracked.Waits.Questions
-            select (Group: name, tracked.Waits, open.Question, open.Wait)).ToArray();
+            select (Group: name, open.Question, open.Wait)).ToArray();
         if (asked.Length == 0)
         {
             return;
@@ -256,10 +259,7 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
             foreach (var (one, answer) in asked.Zip(answers).Where(pair => _groups.ContainsKey(pair.First.Group)))
             {
                 _due.Add(one.Group);
-                if (one.Waits.Take(one.Question, one.Wait, answer, services.Options.ParentCommitTimeout))
-                {
-                    coordinator.Replica.Host().Metrics.GrowthUnordered("no_commit");
-                }
+                one.Wait.IsReleased |= answer.State == ParentState.Finished;
             }
 
             coordinator.Replica.CallSoon();
@@ -267,15 +267,15 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
     }
 
     /// <summary>One group's state in one grown topic.</summary>
-    private sealed class Tracked(TopicInfo topic, int firstAdded)
+    private sealed class Tracked(TopicInfo topic, TopicWaits waits)
     {
         public TopicInfo Topic { get; set; } = topic;
 
-        public TopicWaits Waits { get; } = new();
+        public TopicWaits Waits => waits;
 
-        public ChildStarts Starts => field ??= new(firstAdded, Waits);
+        public ChildStarts Starts { get; } = new();
 
-        public int RebalancesLeft { get; set; } = RebalancesMax;
+        public int RebalancesLeft { get; set; }
 
         public bool NeedsRebalance { get; set; }
     }

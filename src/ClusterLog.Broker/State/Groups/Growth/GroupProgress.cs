@@ -11,6 +11,7 @@ internal sealed class GroupProgress
     {
         Group = group;
         Topic = topic;
+        KeepsOrder = AwaitedParents.AreHonoredBy(group);
         if (group.Topics.TryGetValue(topic.Name, out var known) && known.CreatedAt == (long)topic.CreatedAt.Value)
         {
             _known = known;
@@ -35,6 +36,12 @@ internal sealed class GroupProgress
 
     public TopicSplits Splits => Topic.Config.Splits!;
 
+    /// <summary>See <see cref="AwaitedParents"/>.</summary>
+    public bool KeepsOrder { get; }
+
+    /// <summary>See <see cref="GroupSetting.ParentsFirst"/>.</summary>
+    public bool ReadsParentsFirst { get; init; }
+
     public Dictionary<int, Member> Owners { get; } = [];
 
     public bool HasOffsets => _known?.Partitions.Any(static one => one.Offset != GroupPartition.NoOffset) == true;
@@ -44,6 +51,10 @@ internal sealed class GroupProgress
         Splits.Steps.SelectMany(step => Enumerable.Range(step.From, step.To - step.From));
 
     public long CommittedIn(int partition) => _known?.Find(partition)?.Offset ?? GroupPartition.NoOffset;
+
+    /// <summary>A number that changes whenever the partition is assigned anew; null while nobody has it.</summary>
+    public long? GrantOf(int partition) =>
+        Owners.ContainsKey(partition) ? Group.Classic?.Generation ?? _known!.Partitions[partition].GrantedAt : null;
 
     /// <summary>Whether the group has not committed past some split, and so began before the growth.</summary>
     public bool Predates(GrowthStep step) => step.IsPending || Enumerable.Range(0, step.From)

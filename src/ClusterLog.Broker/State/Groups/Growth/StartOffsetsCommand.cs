@@ -8,7 +8,7 @@ namespace ClusterLog.Broker.State.Groups.Growth;
 /// <param name="Group">The group's name.</param>
 /// <param name="At">Now, in Unix milliseconds.</param>
 /// <param name="Limits">The limits for storing them.</param>
-/// <param name="Starts">The offsets.</param>
+/// <param name="Starts">The offsets. All are 0, except in commands that release 0.4.0 has written.</param>
 [Command(64)]
 internal sealed partial record StartOffsetsCommand(
     string Group, long At, GroupLimits Limits, ImmutableArray<CommittedOffset> Starts) : GroupCommand

@@ -3,31 +3,19 @@ using ClusterLog.Broker.State.Metadata;
 
 namespace ClusterLog.Broker.State.Groups.Growth;
 
-/// <summary>Which partitions of one grown topic a group must not read yet. Owned by the shard.</summary>
-internal sealed class TopicWaits
+/// <summary>Which partitions of one grown topic wait for their parents in a group. Owned by the shard.</summary>
+internal sealed class TopicWaits(TimeSpan commitTimeout, Action onUnordered)
 {
-    /// <summary>A member that works through fetched records commits within this time, by Kafka's defaults.</summary>
-    private const long CommitPauseMsMax = 7_000;
-
     private readonly Dictionary<(int Parent, int PartitionCount), ParentWait> _parents = [];
 
-    /// <summary>Where each withheld partition ended when a group without offsets began to wait.</summary>
-    private readonly Dictionary<int, long> _ends = [];
+    /// <summary>Each waiting partition, with its parent.</summary>
+    public Dictionary<int, int> Waiting { get; private set; } = [];
 
-    /// <summary>The partition count after the last growth that is complete.</summary>
-    private int _partitionCount;
+    /// <summary>If so, a waiting partition goes to its parent's member, which holds it back. Else nobody gets it.</summary>
+    public bool IsKeptByMembers { get; private set; }
 
-    /// <summary>The partition count when a member was seen to start at the end, as then all members do.</summary>
-    private int _skippedCount;
-
-    /// <summary>The partitions that wait for their parents.</summary>
-    public HashSet<int> Withheld { get; private set; } = [];
-
-    /// <summary>What to ask the parents' leaders, and the wait that each answer is for; none for an end.</summary>
-    public List<(ParentQuestion Question, ParentWait? Wait)> Questions { get; } = [];
-
-    /// <summary>Where a group that starts at the end would have started in a child, had it not waited.</summary>
-    public long? SkippedTo(int child) => child < _skippedCount && _ends.TryGetValue(child, out var end) ? end : null;
+    /// <summary>What to ask the parents' leaders, and the wait that each answer is for.</summary>
+    public List<(ParentQuestion Question, ParentWait Wait)> Questions { get; } = [];
 
     /// <summary>For a new leader: what the group is reading was released by an earlier one.</summary>
     public void ReleaseAssigned(GroupProgress progress)
@@ -36,79 +24,39 @@ internal sealed class TopicWaits
         {
             for (var parent = 0; parent < step.From; parent++)
             {
-                if (step.ChildrenOf(parent).Any(progress.Owners.ContainsKey))
-                {
-                    WaitOf(step, parent).ReleasedAt = Math.Min(progress.CommittedIn(parent), step.Offsets[parent]);
-                }
+                WaitOf(step, parent).IsReleased = step.ChildrenOf(parent).Any(progress.Owners.ContainsKey);
             }
         }
     }
 
-    /// <summary>Recomputes the waits and the questions. Returns whether <see cref="Withheld"/> has changed.</summary>
+    /// <summary>Recomputes the waits and the questions. Returns whether the assignments have to change.</summary>
     public bool Update(GroupProgress progress, long now)
     {
-        HashSet<int> withheld = [];
+        Dictionary<int, int> waiting = [];
         Questions.Clear();
-        var last = progress.Splits.Last;
-        _partitionCount = last.IsPending ? last.From : last.To;
         foreach (var step in progress.Splits.Steps)
         {
             for (var parent = 0; parent < step.From; parent++)
             {
                 // A parent that waits itself passes that on, even if it has no records.
-                if (!HasPassed(progress, step, parent, now) || withheld.Contains(parent))
+                if (!HasPassed(progress, step, parent, now) || waiting.ContainsKey(parent))
                 {
-                    withheld.UnionWith(step.ChildrenOf(parent));
+                    foreach (var child in step.ChildrenOf(parent))
+                    {
+                        waiting.Add(child, parent);
+                    }
                 }
             }
         }
 
-        foreach (var child in progress.HasOffsets ? [] : withheld.Where(child => !_ends.ContainsKey(child)))
-        {
-            Questions.Add((new(progress.Topic.Name, child, SplitOffset: 0), null));
-        }
-
-        var hasChanged = !withheld.SetEquals(Withheld);
-        Withheld = withheld;
+        var hasChanged = !waiting.Keys.ToHashSet().SetEquals(Waiting.Keys) || IsKeptByMembers != progress.KeepsOrder;
+        Waiting = waiting;
+        IsKeptByMembers = progress.KeepsOrder;
         return hasChanged;
     }
 
-    /// <returns>Whether the wait was given up, because the group commits nothing.</returns>
-    public bool Take(ParentQuestion question, ParentWait? wait, ParentAnswer answer, TimeSpan commitTimeout)
-    {
-        var (state, end) = answer;
-        if (wait is null)
-        {
-            if (end >= 0)
-            {
-                _ends[question.Parent] = end;
-            }
-
-            return false;
-        }
-
-        if (state == ParentState.Skipped)
-        {
-            _skippedCount = _partitionCount;
-        }
-
-        var isOverdue = state == ParentState.NotStarted && question.AssignedMs >= commitTimeout.TotalMilliseconds;
-        var hasStopped = state == ParentState.Compacted && wait.UnchangedMs >= CommitPauseMsMax;
-        if (state is ParentState.Finished or ParentState.Skipped || hasStopped || isOverdue)
-        {
-            wait.ReleasedAt = question.Committed;
-        }
-
-        return isOverdue;
-    }
-
     /// <summary>The group's offsets were reset, so that every wait begins again.</summary>
-    public void Forget()
-    {
-        _parents.Clear();
-        _ends.Clear();
-        _skippedCount = 0;
-    }
+    public void Forget() => _parents.Clear();
 
     private bool HasPassed(GroupProgress progress, GrowthStep step, int parent, long now)
     {
@@ -119,45 +67,37 @@ internal sealed class TopicWaits
         }
 
         var committed = progress.CommittedIn(parent);
-        if (split == 0 || committed >= split)
+        var isCommitted = split == 0 || committed >= split;
+        if (progress.KeepsOrder)
         {
-            _parents.Remove((parent, step.To));
-            return true;
+            return isCommitted;
         }
 
+        // A partition is never taken back: a member that reads until the end of its partitions would stop early.
         var wait = WaitOf(step, parent);
-        var isCommitted = committed != GroupPartition.NoOffset;
-        var isSkipped = step.To <= _skippedCount;
-        if (!isCommitted && (isSkipped || step.ChildrenOf(parent).Any(child => progress.CommittedIn(child) > 0)))
-        {
-            wait.ReleasedAt = committed;
-        }
-
-        // A commit of an earlier offset makes the children wait again.
-        if (committed >= wait.ReleasedAt)
+        wait.IsReleased |= isCommitted;
+        if (wait.IsReleased)
         {
             return true;
         }
 
-        var owner = progress.Owners.GetValueOrDefault(parent)?.Info;
-        wait.WasUnassigned |= owner is null;
-        if (progress.Group.IsPaused)
+        var isReading = progress.Owners.ContainsKey(parent) && !progress.Group.IsPaused;
+        var hasStopped = wait.Observe(committed, isReading, now) >= commitTimeout.TotalMilliseconds;
+        var hasEvidence = committed != GroupPartition.NoOffset
+            && !step.ChildrenOf(parent).Any(child => progress.CommittedIn(child) > 0);
+
+        // Compaction can remove the records up to the split, and then even a group that has asked to wait stops early.
+        var givesUp = progress.ReadsParentsFirst
+            ? hasStopped && progress.Topic.Config.MayHaveCompacted
+            : hasStopped || !hasEvidence;
+        if (givesUp)
         {
-            wait.AssignedAt = null;
-        }
-        else if (owner is not null)
-        {
-            wait.AssignedAt ??= now;
+            wait.IsReleased = true;
+            onUnordered();
+            return true;
         }
 
-        wait.Observe(committed, now);
-        var question = new ParentQuestion(progress.Topic.Name, parent, split)
-        {
-            Committed = committed,
-            Member = owner is null || !wait.WasUnassigned ? "" : ParentQuestion.NameOf(owner.ClientName, owner.Host),
-            AssignedMs = now - (wait.AssignedAt ?? now),
-        };
-        Questions.Add((question, wait));
+        Questions.Add((new(progress.Topic.Name, parent, split) { Committed = committed }, wait));
         return false;
     }
 
@@ -171,31 +111,29 @@ internal sealed class TopicWaits
         return wait;
     }
 
-    /// <summary>The wait of one parent's children, while the committed offset is below the split.</summary>
+    /// <summary>The wait of one parent's children.</summary>
     internal sealed class ParentWait
     {
-        private (long Offset, long Since)? _committed;
+        private long _committed;
+        private long? _since;
 
-        /// <summary>For how long the committed offset had been the same when the parent was last asked.</summary>
-        public long UnchangedMs { get; private set; }
+        public bool IsReleased { get; set; }
 
-        /// <summary>The committed offset at which the children were released; null while they are not.</summary>
-        public long? ReleasedAt { get; set; }
-
-        /// <summary>Since when a member is known to have had the parent.</summary>
-        public long? AssignedAt { get; set; }
-
-        /// <summary>If not, the member looked up its start before the wait began, and later lookups mislead.</summary>
-        public bool WasUnassigned { get; set; }
-
-        public void Observe(long committed, long now)
+        /// <summary>Returns for how many milliseconds a member has had the parent without a new commit.</summary>
+        public long Observe(long committed, bool isReading, long now)
         {
-            if (_committed?.Offset != committed)
+            if (committed != _committed || !isReading)
             {
-                _committed = (committed, now);
+                _since = null;
             }
 
-            UnchangedMs = now - _committed.Value.Since;
+            _committed = committed;
+            if (isReading)
+            {
+                _since ??= now;
+            }
+
+            return now - (_since ?? now);
         }
     }
 }

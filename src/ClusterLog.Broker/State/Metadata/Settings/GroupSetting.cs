@@ -47,14 +47,10 @@ internal sealed partial record GroupSetting(
         "latest, earliest or by_duration: with an ISO 8601 duration such as PT1H",
         static text => text is Latest or Earliest || ParseDuration(text) is not null ? text : null);
 
-    public static GroupSetting Renew { get; } = new(
-        "share.renew.acknowledge.enable",
-        "true",
-        "true or false",
-        static text => !bool.TryParse(text, out var flag) ? null : flag ? "true" : "false")
-    {
-        Type = ConfigType.Boolean,
-    };
+    public static GroupSetting Renew { get; } = Flag("share.renew.acknowledge.enable", "true");
+
+    /// <summary>Not Kafka's: in a grown topic, the group waits for a parent even before its first commit there.</summary>
+    public static GroupSetting ParentsFirst { get; } = Flag("consumer.parents.first", "false");
 
     public static GroupSetting Isolation { get; } = new(
         SubscriptionSetting.ShareIsolationLevel,
@@ -65,7 +61,7 @@ internal sealed partial record GroupSetting(
     public static IReadOnlyList<GroupSetting> All { get; } =
     [
         ConsumerSession, ConsumerHeartbeat, ShareSession, ShareHeartbeat, LockDuration, DeliveryLimit, RecordLocks,
-        OffsetReset, Renew, Isolation,
+        OffsetReset, Renew, Isolation, ParentsFirst,
 
         // The rest are stored and reported, and have no effect.
         Number("consumer.assignment.interval.ms", 1_000, 0),
@@ -104,6 +100,15 @@ internal sealed partial record GroupSetting(
             return null;
         }
     }
+
+    private static GroupSetting Flag(string name, string initial) => new(
+        name,
+        initial,
+        "true or false",
+        static text => !bool.TryParse(text, out var flag) ? null : flag ? "true" : "false")
+    {
+        Type = ConfigType.Boolean,
+    };
 
     private static GroupSetting Number(string name, int initial, int min, int max = int.MaxValue)
     {

@@ -31,6 +31,8 @@ internal sealed class GroupSettings
 
     public bool AllowsRenew => ValueOf(GroupSetting.Renew) == "true";
 
+    public bool ReadsParentsFirst => ValueOf(GroupSetting.ParentsFirst) == "true";
+
     public static CatalogKey KeyOf(string group) => new(Kind, AclResourceType.Group, group);
 
     public static GroupSettings Of(MetadataSnapshot snapshot, string group) =>
