@@ -72,21 +72,18 @@ internal sealed class TypedHandler<TMessage>(ClusterLogBuilder builder, Type? ha
     // A pattern that matched dead-letter topics would pass a failing record around forever.
     private static bool IsUnwantedLetter(GroupConsumerOptions group, ConsumedRecord record)
     {
-        if (record.Topic.EndsWith(GroupLetters.QueueSuffix, StringComparison.Ordinal))
-        {
-            // Redriven records reach their own group with the topic of their original.
-            return true;
-        }
-
-        const string Suffix = RedriveSubscription.TopicSuffix;
-        if (!record.Topic.EndsWith(Suffix, StringComparison.Ordinal) || !LetterHeaders.AreOfLetter(record.Headers))
+        // A group's queue holds letters too. They reach that group with the topic of their original.
+        var suffix = record.Topic.EndsWith(GroupLetters.QueueSuffix, StringComparison.Ordinal)
+            ? GroupLetters.QueueSuffix
+            : RedriveSubscription.TopicSuffix;
+        if (!record.Topic.EndsWith(suffix, StringComparison.Ordinal) || !LetterHeaders.AreOfLetter(record.Headers))
         {
             return false;
         }
 
         var wantsLetters = group.Topics.Contains(record.Topic)
-            || group.TopicPattern?.EndsWith(Suffix, StringComparison.Ordinal) is true;
-        return !wantsLetters || record.Topic == group.Group + Suffix;
+            || group.TopicPattern?.EndsWith(suffix, StringComparison.Ordinal) is true;
+        return !wantsLetters || record.Topic == group.Group + suffix;
     }
 
     private static MessageContext ContextOf(

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using ClusterLog.Client.Provisioning.Exporting;
 using ClusterLog.Protocol;
 using static ClusterLog.Client.Testing.Tests.Outboxes.Shop;
 
@@ -184,6 +185,45 @@ public sealed class GroupLetterTests : IAsyncLifetime
 
         await UntilAsync(async () => await SummaryAsync() is { Count: 0, Unhandled: 1 });
         Assert.Equal("a/b"u8.ToArray(), Assert.Single(_handled).Key!.Value.ToArray());
+    }
+
+    [Fact(Timeout = TimeoutMs)]
+    public async Task Redrive_CreatesAQueueThatPatternsAndExportsLeaveOut_UnlikeAUsersOfSuchAName()
+    {
+        await Admin.CreateTopicAsync("mine._redriven", 1, cancellationToken: Token);
+        await Admin.CreateSubscriptionAsync("own._redriven", "*._redriven", cancellationToken: Token);
+        await WriteReleasedLetterAsync("orders", 0, "order", partition: 0);
+
+        await Admin.RedriveAsync(Source, null, Token);
+
+        var pattern = await Admin.DescribeSubscriptionAsync("own._redriven", Token);
+        Assert.Equal("mine._redriven", Assert.Single(pattern.Partitions).Topic);
+        var exported = (await new Exporter(Admin, "").ExportAsync(["topics", "queues"], Token)).ToJsonString();
+        Assert.Contains("mine._redriven", exported, StringComparison.Ordinal);
+        Assert.Contains("own._redriven", exported, StringComparison.Ordinal);
+        Assert.DoesNotContain("billing._redriven", exported, StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = TimeoutMs)]
+    public async Task Redrive_WhileAUsersQueueHasTheName_IsRefused_AndThatQueueKeepsItsOwnRedrives()
+    {
+        const string Own = "billing._redriven";
+        await Admin.CreateTopicAsync(Own, 1, cancellationToken: Token);
+        await Admin.CreateSubscriptionAsync(Own, Own, cancellationToken: Token);
+        await _producer.ProduceAsync(new(Own, "mine"u8.ToArray()), Token);
+        await WriteReleasedLetterAsync("orders", 0, "order", partition: 0);
+
+        var error = await Assert.ThrowsAsync<ClusterLogException>(() => Admin.RedriveAsync(Source, null, Token));
+
+        Assert.Contains($"needs the name of topic '{Own}'", error.Message, StringComparison.Ordinal);
+        Assert.Equal(new(Group, "billing.dead", Count: 1, Unhandled: 0), await SummaryAsync());
+        await using var worker = _client.OpenWorker(Own);
+        await worker.RejectAsync(await worker.ReceiveAsync(1, cancellationToken: Token), "no", Token);
+        await UntilAsync(async () => await ValuesAsync(Own) is ["mine"]);
+        var job = await Admin.Redrives.StartAsync(Own, null, Token);
+        job = await Admin.Redrives.WaitAsync(Own, job.Id, Token);
+        Assert.Equal((Own, RedriveState.Completed, 1), (job.Subscription, job.State, job.Redriven));
+        Assert.Equal(["order"], await ValuesAsync(Source));
     }
 
     private async Task<GroupDeadLetterSummary> SummaryAsync() =>

@@ -26,6 +26,7 @@ internal static class CatalogRoutes
                 body.TopicConfig, body.Settings, body.Changes, body.OwnerTimeoutMs)
             {
                 OwnerSession = body.OwnerSession,
+                HoldsRedriven = body.HoldsRedriven,
             },
             body.TimeoutMs)))),
 

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Messages;
@@ -13,6 +14,7 @@ internal sealed class ClusterState
 {
     private const string DeadLetterSuffix = ".dead";
 
+    private readonly HashSet<string> _groupQueues = [];
     private HashSet<string> _snsQueues = [];
     private HashSet<string> _deadLetterTopics = [];
     private IReadOnlyDictionary<string, QueueName> _names = new Dictionary<string, QueueName>();
@@ -61,6 +63,15 @@ internal sealed class ClusterState
             .. routes.OfType<SnsSubscriptionDefinition>().Where(static one => one.Queue is null)
                 .Select(static one => one.Destination),
         ];
+        foreach (var topic in state.Topics.Keys)
+        {
+            if (topic.EndsWith(GroupLetters.QueueSuffix, StringComparison.Ordinal)
+                && await TopicProbe.HoldsRedrivenAsync(admin.Access, topic, cancellationToken).ConfigureAwait(false))
+            {
+                state._groupQueues.Add(topic);
+            }
+        }
+
         return state;
     }
 
@@ -100,20 +111,20 @@ internal sealed class ClusterState
         topic.Name == ReplyNames.SharedTopic
         || (topic.Name.StartsWith("sns.", StringComparison.Ordinal) && IsDeadLetterTopic(topic.Name))
         || RetiredTopics.IsName(topic.Name)
-        || topic.Name.EndsWith(GroupLetters.QueueSuffix, StringComparison.Ordinal)
+        || _groupQueues.Contains(topic.Name)
         || RouteTopics.SourceOf(topic.Name) is not null
         || OwnsTopic(topic.Name);
 
-    /// <summary>Whether a subscription is temporary, or serves a redrive, a gateway or a Kafka share group.</summary>
+    /// <summary>Whether a subscription is temporary or deleted, or serves a redrive, a gateway or a share group.</summary>
     public bool IsAutomatic(ListedSubscription queue) =>
-        IsRedrive(queue) || queue.Name.EndsWith(GroupLetters.QueueSuffix, StringComparison.Ordinal)
+        IsRedrive(queue) || _groupQueues.Contains(queue.Name)
         || SnapshotNames.Parse(queue.Name) is not null || RetiredTopics.IsName(queue.Topic)
         || Catalog.OwnerOf(queue.Name) is not null
         || Catalog.Find(DeadLetterRoute.KeyOf(queue.Name)) is not null
         || RouteTopics.IsDelayed(queue.Name)
         || _snsQueues.Contains(queue.Name)
         || NameOf(queue.Name).Name.StartsWith("amq.gen-", StringComparison.Ordinal)
-        || queue.Settings.Any(static one => one is { Key: "share.group" }
+        || queue.Settings.Any(static one => one is { Key: "share.group" or "retired.from" }
             or { Key: SubscriptionSetting.AutoDelete, Value: "true" });
 
     /// <summary>Whether a route is temporary, or only an SNS client can make it.</summary>

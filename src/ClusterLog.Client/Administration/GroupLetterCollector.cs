@@ -45,7 +45,8 @@ internal sealed class GroupLetterCollector(ClusterAccess access)
             .ConfigureAwait(false);
         var unhandled = 0L;
         var queue = GroupLetters.QueueOf(group);
-        if (await TopicProbe.IsVisibleAsync(access, queue, cancellationToken).ConfigureAwait(false))
+        if (await TopicProbe.IsVisibleAsync(access, queue, cancellationToken).ConfigureAwait(false)
+            && await TopicProbe.HoldsRedrivenAsync(access, queue, cancellationToken).ConfigureAwait(false))
         {
             unhandled = await CountUnhandledAsync(queue, cancellationToken).ConfigureAwait(false);
         }

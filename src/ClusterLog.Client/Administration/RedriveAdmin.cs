@@ -55,6 +55,7 @@ public sealed class RedriveAdmin
             Rate = options.Rate ?? 0,
             Copies = options.Copies,
             IsMove = options.IsMove,
+            IsOfGroup = GroupLetters.GroupOf(subscription) is not null,
             Destination = options.Destination ?? string.Empty,
             Headers = [.. options.Headers],
             Total = total,

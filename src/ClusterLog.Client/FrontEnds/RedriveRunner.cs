@@ -99,7 +99,7 @@ internal sealed class RedriveRunner
             // A resumed run examines the letters that stayed again, so it counts them anew.
             OnProgress = done => Report(_job with { Gone = done.Gone }),
         };
-        var source = GroupLetters.SourceOfSubscription(_run.Subscription);
+        var source = GroupLetters.SourceOfJob(_run.Subscription, _job);
         return new Redriver(access, source, options).RunAsync(_run.Stopping);
     }
 

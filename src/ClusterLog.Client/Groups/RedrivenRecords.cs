@@ -54,7 +54,7 @@ internal sealed class RedrivenRecords(
         try
         {
             exists = await TopicProbe.IsVisibleAsync(access, _queue, cancellationToken).ConfigureAwait(false);
-            if (exists)
+            if (exists && await TopicProbe.HoldsRedrivenAsync(access, _queue, cancellationToken).ConfigureAwait(false))
             {
                 await ProcessAsync(cancellationToken).ConfigureAwait(false);
             }

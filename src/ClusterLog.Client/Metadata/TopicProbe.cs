@@ -1,5 +1,6 @@
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Protocol.Redrives;
 
 namespace ClusterLog.Client.Metadata;
 
@@ -16,5 +17,15 @@ internal static class TopicProbe
             token => access.CallAnyOnceAsync<WatchMetadataRequest, WatchMetadataResponse>(request, token),
             cancellationToken).ConfigureAwait(false);
         return response.Metadata.Topics.Any(found => found.Name == topic && found.Error == ErrorCode.None);
+    }
+
+    /// <summary>Whether a redrive created a topic as the queue of a group. The name alone does not tell.</summary>
+    public static async Task<bool> HoldsRedrivenAsync(
+        ClusterAccess access, string topic, CancellationToken cancellationToken)
+    {
+        var described = await access.RetryAsync(
+            token => access.CallAnyOnceAsync<DescribeTopicRequest, DescribeTopicResponse>(new(topic), token),
+            cancellationToken).ConfigureAwait(false);
+        return described.Config.Any(static setting => setting.Key == GroupLetters.QueueSetting);
     }
 }

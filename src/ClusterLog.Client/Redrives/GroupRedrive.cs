@@ -37,7 +37,10 @@ internal static class GroupRedrive
         await StepPreview.RequireAsync(access, steps, cancellationToken).ConfigureAwait(false);
 
         var request = new CreateQueueRequest(
-            queue, SecurityChange.NewId() & long.MaxValue, 1, 0, [], QueueSettings, [], 0, access.BrokerTimeoutMs);
+            queue, SecurityChange.NewId() & long.MaxValue, 1, 0, [], QueueSettings, [], 0, access.BrokerTimeoutMs)
+        {
+            HoldsRedriven = true,
+        };
         try
         {
             await access.RetryAsync(

@@ -55,7 +55,7 @@ public sealed record RedriveJob(string Subscription, long Id, RedriveState State
     /// <summary>Null if the entry is malformed.</summary>
     internal static RedriveJob? Of(CatalogEntry entry) => StoredRedrive.Of(entry) is { } job
         ? new(
-            GroupLetters.SourceOfSubscription(entry.Key.Resource),
+            GroupLetters.SourceOfJob(entry.Key.Resource, job),
             StoredRedrive.IdOf(entry.Key),
             job.State,
             job.Total,

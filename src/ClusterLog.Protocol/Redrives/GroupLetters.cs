@@ -15,6 +15,9 @@ internal static class GroupLetters
 
     public const string QueueSuffix = "._redriven";
 
+    /// <summary>The read-only topic setting that tells a group's queue from a user's topic of the same name.</summary>
+    public const string QueueSetting = "holds.redriven";
+
     private const string SourcePrefix = "group:";
     private const string HeaderPrefix = "clusterlog.failed.";
 
@@ -40,9 +43,9 @@ internal static class GroupLetters
     /// <summary>The subscription that delivers a source's redriven records, and owns its jobs.</summary>
     public static string SubscriptionOf(string source) => GroupOf(source) is { } group ? QueueOf(group) : source;
 
-    /// <summary>The inverse of <see cref="SubscriptionOf"/>.</summary>
-    public static string SourceOfSubscription(string subscription) =>
-        RemoveSuffix(subscription, QueueSuffix) is { } group ? SourceOf(group) : subscription;
+    /// <summary>The source of a job that a subscription owns. A user's subscription can have any name.</summary>
+    public static string SourceOfJob(string subscription, StoredRedrive job) =>
+        job.IsOfGroup && RemoveSuffix(subscription, QueueSuffix) is { } group ? SourceOf(group) : subscription;
 
     /// <summary>Whether a record in a group's dead-letter topic is a letter of that group.</summary>
     /// <remarks>

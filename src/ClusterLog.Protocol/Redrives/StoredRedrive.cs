@@ -73,6 +73,10 @@ internal sealed partial record StoredRedrive
     [WireOptional]
     public bool LacksSource { get; init; }
 
+    /// <summary>Whether it redrives a group's letters into the subscription, and not the subscription's own.</summary>
+    [WireOptional]
+    public bool IsOfGroup { get; init; }
+
     public bool IsActive => State <= RedriveState.Cancelling;
 
     public static CatalogKey KeyOf(string subscription, long id) =>

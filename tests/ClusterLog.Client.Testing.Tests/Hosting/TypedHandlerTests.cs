@@ -163,6 +163,18 @@ public sealed class TypedHandlerTests : IAsyncLifetime
     }
 
     [Fact(Timeout = TimeoutMs)]
+    public async Task GroupHandler_OfAUsersTopicNamedLikeAGroupsQueue_GetsItsMessages()
+    {
+        await _client.Admin.CreateTopicAsync("mine._redriven", 1, cancellationToken: Token);
+        using var host = await StartAsync(builder => builder.AddGroupHandler<Order, Shipping>("all", "mine._redriven"));
+        var sender = host.Services.GetRequiredService<IMessageSender>();
+
+        await sender.SendAsync("mine._redriven", new Order(7), cancellationToken: Token);
+
+        Assert.Equal(new Order(7), await _handled.Reader.ReadAsync(Token));
+    }
+
+    [Fact(Timeout = TimeoutMs)]
     public async Task Send_WhatAHandlerWouldNotGetWhole_IsRefused()
     {
         using var host = await StartAsync(builder => builder);

@@ -237,7 +237,7 @@ internal sealed class AccessScene(BrokerHost host, ClusterLogClient client, Uri 
             .. routes.Select(static route => route.ToEntry()),
             Webhook.ToEntry() with { OwnerSubscription = Webhook.Destination },
             job.ToEntry(StoredRedrive.KeyOf("b-shop-work", 1)),
-            job.ToEntry(StoredRedrive.KeyOf("b-shop-team._redriven", 1)),
+            (job with { IsOfGroup = true }).ToEntry(StoredRedrive.KeyOf("b-shop-team._redriven", 1)),
             (job with { IsMove = true, Destination = "canary-queue" }).ToEntry(StoredRedrive.KeyOf(Own, 1)),
             QueueEntry("sqs.queue", Own, new { Name = Own, Attributes = redrive, Tags = none }),
             QueueEntry("sqs.queue", "b-shop-work", new { Name = "b-shop-work", Attributes = none, Tags = none }),

@@ -70,6 +70,11 @@ internal sealed class QueueService(ClientServices services)
         request.AuditChange(
             $"subscription:{body.Name}",
             AuditDetails.With("create the subscription and its topic", [.. body.TopicConfig, .. body.Settings]));
+        if (body.HoldsRedriven)
+        {
+            body.RequireNameForRedrive(services);
+        }
+
         var settings = QueueDefaults.Apply(QueueDefaults.Parse(body.Name, body.Settings, existing: null));
         if (settings.DeadLetterTopic.Length > 0)
         {
@@ -262,6 +267,7 @@ internal sealed class QueueService(ClientServices services)
             static setting => TopicDescriptors.Table.Find(setting.Key) == TopicDescriptors.Cleanup);
         var config = new TopicSettingsInput(services).ForNewTopic(
             hasCleanup ? body.TopicConfig : [.. body.TopicConfig, new(TopicSetting.Cleanup, "acked")], body.Replicas);
+        config = config with { HoldsRedriven = body.HoldsRedriven };
         var level = services.Metadata.Snapshot.FeatureLevel;
         var kinds = body.Changes.Select(static change => change.Entry.Key.Kind);
         if (kinds.Max(kind => GatewayQueueLimits.For(kind, config, level, services.Options)) is { } max)
@@ -271,19 +277,4 @@ internal sealed class QueueService(ClientServices services)
 
         return new CreateTopicCommand(body.Name, body.Partitions, body.Replicas, body.CreationId, []) { Config = config };
     }
-}
-
-/// <param name="OwnerTimeoutMs">0 unless the queue is temporary.</param>
-internal sealed record NewQueue(
-    string Name,
-    long CreationId,
-    int Partitions,
-    int Replicas,
-    IReadOnlyList<KeyValuePair<string, string>> TopicConfig,
-    IReadOnlyList<KeyValuePair<string, string>> Settings,
-    IReadOnlyList<CatalogChange> Changes,
-    int OwnerTimeoutMs)
-{
-    /// <inheritdoc cref="Attachment.Session"/>
-    public long OwnerSession { get; init; }
 }

@@ -174,7 +174,7 @@ internal sealed record MetadataSnapshot
         var byGroup = ByGroup;
         foreach (var topic in TopicsAffectedBy(subscriptions))
         {
-            var ofTopic = after.SubscriptionsTo(topic.Name, topic.IsInternal || topic.Config.IsRetired);
+            var ofTopic = after.SubscriptionsTo(topic.Name, topic.IsInternal || topic.Config.IsHiddenFromPatterns);
             if (ofTopic.SequenceEqual(topic.Subscriptions, ReferenceEquals))
             {
                 continue;
@@ -194,7 +194,7 @@ internal sealed record MetadataSnapshot
     }
 
     /// <summary>The subscriptions that a topic of this name has or would get, ordered by name.</summary>
-    /// <param name="isHidden">Whether the topic is internal or retired, so that no pattern matches it.</param>
+    /// <param name="isHidden">Whether no pattern matches the topic, for example because it is internal.</param>
     public ImmutableArray<SubscriptionInfo> SubscriptionsTo(string topic, bool isHidden)
     {
         var byPattern = Indexes.SubscriptionsByTopic[MetadataIndexes.AnyPattern]

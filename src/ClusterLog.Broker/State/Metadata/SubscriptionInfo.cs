@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Filters;
-using ClusterLog.Protocol.Redrives;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation.Features;
 
@@ -82,7 +81,6 @@ internal sealed record SubscriptionInfo(
         ? topic == Topic
         : topic != Settings.DeadLetterTopic
             && !topic.EndsWith(DeadLetterSuffix, StringComparison.Ordinal)
-            && !topic.EndsWith(GroupLetters.QueueSuffix, StringComparison.Ordinal)
             && Patterns.Matches(topic);
 
     /// <summary>The first offset of a partition that is work: 0 in those that were added later.</summary>

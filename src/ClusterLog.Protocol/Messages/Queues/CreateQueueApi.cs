@@ -28,6 +28,10 @@ internal sealed partial record CreateQueueRequest(
     /// <summary>For gateways: the broker session that the owner ends with. Needs feature level 24.</summary>
     [WireOptional]
     public long OwnerSession { get; init; }
+
+    /// <summary>For a group's redrive: hides the topic from patterns. Needs feature level 39.</summary>
+    [WireOptional]
+    public bool HoldsRedriven { get; init; }
 }
 
 /// <summary>The queue exists, and its partitions have leaders.</summary>

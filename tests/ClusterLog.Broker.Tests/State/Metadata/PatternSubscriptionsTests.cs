@@ -59,12 +59,26 @@ public sealed class PatternSubscriptionsTests
         Apply(new CreateTopicCommand(InternalTopics.Groups, 1, 1, InternalTopics.CreationId, [[1]]));
         Apply(Create("work", "#", Settings with { DeadLetterTopic = "failed" }));
         Apply(Topic("late.dead"));
-        Apply(Topic("group._redriven"));
         Assert.Equal(["a"], TopicsOf("work"));
 
         // Those of another, of a name that somebody has chosen, are for who asks for them.
         Apply(Create("both", "a,failed"));
         Assert.Equal(["a", "failed"], TopicsOf("both"));
+    }
+
+    [Fact]
+    public void Pattern_OfTopicsNamedLikeAGroupsQueue_LeavesOutOnlyThoseThatARedriveMade()
+    {
+        Apply(Topic("early._redriven"));
+        Apply(Create("work", "#"));
+        Apply(new SetFeatureLevelCommand(FeatureLevel.ExactGrowth));
+        Apply(Topic("late._redriven"));
+        Apply(Topic("group._redriven") with { Config = new() { HoldsRedriven = true } });
+        Apply(Create("later", "#"));
+
+        Assert.Contains("group._redriven", Snapshot.Topics.Keys);
+        Assert.Equal(["early._redriven", "late._redriven"], TopicsOf("work"));
+        Assert.Equal(["early._redriven", "late._redriven"], TopicsOf("later"));
     }
 
     [Fact]

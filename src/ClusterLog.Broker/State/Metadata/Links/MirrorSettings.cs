@@ -30,6 +30,7 @@ internal static class MirrorSettings
             KafkaValues = new(source.KafkaValues.Without(LocalKafkaNames).Entries.SetItems(local)),
             WasAcked = mirror.WasAcked,
             WasCompacted = mirror.WasCompacted,
+            HoldsRedriven = mirror.HoldsRedriven,
             IsRestoring = mirror.IsRestoring,
             MirrorLink = mirror.MirrorLink,
         };

@@ -77,7 +77,8 @@ internal static class SubscriptionRules
         };
         var max = MetadataLimits.SubscriptionsPerTopicAt(before.FeatureLevel);
         var full = before.Topics.Values.Where(topic =>
-            !topic.IsInternal && topic.Subscriptions.Length >= max && created.Includes(topic.Name));
+            !topic.IsInternal && !topic.Config.HoldsRedriven
+            && topic.Subscriptions.Length >= max && created.Includes(topic.Name));
         return full.MinBy(static topic => topic.Name, StringComparer.Ordinal) is { } first
             ? RefuseOneMore(before, first.Name, first.Subscriptions.Length)
             : Add(before, created);

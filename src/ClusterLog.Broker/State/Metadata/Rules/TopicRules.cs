@@ -36,7 +36,7 @@ internal static class TopicRules
         }
 
         var subscriptions = before.SubscriptionsTo(
-            command.Name, command.CreationId == InternalTopics.CreationId || command.Config.IsRetired);
+            command.Name, command.CreationId == InternalTopics.CreationId || command.Config.IsHiddenFromPatterns);
         return subscriptions.Length > MetadataLimits.SubscriptionsPerTopicAt(before.FeatureLevel)
             ? Refuse(
                 before,

@@ -139,6 +139,12 @@ internal sealed record TopicConfig
     /// <summary>Whether the topic was deleted, and is kept under another name only for its subscriptions.</summary>
     public bool IsRetired => RetiredFrom.Length > 0;
 
+    /// <summary>Whether a redrive created it as the queue of a consumer group. It never changes.</summary>
+    public bool HoldsRedriven { get; init; }
+
+    /// <summary>Whether no subscription to a pattern gets its records, whatever its name.</summary>
+    public bool IsHiddenFromPatterns => IsRetired || HoldsRedriven;
+
     /// <summary>The topic that this one is a copy of; null if it is none. Read-only.</summary>
     public TopicLineage? Lineage { get; init; }
 

@@ -1,4 +1,5 @@
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Redrives;
 using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -238,6 +239,17 @@ internal static class TopicDescriptors
         IsListed = config => config.IsRetired,
     };
 
+    public static readonly Setting<TopicConfig, bool> HoldsRedriven = new(
+        GroupLetters.QueueSetting,
+        Flag,
+        config => config.HoldsRedriven,
+        (config, value) => config with { HoldsRedriven = value })
+    {
+        Level = FeatureLevel.ExactGrowth,
+        IsReadOnly = true,
+        IsListed = config => config.HoldsRedriven,
+    };
+
     public static readonly Setting<TopicConfig, string> Demoted = new(
         "demoted",
         new TextType(static _ => null),
@@ -281,7 +293,8 @@ internal static class TopicDescriptors
         new(RetentionAcked, RetiredFrom),
         new(Demoted),
         new(CopyDescriptors.Lineage, CopyDescriptors.IdleGraceEnd),
-        new(SplitsDescriptor.Splits));
+        new(SplitsDescriptor.Splits),
+        new(HoldsRedriven));
 
     private static int LevelOfRetention(long limit) => limit == 0 ? FeatureLevel.KafkaTools : FeatureLevel.First;
 }
