@@ -109,7 +109,6 @@ internal sealed partial class BrokerParts
         Durability = new DurabilityReports(Metadata, MetadataService, Time, logger);
         Checks = new(Options.BrokerId, Metadata, MetadataService, Shards, Mesh, Time, logger);
         Reports = new AssignmentReports(Metadata, MetadataService, Checks.Replicas, Time, logger);
-        Health.CheckProblems = Checks.DescribeProblems;
         Health.IsDiverting = () => Checks.Paths.IsDiverting;
         Moves = new MoveScheduler(
             Options.Replication,

@@ -237,10 +237,11 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         Horizons = NewHorizonKeeper(loggers);
         CreateRepair(logger);
         Moves.MeasureAsync = Checks.MeasureAsync;
-        Health.CheckProblems = Moves.AddWarningsTo(Health.CheckProblems);
         CreateMembership(loggers);
         AuditBuffers = AuditSetup.NewBuffers(Options, Metrics, Time, loggers, () => Metadata.Snapshot);
         CreateClients(logger);
+        Health.CheckProblems = Moves.AddWarningsTo(
+            () => Checks.DescribeProblems().Concat(Clients.RetiredQueues.Warnings));
         Clients.Links = new(Clients, loggers, Fail);
         Clients.Moves = Moves;
         Clients.CanReach = Checks.CanReach;

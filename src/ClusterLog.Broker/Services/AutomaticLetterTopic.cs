@@ -35,9 +35,8 @@ internal static class AutomaticLetterTopic
     /// <summary>Why a subscription's dead records cannot move on, and what settles it. Empty if they can.</summary>
     public static string Explain(NameFilter names, MetadataSnapshot snapshot, SubscriptionInfo subscription)
     {
-        if (snapshot.TopicsOf(subscription).All(static source => source.Config.IsReadOnly))
+        if (!LetterQueues.ParksDead(snapshot, subscription))
         {
-            // A mirror's dead records are the source's to send.
             return string.Empty;
         }
 
@@ -45,17 +44,12 @@ internal static class AutomaticLetterTopic
         var alter = $"clusterlog subscription alter {name} --config {SubscriptionSetting.DeadLetterTopic}=TOPIC";
         if (settings.AwaitsLetterTopic)
         {
-            return $"Dead-lettering records are parked, because topic '{name}{SubscriptionInfo.DeadLetterSuffix}' "
+            var refused = subscription.FormerName + SubscriptionInfo.DeadLetterSuffix;
+            return $"Dead-lettering records are parked, because topic '{refused}' "
                 + $"{Describe(settings.LetterRefusal)}. To move them to another topic, create it and run: {alter}";
         }
 
-        var retries = settings is { RetriesWithoutLetterTopic: true, Policy.DeadLettersDiscards: not true };
-        if (settings.DeadLetterTopic.Length == 0 || retries || snapshot.Topics.ContainsKey(settings.DeadLetterTopic))
-        {
-            return string.Empty;
-        }
-
-        var topic = SubscriptionFilter.ApplyToTopic(names, name, settings.DeadLetterTopic);
+        var topic = SubscriptionFilter.ApplyToTopic(names, subscription.FormerName, settings.DeadLetterTopic);
         var remedy = $"Dead-lettering records are parked, because topic '{topic}' does not exist. Create it";
 
         // A pattern's dead-letter topic cannot be changed.

@@ -33,6 +33,10 @@ internal sealed class RetiredQueues(ClientServices services)
 
     private Dictionary<LogIndex, Watched> _watched = [];
     private object? _source;
+    private volatile string[] _warnings = [];
+
+    /// <summary>For the controller's status: retired queues that cannot end by themselves. Thread safe.</summary>
+    public IReadOnlyList<string> Warnings => _warnings;
 
     public Rounds CreateRounds() => new(Interval, services.Time, RunOnceAsync, services.Logger.ReaperFailed);
 
@@ -43,7 +47,7 @@ internal sealed class RetiredQueues(ClientServices services)
     public async Task<bool> MustRetireAsync(
         MetadataSnapshot snapshot, SubscriptionInfo queue, CancellationToken cancellationToken)
     {
-        if (!RetirementRules.CanRetire(snapshot, queue) || !HasLetterTopic(snapshot, queue))
+        if (!RetirementRules.CanRetire(snapshot, queue) || LetterQueues.ReturnsDead(snapshot, queue))
         {
             return false;
         }
@@ -57,6 +61,7 @@ internal sealed class RetiredQueues(ClientServices services)
         var snapshot = services.Metadata.Snapshot;
         if (!services.Metadata.IsLeader || !services.Metadata.HasCaughtUp)
         {
+            _warnings = [];
             return;
         }
 
@@ -70,18 +75,35 @@ internal sealed class RetiredQueues(ClientServices services)
             queues.Add(snapshot.Subscriptions[watched.Name]);
         }
 
-        // Whoever deletes both a queue and its dead-letter topic wants neither.
-        var unwanted = queues.FindAll(
-            queue => queue.Settings.RetiredBy == QueueEnd.Request && !HasLetterTopic(snapshot, queue));
-        var clear = await FindClearAsync(snapshot, [.. queues.Except(unwanted)], cancellationToken);
-        await Task.WhenAll(clear.Concat(unwanted).Select(queue => DeleteAsync(queue, cancellationToken)));
+        var clear = await FindClearAsync(snapshot, queues, cancellationToken);
+        queues.ForEach(queue => _watched[queue.Id].IsOwing = !clear.Contains(queue));
+        _warnings = DescribeStuck(snapshot);
+        await Task.WhenAll(clear.Select(queue => DeleteAsync(queue, cancellationToken)));
     }
 
     public async Task<OwedResponse> AnswerAsync(OwedRequest request) =>
         new(await Task.WhenAll(request.Queues.Select(IsClearHereAsync)));
 
-    private static bool HasLetterTopic(MetadataSnapshot snapshot, SubscriptionInfo queue) =>
-        snapshot.Topics.ContainsKey(queue.Settings.DeadLetterTopic);
+    /// <summary>A missing topic may be about to be created again, so only a user can give the letters up.</summary>
+    private string[] DescribeStuck(MetadataSnapshot snapshot)
+    {
+        var stuck = _watched.Values.Where(static watched => watched.IsOwing)
+            .Select(watched => snapshot.Subscriptions[watched.Name])
+            .Where(queue => LetterQueues.ParksDead(snapshot, queue))
+            .ToList();
+        if (stuck.MinBy(static queue => queue.Id) is not { } oldest)
+        {
+            return [];
+        }
+
+        var others = stuck.Count > 1 ? $" (one of {stuck.Count} such queues)" : string.Empty;
+        return
+        [
+            $"the deleted queue {oldest.FormerName} keeps dead letters whose topic does not exist{others}: see "
+            + $"'clusterlog queue describe {oldest.Name}', or discard them with "
+            + $"'clusterlog queue delete {oldest.Name}'",
+        ];
+    }
 
     private void Follow(MetadataSnapshot snapshot, long now)
     {
@@ -160,6 +182,8 @@ internal sealed class RetiredQueues(ClientServices services)
     private sealed record Watched(string Name, long Since)
     {
         public long AskAt { get; set; } = Since;
+
+        public bool IsOwing { get; set; }
     }
 }
 

@@ -124,7 +124,7 @@ internal sealed class ClusterState
         || RouteTopics.IsDelayed(queue.Name)
         || _snsQueues.Contains(queue.Name)
         || NameOf(queue.Name).Name.StartsWith("amq.gen-", StringComparison.Ordinal)
-        || queue.Settings.Any(static one => one is { Key: "share.group" or "retired.from" }
+        || queue.Settings.Any(static one => one is { Key: "share.group" or RetiredTopics.FormerNameSetting }
             or { Key: SubscriptionSetting.AutoDelete, Value: "true" });
 
     /// <summary>Whether a route is temporary, or only an SNS client can make it.</summary>

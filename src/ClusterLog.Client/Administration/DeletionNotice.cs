@@ -57,9 +57,7 @@ internal static class DeletionNotice
 
         if (dead > 0)
         {
-            sentences.Add(RetiredTopics.IsName(subscription.Name) || subscription.DeadLetterTopic is null
-                ? $"Discarded {HumanFormat.Count(dead, "dead letter")} not yet stored."
-                : $"{HumanFormat.Count(dead, "dead letter")} will still be stored, if the dead-letter topic exists.");
+            sentences.Add(DescribeLetters(subscription, HumanFormat.Count(dead, "dead letter")));
         }
 
         if (subscription.Unanswered.Count > 0)
@@ -68,6 +66,20 @@ internal static class DeletionNotice
         }
 
         return sentences.Count == 0 ? null : string.Join(' ', sentences);
+    }
+
+    private static string DescribeLetters(SubscriptionDescription subscription, string letters)
+    {
+        var isRetired = subscription.Settings.Any(static setting => setting.Key == RetiredTopics.FormerNameSetting);
+        if (!isRetired && subscription.DeadLetterProblem is not null)
+        {
+            return $"Kept {letters} without a dead-letter topic. To give them up, also delete the queue "
+                + $"NAME{RetiredTopics.Marker}N.";
+        }
+
+        return isRetired || subscription.DeadLetterTopic is null
+            ? $"Discarded {letters} not yet stored."
+            : $"{letters} will still be stored.";
     }
 
     private static string? Describe(string topic, IReadOnlyList<SubscriptionDescription> subscriptions)

@@ -11,6 +11,9 @@ internal static class RetiredTopics
     /// <summary>Stands between the former name and a number or time.</summary>
     public const string Marker = "._deleted-";
 
+    /// <summary>Only retired topics and queues have this setting. A user's name can have the marker too.</summary>
+    public const string FormerNameSetting = "retired.from";
+
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
 
     public static bool IsName(string topic) => topic.Contains(Marker, StringComparison.Ordinal);

@@ -95,6 +95,11 @@ internal sealed class RetirementWorkload : IWorkload
             }
 
             await DeleteAsync(queue);
+            if (queue.Info.Settings.AwaitsLetterTopic)
+            {
+                await GiveLetterTopicAsync(queue.Info.Id);
+            }
+
             _calls.SendLate(Letters, ReadLettersAsync);
         }
         while (!_world.IsHealed);
@@ -103,11 +108,13 @@ internal sealed class RetirementWorkload : IWorkload
     private async Task<Queue> CreateAsync(string name, QueueEnd end)
     {
         var id = ++_nextId;
+        var hasLetterTopic = _random.Chance(750);
         var settings = new SubscriptionSettings
         {
-            DeadLetterTopic = Letters,
+            DeadLetterTopic = hasLetterTopic ? Letters : "",
+            LetterRefusal = hasLetterTopic ? LetterRefusal.None : LetterRefusal.Denied,
             Policy = new(
-                DeadLettersDiscards: true,
+                DeadLettersDiscards: hasLetterTopic ? true : null,
                 IdleMs: end == QueueEnd.IdleTimeout ? IdleMs : null,
                 AutoDeletes: end == QueueEnd.AutoDelete ? true : null),
         };
@@ -160,6 +167,21 @@ internal sealed class RetirementWorkload : IWorkload
         }
     }
 
+    /// <summary>The controller has had time to look at the retired queue, and must have kept its letters.</summary>
+    private async Task GiveLetterTopicAsync(LogIndex id)
+    {
+        await _world.Delay(IdleMs * WorldSettings.Millisecond);
+        if (FindParking() is { Name: var name })
+        {
+            var change = SubscriptionSettingsText.ParseChange(
+                name, [new(SubscriptionSetting.DeadLetterTopic, Letters)]);
+            await UntilAsync(() => FindParking() is null, Propose(new AlterSubscriptionCommand(name, change)));
+        }
+
+        SubscriptionInfo? FindParking() =>
+            _newest.Subscriptions.Values.FirstOrDefault(queue => queue.Id == id && queue.Settings.AwaitsLetterTopic);
+    }
+
     private static Task<long> TouchAsync(BrokerLife life, Queue queue)
     {
         var touch = new Attachment(queue.Info.Name, Id: 0, AttachmentRole.None, TimeoutMs: 0);
@@ -187,7 +209,7 @@ internal sealed class RetirementWorkload : IWorkload
         await at.ProduceAsync(builder.Build(-1, -1, -1).ToArray(), isTransactional: false);
 
         // Whoever deletes a queue gives up the records that have not died yet.
-        if (queue.End != QueueEnd.Request && Exists(queue))
+        if (queue.End != QueueEnd.Request && Exists(queue) && !queue.Info.Settings.AwaitsLetterTopic)
         {
             _owed.UnionWith(expiring);
         }

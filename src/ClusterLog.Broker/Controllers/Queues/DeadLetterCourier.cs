@@ -95,22 +95,13 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
             return QueueStep.None;
         }
 
-        var isDone = ReturnsToQueue(dead.Subscription.Settings)
+        var metadata = _metadata();
+        var isRetried = metadata.FeatureLevel >= FeatureLevel.StreamLifecycle
+            && LetterQueues.ReturnsDead(metadata, dead.Subscription);
+        var isDone = isRetried
             ? await ConfirmAsync(dead, dead.Count, isRetried: true).WaitAsync(cancellationToken)
             : await TryDeliverAsync(dead, isRetry, cancellationToken);
         return isDone ? QueueStep.Done : QueueStep.Failed;
-    }
-
-    /// <summary>Whether dead records are delivered again, because their letters have no topic.</summary>
-    private bool ReturnsToQueue(SubscriptionSettings settings)
-    {
-        var metadata = _metadata();
-
-        // A discarded record would die again without any worker, in a loop.
-        var isRetried = settings.DeadLetterTopic.Length == 0
-            || (settings is { RetriesWithoutLetterTopic: true, Policy.DeadLettersDiscards: not true }
-                && !metadata.Topics.ContainsKey(settings.DeadLetterTopic));
-        return isRetried && metadata.FeatureLevel >= FeatureLevel.StreamLifecycle;
     }
 
     /// <summary>About one batch of dead records; null where there is none, and where another broker leads.</summary>

@@ -1,6 +1,7 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.Tests.Native;
 using ClusterLog.Client;
+using ClusterLog.Client.Administration;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 using static ClusterLog.Broker.Tests.Services.Queues.TestQueue;
@@ -46,12 +47,7 @@ public sealed class RetiredQueueTests(DefaultBroker broker) : IClassFixture<Defa
     [Fact]
     public async Task Delete_WhileTheLettersWaitForRoom_KeepsThem_UntilTheRetiredQueueIsDeletedToo()
     {
-        await CreateWithDeadRecordsAsync(sharesTopic: true);
-        await Admin.CreateSubscriptionAsync(
-            Letters, Letters, new() { Settings = Parse("depth.records=1 overflow=reject") }, Cancelled);
-        await RejectAsync("stored");
-        await UntilAsync(async () => (await ReadLettersAsync()).Count == 1);
-        await RejectAsync("waits");
+        await CreateWithWaitingLetterAsync();
 
         await Admin.DeleteSubscriptionAsync(_name, Cancelled);
 
@@ -61,12 +57,57 @@ public sealed class RetiredQueueTests(DefaultBroker broker) : IClassFixture<Defa
         Assert.Empty(FindRetired());
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("dead.letter.missing=retry")]
+    public async Task Delete_OfAQueueAndThenOfItsLetterTopic_KeepsTheLetters_UntilTheTopicIsBack(string settings)
+    {
+        await CreateWithWaitingLetterAsync(settings);
+
+        await Admin.Queues.DeleteAsync(_name, Cancelled);
+        await Admin.DeleteTopicAsync(Letters, Cancelled);
+
+        await UntilAsync(async () => await FindWarningAsync() is not null);
+        await Admin.CreateTopicAsync(Letters, 1, cancellationToken: Cancelled);
+        await UntilAsync(async () => FindRetired().Count == 0 && await FindWarningAsync() is null);
+        Assert.Equal([("waits", _name, _name)], await ReadLettersAsync());
+    }
+
     [Fact]
-    public async Task Delete_OfAQueueThatOwesNothing_LeavesNothing()
+    public async Task Delete_WhileTheLettersHaveNoTopic_KeepsThem_UntilTheCommandThatStatusNames()
+    {
+        await CreateWithDeadRecordsAsync(sharesTopic: false);
+        await Admin.DeleteTopicAsync(Letters, Cancelled);
+        await RejectAsync("a");
+        Assert.StartsWith("Kept 1 dead letter", await NoticeAsync(_name), StringComparison.Ordinal);
+
+        await Admin.Queues.DeleteAsync(_name, Cancelled);
+
+        var retired = Assert.Single(FindRetired()).Name;
+        await UntilAsync(async () => await FindWarningAsync() is not null);
+        Assert.EndsWith($"'clusterlog queue delete {retired}'", await FindWarningAsync(), StringComparison.Ordinal);
+        Assert.Equal("Discarded 1 dead letter not yet stored.", await NoticeAsync(retired));
+        await Admin.Queues.DeleteAsync(retired, Cancelled);
+        Assert.Empty(FindRetired());
+        Assert.False(Metadata.Topics.ContainsKey(retired));
+        await UntilAsync(async () => await FindWarningAsync() is null);
+
+        Task<string?> NoticeAsync(string queue) => DeletionNotice.ForSubscriptionAsync(
+            token => Admin.DescribeSubscriptionAsync(queue, token), TimeProvider.System, Cancelled);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Delete_OfAQueueThatOwesNothing_LeavesNothing(bool hasLetterTopic)
     {
         await CreateWithDeadRecordsAsync(sharesTopic: false);
         await RejectAsync("a");
         await UntilAsync(async () => (await Admin.DescribeSubscriptionAsync(_name, Cancelled)).Partitions[0].Dead == 0);
+        if (!hasLetterTopic)
+        {
+            await Admin.DeleteTopicAsync(Letters, Cancelled);
+        }
 
         await Admin.Queues.DeleteAsync(_name, Cancelled);
 
@@ -102,6 +143,22 @@ public sealed class RetiredQueueTests(DefaultBroker broker) : IClassFixture<Defa
 
         var settings = Parse($"dead.letter.topic={Letters} {more}".Trim());
         await Admin.Queues.CreateAsync(_name, new() { Settings = settings }, Cancelled);
+    }
+
+    private async Task CreateWithWaitingLetterAsync(string more = "")
+    {
+        await CreateWithDeadRecordsAsync(sharesTopic: true, more);
+        await Admin.CreateSubscriptionAsync(
+            Letters, Letters, new() { Settings = Parse("depth.records=1 overflow=reject") }, Cancelled);
+        await RejectAsync("stored");
+        await UntilAsync(async () => (await ReadLettersAsync()).Count == 1);
+        await RejectAsync("waits");
+    }
+
+    private async Task<string?> FindWarningAsync()
+    {
+        var status = await Admin.GetClusterStatusAsync(Cancelled);
+        return status.Brokers[0].Reasons.FirstOrDefault(reason => reason.Contains(_name, StringComparison.Ordinal));
     }
 
     private async Task RejectAsync(params string[] values)

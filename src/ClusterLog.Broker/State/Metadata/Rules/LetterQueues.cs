@@ -66,6 +66,28 @@ internal static class LetterQueues
         subscription.Contains(DeadLetterRoute.BufferMarker, StringComparison.Ordinal)
         && snapshot.Catalog.Find(DeadLetterRoute.KeyOf(subscription)) is not null;
 
+    /// <summary>Whether a queue's dead records are delivered again, because their letters have no topic.</summary>
+    public static bool ReturnsDead(MetadataSnapshot snapshot, SubscriptionInfo queue)
+    {
+        var settings = queue.Settings;
+        if (settings.DeadLetterTopic.Length == 0)
+        {
+            return !settings.AwaitsLetterTopic;
+        }
+
+        // A discarded record would die again without any worker, in a loop. A retired queue delivers nothing.
+        return settings is { RetriesWithoutLetterTopic: true, Policy.DeadLettersDiscards: not true, IsRetired: false }
+            && !snapshot.Topics.ContainsKey(settings.DeadLetterTopic);
+    }
+
+    /// <summary>
+    /// Whether a queue's dead records stay in it until it has a dead-letter topic. A mirror's are its source's.
+    /// </summary>
+    public static bool ParksDead(MetadataSnapshot snapshot, SubscriptionInfo queue) =>
+        !snapshot.Topics.ContainsKey(queue.Settings.DeadLetterTopic)
+        && !ReturnsDead(snapshot, queue)
+        && !snapshot.TopicsOf(queue).All(static topic => topic.Config.IsReadOnly);
+
     /// <summary>Whether a queue is retired, and sends its letters to an exchange.</summary>
     public static bool IsRetiredWithBuffer(MetadataSnapshot snapshot, string queue) =>
         snapshot.Subscriptions.GetValueOrDefault(queue) is { Settings.IsRetired: true } retired

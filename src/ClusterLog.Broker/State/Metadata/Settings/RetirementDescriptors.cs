@@ -1,3 +1,4 @@
+using ClusterLog.Protocol.Naming;
 using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Metadata;
@@ -6,7 +7,7 @@ namespace ClusterLog.Broker.State.Metadata;
 internal static class RetirementDescriptors
 {
     public static readonly Setting<SubscriptionSettings, string> RetiredFrom = new(
-        "retired.from",
+        RetiredTopics.FormerNameSetting,
         new TextType(static _ => null),
         settings => settings.RetiredFrom,
         (settings, value) => settings with { RetiredFrom = value })

@@ -1,4 +1,5 @@
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Redrives;
 using ClusterLog.Replication.Foundation.Features;
 
@@ -229,7 +230,7 @@ internal static class TopicDescriptors
     };
 
     public static readonly Setting<TopicConfig, string> RetiredFrom = new(
-        "retired.from",
+        RetiredTopics.FormerNameSetting,
         new TextType(static _ => null),
         config => config.RetiredFrom,
         (config, value) => config with { RetiredFrom = value })
