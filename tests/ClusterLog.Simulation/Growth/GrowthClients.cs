@@ -37,8 +37,6 @@ internal sealed class GrowthClients(GrowthWorkload workload)
         }
     }
 
-    public void Consume(bool isClassic) => new GrowthConsumer(workload, isClassic).Run();
-
     public void Work()
     {
         for (var partition = 0; partition < PartitionsMax; partition++)

@@ -7,7 +7,7 @@ namespace ClusterLog.Simulation.Growth;
 /// <summary>What the producer has stored, and what each reader has processed.</summary>
 internal sealed class GrowthHistory
 {
-    public const string Group = "the group";
+    public const string Group = "ordered";
     public const string Worker = "the worker";
 
     private readonly List<Stored> _stored = [];
@@ -53,6 +53,10 @@ internal sealed class GrowthHistory
 
         _stored.Add(stored);
     }
+
+    /// <summary>The offset behind the last record that is known to be stored.</summary>
+    public long EndOf(int partition) =>
+        _stored.Where(one => one.Partition == partition).Select(one => one.Offset + 1).DefaultIfEmpty().Max();
 
     /// <summary>A reader has been given a record, and is about to process it.</summary>
     public void OnDelivered(string reader, string key, int partition, long offset)

@@ -24,6 +24,7 @@ internal sealed class GrowthWorkload(World world, GrownTable? table = null) : IW
 
     private readonly SimulatedRandom _random = ClusterWorkload.RandomOf(world, 0);
     private readonly HashSet<BrokerLife> _driven = [];
+    private GrowthGroup[] _groups = [];
     private string? _missing = "the topic is not created";
 
     public GrowthHistory History { get; } = new();
@@ -54,7 +55,7 @@ internal sealed class GrowthWorkload(World world, GrownTable? table = null) : IW
         var producing = table?.WriteAsync(this) ?? clients.ProduceAsync();
         if (table is null)
         {
-            clients.Consume(isClassic: world.Seed % 2 == 0);
+            _groups = GrowthGroup.RunAll(this, world.Seed);
             clients.Work();
         }
 
@@ -88,7 +89,8 @@ internal sealed class GrowthWorkload(World world, GrownTable? table = null) : IW
         table?.Follow(topic);
     }
 
-    public string? MissingForLiveness(World world) => _missing ?? History.Unprocessed ?? table?.Unfinished;
+    public string? MissingForLiveness(World world) => _missing ?? History.Unprocessed ?? table?.Unfinished
+        ?? _groups.Select(static group => group.Unprocessed).FirstOrDefault(static missing => missing is not null);
 
     private static async void Drive(BrokerLife life)
     {
@@ -117,6 +119,7 @@ internal sealed class GrowthWorkload(World world, GrownTable? table = null) : IW
             ? new CreateQueueCommand(topic, new(Topic, Topic, 1, [], settings), [])
             : topic with { Config = new() { Cleanup = CleanupPolicy.Compact, TombstoneGraceMs = 0 } };
         await service.ProposeAsync(create, default);
+        await service.ProposeAsync(GrowthGroup.OptIn(service.NextChangeId()), default);
         await service.MakeInternalTopicAsync(InternalTopics.Groups, 1, TimeSpan.FromSeconds(2), default);
     }
 

@@ -305,4 +305,10 @@ internal enum Invariant
 
     /// <summary>A record that was rescheduled in time is not leased before its new due time.</summary>
     RescheduledKeepsItsNewTime,
+
+    /// <summary>
+    /// A group gets every record from its start. No broker moves its offset forward, and it starts a partition that is
+    /// newer than itself at the first record.
+    /// </summary>
+    GroupGetsEveryRecord,
 }

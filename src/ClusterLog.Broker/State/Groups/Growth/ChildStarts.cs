@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace ClusterLog.Broker.State.Groups.Growth;
 
 /// <summary>
@@ -27,15 +25,6 @@ internal sealed class ChildStarts
         }
     }
 
-    /// <summary>A new leader cannot know which members have fetched their offsets. Offset 0 at worst repeats.</summary>
-    public void TakeOver(GroupProgress progress, long now)
-    {
-        foreach (var child in progress.Children)
-        {
-            _unstarted[child] = progress.GrantOf(child) is { } grant ? new(grant, KeptUntil: now) : null;
-        }
-    }
-
     public IEnumerable<CommittedOffset> Of(GroupProgress progress) =>
         from child in _unstarted.Keys
         where progress.CommittedIn(child) == GroupPartition.NoOffset
@@ -59,18 +48,11 @@ internal sealed class ChildStarts
             }
         }
 
-        if (!progress.HasOffsets || now < _storeAt)
-        {
-            return;
-        }
-
-        ImmutableArray<CommittedOffset> starts =
-            [.. Of(progress).Where(start => _unstarted[start.Partition] is not { } first || now < first.KeptUntil)];
-        if (!starts.IsEmpty)
+        if (progress.HasOffsets && !IsEmpty && now >= _storeAt)
         {
             _storeAt = now + RetryMs;
             var group = progress.Group.Name;
-            coordinator.Propose(new StartOffsetsCommand(group, coordinator.UnixNow, coordinator.Limits, starts));
+            coordinator.Propose(new StartOffsetsCommand(group, coordinator.UnixNow, coordinator.Limits, [.. Of(progress)]));
         }
     }
 

@@ -151,7 +151,9 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
         var tracked = Track(progress);
         if (before is null)
         {
-            tracked.Starts.TakeOver(progress, Now);
+            // Nothing shows whether a member has fetched its start yet. In doubt, the group repeats records.
+            var unsure = progress.Children.Where(child => !progress.HasOffsets || progress.GrantOf(child) is null);
+            tracked.Starts.Add(unsure);
             tracked.Waits.ReleaseAssigned(progress);
             tracked.RebalancesLeft = RebalancesMax;
         }
