@@ -1,5 +1,7 @@
+using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Catalog;
+using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Invariants;
 using ClusterLog.Simulation.Transactions;
 
@@ -74,6 +76,23 @@ internal sealed class GrowthGroup(GrowthWorkload workload, string name, GroupPro
         }
 
         return [ordered, native, plain];
+    }
+
+    /// <summary>Passes changes of the metadata on to the coordinator, as a broker's replica supervisor does.</summary>
+    public static async void TellCoordinator(BrokerLife life)
+    {
+        CoordinatorTable coordinators = new();
+        while (!life.IsDead)
+        {
+            var version = life.Metadata.Snapshot.Version;
+            if (TransactionCalls.Find(life, InternalTopics.Groups) is { } coordinator)
+            {
+                coordinators.Set(coordinator.Group, default);
+                coordinators.OnMetadata(life);
+            }
+
+            await life.Metadata.WaitForVersionAsync(new(version.Value + 1), CancellationToken.None);
+        }
     }
 
     /// <summary>Returns where a member starts, given the offset that the coordinator has for it.</summary>

@@ -82,6 +82,7 @@ internal sealed class GrowthWorkload(World world, GrownTable? table = null) : IW
         if (broker.Life is { } life && _driven.Add(life))
         {
             Drive(life);
+            GrowthGroup.TellCoordinator(life);
         }
 
         var topic = broker.Life?.Metadata.Snapshot.Topics.GetValueOrDefault(Topic);
