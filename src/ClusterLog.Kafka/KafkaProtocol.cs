@@ -49,7 +49,6 @@ internal sealed class KafkaProtocol : IClientProtocol
     private Task<ApiVersionsResponse> ListVersionsAsync(KafkaRequest request, ApiVersionsRequest body)
     {
         request.Connection.Software = ClientSoftware.Of(body.SoftwareName);
-        request.Connection.Caller.Reminder ??= request.Connection.Software.IsLibrdkafka ? new() : null;
         request.Connection.Caller.Software = $"{body.SoftwareName} {body.SoftwareVersion}".Trim();
         var response = ApiVersionsResponse.Of(KafkaError.None, Apis.Values.OrderBy(static api => api.Versions.Key));
         return Task.FromResult(KafkaFeatures.AddTo(response, _services.Metadata.Snapshot));

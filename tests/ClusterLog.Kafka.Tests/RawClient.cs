@@ -68,11 +68,14 @@ internal sealed class RawClient : IDisposable
         return await ReceiveAsync<T>();
     }
 
-    public Task SendAsync(object request, short? version = null)
+    public Task SendAsync(object request, short? version = null) => WriteAsync(Prepare(request, version));
+
+    /// <summary>Returns the bytes to write for a request, whose response is expected from now on.</summary>
+    public byte[] Prepare(object request, short? version = null)
     {
         var sent = (Id: ++_nextId, Version: version ?? ApiOf(request).Max, ApiOf(request));
         _pending.Enqueue(sent);
-        return WriteFrameAsync(Encode(request, sent.Version, sent.Id));
+        return Frame(Encode(request, sent.Version, sent.Id));
     }
 
     public async Task<T> ReceiveAsync<T>()
@@ -91,7 +94,9 @@ internal sealed class RawClient : IDisposable
         return response;
     }
 
-    public async Task WriteFrameAsync(byte[] frame) => await _tcp.GetStream().WriteAsync(Frame(frame), KafkaCluster.Cancelled);
+    public Task WriteFrameAsync(byte[] frame) => WriteAsync(Frame(frame));
+
+    public async Task WriteAsync(byte[] bytes) => await _tcp.GetStream().WriteAsync(bytes, KafkaCluster.Cancelled);
 
     /// <summary>Throws an <see cref="IOException"/> if the broker closes the connection.</summary>
     public async Task<byte[]> ReadFrameAsync() => await ReadAsync(BinaryPrimitives.ReadInt32BigEndian(await ReadAsync(4)));

@@ -26,6 +26,9 @@ internal abstract partial class FramedConnection
     /// <summary>Completes when the protocol wants more frames. It never fails.</summary>
     protected virtual Task ReadyForFrames => Task.CompletedTask;
 
+    /// <summary>Whether all that has been received is answered, and no frame has begun to arrive.</summary>
+    protected bool IsIdle => _isReading && Interlocked.Read(ref _partialFrameSince) == 0 && Window.IsEmpty;
+
     private int FrameBytesMax => !IsEstablished ? Services.Options.Limits.HandshakeFrameBytesMax
         : SendsLargeFrames ? Services.Options.Limits.LargeFrameBytesMax
         : Services.Options.Limits.FrameBytesMax;

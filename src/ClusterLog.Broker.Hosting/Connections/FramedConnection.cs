@@ -22,6 +22,7 @@ internal abstract partial class FramedConnection
     private long _partialFrameSince;
     private RequestBytes _partialFrameBytes;
     private long _lastFrameAt;
+    private volatile bool _isReading;
 
     protected FramedConnection(ConnectionContext transport, ClientServices services, bool isBigEndian)
     {
@@ -147,7 +148,9 @@ internal abstract partial class FramedConnection
         while (true)
         {
             fairness.BeginRead();
+            _isReading = true;
             var read = await input.ReadAsync(ReadCancellation);
+            _isReading = false;
             var buffer = read.Buffer;
             fairness.EndRead(buffer.Length);
             bool goesOn;

@@ -76,8 +76,8 @@ internal sealed class Caller(EndPoint? address, ProduceWindow window, Cancellati
     /// <summary>Its batches that wait for schema validation or for ancestors; null until one has.</summary>
     public ValidationQueue? Validations { get; set; }
 
-    /// <summary>Set for a client that fetches metadata when a batch is refused, and then sends that again.</summary>
-    public CountReminder? Reminder { get; set; }
+    /// <summary>Whether it may use a topic's earlier partition count for minutes, so that no split waits.</summary>
+    public bool LearnsCountLate { get; set; }
 
     public NamedPolls Polls { get; } = new();
 

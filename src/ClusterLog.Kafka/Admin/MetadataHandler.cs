@@ -68,14 +68,9 @@ internal sealed class MetadataHandler(ClientServices services)
         var listed = brokers.Select(static broker => broker.Id).ToHashSet();
         var view = _discovery.Describe(call, isAll ? null : [], subscription: "");
         var topics = isAll
-            ? [.. view.Topics.Select(topic => Translate(call, topic, body, listed))]
+            ? [.. view.Topics.Select(topic => Translate(request, call, topic, body, listed))]
             : await body.Topics!.DistinctBy(static topic => string.IsNullOrEmpty(topic.Name) ? (object)topic.Id : topic.Name)
                 .MapAsync(topic => FindAsync(request, topic, body, listed));
-
-        foreach (var topic in topics.Where(static topic => topic.Error == KafkaError.None))
-        {
-            request.Connection.Refresh.Topics.Add(topic.Name!);
-        }
 
         // Any broker takes administrative requests.
         var controller = listed.Contains(view.ControllerId) ? view.ControllerId : services.Options.BrokerId;
@@ -129,7 +124,7 @@ internal sealed class MetadataHandler(ClientServices services)
                     topic = _discovery.Describe(call, [name], "").Topics[0];
                 }
 
-                return Translate(call, topic, body, listed);
+                return Translate(request, call, topic, body, listed);
             });
         if (found is { Error: KafkaError.None })
         {
@@ -174,13 +169,21 @@ internal sealed class MetadataHandler(ClientServices services)
     private static string ClientOf(KafkaCall call) =>
         PrintableText.Escape(PrintableText.Shorten(call.Caller.ClientName));
 
-    private MetadataResponse.Topic Translate(KafkaCall call, MetadataTopic topic, MetadataRequest body, HashSet<int> listed) => new(
-        KafkaErrors.OfTopic(topic.Error),
-        topic.Name,
-        topic.TopicId,
-        services.Metadata.Snapshot.Topics.GetValueOrDefault(topic.Name)?.IsInternalToKafka() == true,
-        [.. topic.Partitions.Select(partition => Translate(topic.Name, partition, listed))],
-        AuthorizedOperations.Of(call, AclResourceType.Topic, topic.Name, body.IncludeTopicOperations));
+    private MetadataResponse.Topic Translate(
+        KafkaRequest request, KafkaCall call, MetadataTopic topic, MetadataRequest body, HashSet<int> listed)
+    {
+        // Other clients would retry because of a closed partition, so they learn the count when all are open.
+        var info = services.Metadata.Snapshot.Topics.GetValueOrDefault(topic.Name);
+        var step = request.Connection.Software.KeepsBatches ? null : info?.Config.Splits?.Last;
+        var partitions = topic.Partitions.Take(step is { IsPending: true } ? step.From : int.MaxValue);
+        return new(
+            KafkaErrors.OfTopic(topic.Error),
+            topic.Name,
+            topic.TopicId,
+            info?.IsInternalToKafka() == true,
+            [.. partitions.Select(partition => Translate(topic.Name, partition, listed))],
+            AuthorizedOperations.Of(call, AclResourceType.Topic, topic.Name, body.IncludeTopicOperations));
+    }
 
     private MetadataResponse.Partition Translate(string topic, MetadataPartition partition, HashSet<int> listed)
     {

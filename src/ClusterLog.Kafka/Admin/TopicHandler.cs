@@ -47,8 +47,6 @@ internal sealed class TopicHandler(ClientServices services)
 
     public async Task<CreatePartitionsResponse> GrowAsync(KafkaRequest request, CreatePartitionsRequest body)
     {
-        // librdkafka's admin client would fail its next call.
-        request.Connection.Refresh.IsSpared = true;
         var results = await body.Topics.GroupBy(static topic => topic.Name).MapAsync(async same =>
         {
             var (error, message, _) = await request.RunAsync(

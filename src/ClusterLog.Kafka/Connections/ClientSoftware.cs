@@ -10,8 +10,12 @@ internal readonly record struct ClientSoftware(bool IsLibrdkafka, bool ShipsAllC
     /// <summary>The name that a link gives when it reads another cluster.</summary>
     public const string LinkName = "clusterlog-link";
 
-    /// <summary>Whether it may be kcat, which exits when its connections to all brokers are closed.</summary>
-    public bool MayExitWhenDisconnected { get; private init; }
+    public bool IsJava { get; private init; }
+
+    /// <summary>
+    /// Whether a batch keeps its partition when it is retried or has no leader. KafkaJS partitions a whole send again.
+    /// </summary>
+    public bool KeepsBatches => IsJava || IsLibrdkafka;
 
     public static ClientSoftware Of(string name)
     {
@@ -20,7 +24,7 @@ internal readonly record struct ClientSoftware(bool IsLibrdkafka, bool ShipsAllC
             IsLibrdkafka: isConfluent || name.Contains("rdkafka", StringComparison.Ordinal),
             ShipsAllCodecs: isConfluent || name is "apache-kafka-java" or "kgo" or "sarama" or LinkName)
         {
-            MayExitWhenDisconnected = name == "librdkafka",
+            IsJava = name == "apache-kafka-java",
         };
     }
 

@@ -27,6 +27,7 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
     private const int LongFrameBytes = 64 << 10;
 
     private readonly CancellationTokenSource _closing = new();
+    private readonly Lock _startLock = new();
     private Task _started = Task.CompletedTask;
     private Task _answered = Task.CompletedTask;
     private Task _longFrameTurn = Task.CompletedTask;
@@ -42,8 +43,7 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
 
     public Enlistments Enlistments => field ??= new(Services);
 
-    public MetadataRefresh Refresh =>
-        field ??= new(this, () => Close("A topic has grown, so the client must fetch metadata."));
+    public MetadataRefresh Refresh => field ??= new(this);
 
     /// <summary>The library that the client has named in its ApiVersions request.</summary>
     public ClientSoftware Software { get; set; }
@@ -86,6 +86,7 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
         }
 
         Services.StaleWrites.AddListener(Refresh.OnGrowing);
+        var refreshing = Refresh.RunAsync(_closing.Token);
         try
         {
             await base.RunAsync();
@@ -93,7 +94,8 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
         finally
         {
             Services.StaleWrites.RemoveListener(Refresh.OnGrowing);
-            await (Refresh.Closing ?? Task.CompletedTask);
+            await _closing.CancelAsync();
+            await refreshing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await (Cleanup?.Invoke() ?? Task.CompletedTask);
         }
     }
@@ -104,8 +106,22 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
         _closing.Cancel();
     }
 
-    protected override bool Dispatch(in ReadOnlySequence<byte> frame) =>
-        Refresh.DropsRequests || Start(frame, oversizedBytes: 0);
+    /// <summary>Closes the connection unless a request is under way. Any thread may call it.</summary>
+    public bool TryCloseIdle(string reason)
+    {
+        lock (_startLock)
+        {
+            if (!IsIdle)
+            {
+                return false;
+            }
+
+            Close(reason);
+            return true;
+        }
+    }
+
+    protected override bool Dispatch(in ReadOnlySequence<byte> frame) => Start(frame, oversizedBytes: 0);
 
     protected override async Task<bool> DiscardAsync(PipeReader input, int length)
     {
@@ -128,13 +144,18 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
     private bool Start(in ReadOnlySequence<byte> frame, int oversizedBytes)
     {
         var request = new KafkaRequest(this, _answered) { OversizedBytes = oversizedBytes };
+        request.ThrottleMs = Refresh.PauseMs;
         if (!request.TryKeep(frame))
         {
             Close("Buffered requests and responses exceed Limits.BytesBufferedMax, or the caller's share of it.");
             return false;
         }
 
-        Window.Enter();
+        lock (_startLock)
+        {
+            Window.Enter();
+        }
+
         var isProduce = request.Frame.Span is [0, 0, ..];
         _longFrameTurn = isProduce && frame.Length >= LongFrameBytes ? _started : Task.CompletedTask;
         (_answered, _started) = (ServeAsync(request, isProduce ? _started : _answered), request.Started);

@@ -1,67 +1,100 @@
-using ClusterLog.Broker.Hosting.Connections;
+using System.Collections;
 using ClusterLog.Broker.State.Metadata;
 
 namespace ClusterLog.Kafka.Connections;
 
 /// <summary>
-/// Closes a connection when a topic that its client knows has grown. The protocol cannot tell a client that, but
-/// clients fetch metadata when a connection closes. Every request that was started is answered first. Thread safe.
+/// Makes a client fetch metadata when a topic that it uses has grown, by closing its connection while that is idle.
+/// A request may be on the wire even then, so this is done only to clients that are known to retry it correctly.
 /// </summary>
-internal sealed class MetadataRefresh(KafkaConnection connection, Action close)
+internal sealed class MetadataRefresh(KafkaConnection connection)
 {
-    /// <summary>How long to wait for a moment without requests, when a close makes the client repeat nothing.</summary>
-    private static readonly TimeSpan IdleWait = TimeSpan.FromMilliseconds(100);
+    /// <summary>The time for the other brokers to hear of the growth, because the client may ask any of them.</summary>
+    private static readonly TimeSpan SpreadTime = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Lets the client read the last responses before its further requests reset the connection.</summary>
-    private static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan IdleCheckInterval = TimeSpan.FromMilliseconds(5);
 
-    private volatile bool _dropsRequests;
+    /// <summary>While a growth lasts, a producer is closed again at this age: it may have missed it.</summary>
+    private static readonly TimeSpan RepeatAge = TimeSpan.FromSeconds(1);
 
-    public KnownTopics Topics { get; } = new();
+    private readonly TaskCompletionSource _wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly long _connectedAt = connection.Services.Time.GetTimestamp();
 
-    /// <summary>Set if a close would lose records or leases, or fail a call that the client does not retry.</summary>
-    public bool IsSpared { get; set; }
+    // By the hashes of the names, so that it is bounded. A collision only closes one more connection.
+    private readonly BitArray _topics = new(4096);
 
-    /// <summary>Whether new requests are not started. The client sends them again on its next connection.</summary>
-    public bool DropsRequests => _dropsRequests;
+    /// <summary>The throttle time for responses. Java's client obeys it, so even a busy connection gets idle.</summary>
+    public int PauseMs { get; private set; }
 
-    /// <summary>Null until the close has begun. It never fails.</summary>
-    public Task? Closing { get; private set; }
+    /// <summary>Returns whether the producer can be hurried. Idempotence proves that it retries.</summary>
+    public bool OnProduce(TopicInfo topic, bool isIdempotent)
+    {
+        if (!isIdempotent || !connection.Software.KeepsBatches)
+        {
+            return false;
+        }
 
-    /// <summary>Called by one thread at a time.</summary>
+        _topics[BitOf(topic.Name)] = true;
+        if (topic.Config.Splits is not { Last.IsPending: true })
+        {
+            return true;
+        }
+
+        if (connection.Services.Time.GetElapsedTime(_connectedAt) > RepeatAge)
+        {
+            OnGrowing(topic);
+        }
+
+        return ClosingBroker(topic) is not null;
+    }
+
+    /// <summary>Java's consumer is the only one that assigns partitions without fetching metadata first.</summary>
+    public void OnFetch(string? name, Guid id)
+    {
+        if (connection.Software.IsJava && (ClusterLookup.TopicNameOf(connection.Services, id) ?? name) is { } topic)
+        {
+            _topics[BitOf(topic)] = true;
+        }
+    }
+
+    /// <summary>Any thread may call it.</summary>
     public void OnGrowing(TopicInfo topic)
     {
-        if (!IsSpared && Closing is null && Topics.MayContain(topic.Name) && LeavesTheClientRunning(topic))
+        if (_topics[BitOf(topic.Name)] && ClosingBroker(topic) == connection.Services.Options.BrokerId)
         {
-            Closing = CloseAsync(connection.Window, connection.Services.Time);
+            _wanted.TrySetResult();
         }
     }
 
-    // Only one of several brokers disconnects such a client.
-    private bool LeavesTheClientRunning(TopicInfo topic)
+    /// <summary>Ends when it has closed the connection, or is cancelled.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var services = connection.Services;
-        var leadsFirst = services.Leaders.LeaderOf(topic.Partitions[0].Group).Leader.Value == services.Options.BrokerId;
-        return !connection.Software.MayExitWhenDisconnected
-            || (leadsFirst && services.Metadata.Snapshot.Brokers.Count > 1);
+        await _wanted.Task.WaitAsync(cancellationToken);
+        await Task.Delay(SpreadTime, connection.Services.Time, cancellationToken);
+        PauseMs = 100;
+        while (!connection.TryCloseIdle("A topic has grown, so the client must fetch metadata."))
+        {
+            await Task.Delay(IdleCheckInterval, connection.Services.Time, cancellationToken);
+            await connection.Window.WhenEmptyAsync();
+        }
     }
 
-    private async Task CloseAsync(RequestWindow window, TimeProvider time)
+    private int BitOf(string topic) => topic.GetHashCode(StringComparison.Ordinal) & (_topics.Length - 1);
+
+    // librdkafka fetches metadata only over a connection that stays open, and kcat exits when it has none left.
+    // So one of the parents' leaders closes, and only if there is another.
+    private int? ClosingBroker(TopicInfo topic)
     {
-        await window.WhenEmptyAsync().WaitAsync(IdleWait, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (IsSpared)
+        if (connection.Software.IsJava)
         {
-            return;
+            return connection.Services.Options.BrokerId;
         }
 
-        _dropsRequests = true;
-        do
-        {
-            await window.WhenEmptyAsync();
-            await Task.Delay(Linger, time);
-        }
-        while (!window.IsEmpty);
-
-        close();
+        var leaders = topic.Partitions.Take(topic.Config.Splits!.Last.From)
+            .Select(parent => connection.Services.Leaders.LeaderOf(parent.Group).Leader)
+            .Where(static leader => !leader.IsNone)
+            .Select(static leader => leader.Value)
+            .ToHashSet();
+        return leaders.Count > 1 ? leaders.Min() : null;
     }
 }

@@ -18,8 +18,10 @@ internal sealed class FetchHandler(ClientServices services)
 
     public async Task<FetchResponse> FetchAsync(KafkaRequest request, FetchRequest body)
     {
-        // librdkafka refreshes its metadata for each assignment, and reports an error if all its connections close.
-        request.Connection.Refresh.IsSpared |= request.Connection.Software.IsLibrdkafka;
+        foreach (var topic in body.Topics)
+        {
+            request.Connection.Refresh.OnFetch(topic.Name, topic.Id);
+        }
 
         // Epoch 0 replaces the connection's session, and -1 only closes it.
         if (body.SessionEpoch is not (0 or -1))

@@ -2,6 +2,7 @@ using System.Buffers;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Producing;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Records;
 using ClusterLog.Kafka.Wire;
@@ -16,8 +17,6 @@ internal sealed class ProduceHandler(ClientServices services)
 {
     /// <summary>Maximum invalid records that a response names per batch.</summary>
     private const int RecordErrorsMax = 100;
-
-    private const int OpeningMsMax = 1_000;
 
     private readonly ProduceService _produce = new(services);
 
@@ -38,10 +37,9 @@ internal sealed class ProduceHandler(ClientServices services)
         var keepsFormat = services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.KafkaBatches;
         using var importer = new BatchImporter(
             services.Options.Limits, services.Clock.LatestMs, deadlineRefusal, keepsFormat);
-        request.Connection.Refresh.IsSpared |= body.Acks == 0;
         foreach (var topic in body.Topics)
         {
-            request.Connection.Refresh.Topics.Add(topic.Name);
+            var info = services.Metadata.Snapshot.Topics.GetValueOrDefault(topic.Name);
             pending.AddTopic(topic.Name, topic.Partitions.Length);
             foreach (var partition in topic.Partitions)
             {
@@ -65,6 +63,8 @@ internal sealed class ProduceHandler(ClientServices services)
                         throw new KafkaErrorException(enlisted.Error, enlisted.Message!);
                     }
 
+                    request.Connection.Caller.LearnsCountLate =
+                        info is null || !request.Connection.Refresh.OnProduce(info, header.ProducerId >= 0);
                     var isTransactional = header.IsTransactional || body.TransactionalId is { Length: > 0 };
                     var batch = new ImportedBatch(stored, partition.Records.Length, isTransactional);
                     var call = await StartAsync(pending, target, batch, body, startedAt);
@@ -135,6 +135,7 @@ internal sealed class ProduceHandler(ClientServices services)
         await pending.Connection.Caller.ProduceShare.WaitForTurnAsync();
         while (true)
         {
+            var metadata = services.Metadata.Snapshot;
             var call = pending.StartCall();
             var key = new PartitionKey(target.Topic, target.Partition);
             var ((bytes, summary), sentBytes, isTransactional) = batch;
@@ -145,7 +146,8 @@ internal sealed class ProduceHandler(ClientServices services)
                 call.InvalidRecords = FindKeyless(bytes.ToArray());
             }
 
-            if (!call.IsDone || services.Time.GetElapsedTime(startedAt).TotalMilliseconds >= HoldMs(call, timeoutMs))
+            if (!call.IsDone || !IsHeld(call.Code, target, metadata)
+                || services.Time.GetElapsedTime(startedAt).TotalMilliseconds >= services.CommitTimeout(timeoutMs))
             {
                 return call;
             }
@@ -154,14 +156,11 @@ internal sealed class ProduceHandler(ClientServices services)
         }
     }
 
-    private long HoldMs(KafkaCall refused, int timeoutMs) => refused.Code switch
-    {
-        ErrorCode.TooManyRequests => services.CommitTimeout(timeoutMs),
-
-        // Another broker has told the client that a new partition is open, and this one is about to hear of it.
-        ErrorCode.LeaderNotAvailable when refused.RetryAfterMs > 0 => OpeningMsMax,
-        _ => 0,
-    };
+    // A client writes to a closed partition only if another broker has said that it is open, as this one soon will.
+    private static bool IsHeld(ErrorCode code, TopicPartition target, MetadataSnapshot metadata) =>
+        code == ErrorCode.TooManyRequests
+        || (code == ErrorCode.LeaderNotAvailable
+            && metadata.FindPlaced(target.Topic, target.Partition) is { IsClosed: true });
 
     private static List<int> FindKeyless(ReadOnlyMemory<byte> batch)
     {

@@ -110,9 +110,6 @@ internal sealed class ShareHandler(ClientServices services)
     {
         var (connection, api) = (request.Connection, request.Api);
         connection.Cleanup ??= () => DisconnectAsync(new(connection, Task.CompletedTask) { Api = api });
-
-        // A close would release the session's leases.
-        connection.Refresh.IsSpared = true;
         return _sessions.Open(key, connection);
     }
 

@@ -243,37 +243,6 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
     }
 
     [Fact]
-    public async Task Grow_UnderAnIdleKafkaProducer_MakesItLearnTheCount()
-    {
-        var name = await cluster.CreateTopicAsync();
-        using var producer = cluster.Producer();
-        await producer.ProduceAsync(name, new() { Key = "0", Value = "" }, Cancelled);
-
-        await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
-
-        // Without the closed connection, it would ask again after five minutes.
-        var key = 0;
-        await UntilAsync(async () =>
-            (await producer.ProduceAsync(name, new() { Key = $"{key++}", Value = "" }, Cancelled)).Partition == 1);
-    }
-
-    [Fact]
-    public async Task Grow_UnderAProducerWithoutAcks_KeepsItsConnectionSoThatNothingIsLost()
-    {
-        var name = await cluster.CreateTopicAsync();
-        using RawClient withAcks = cluster.Connect(), withoutAcks = cluster.Connect();
-        await withAcks.AskAsync<ProduceResponse>(RawClient.Produce(name, RawClient.Batch()));
-        await withoutAcks.SendAsync(RawClient.Produce(name, RawClient.Batch(), acks: 0));
-        await UntilAsync(async () => (await cluster.ReadNativeAsync(name)).Length == 2);
-
-        await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
-
-        await Assert.ThrowsAnyAsync<IOException>(withAcks.ReadFrameAsync);
-        await withoutAcks.SendAsync(RawClient.Produce(name, RawClient.Batch(), acks: 0));
-        await UntilAsync(async () => (await cluster.ReadNativeAsync(name)).Length == 3);
-    }
-
-    [Fact]
     public async Task Grow_OnTheOnlyBroker_KeepsTheConnectionOfAClientThatWouldExit()
     {
         var name = await cluster.CreateTopicAsync();

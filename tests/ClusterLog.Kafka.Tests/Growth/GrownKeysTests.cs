@@ -92,10 +92,9 @@ public sealed class GrownKeysTests(GrowingCluster cluster) : IClassFixture<Growi
     }
 
     [Theory]
-    [Trait("Category", "Sweep")]
     [InlineData("enable.idempotence=false")]
     [InlineData("client.software.name=librdkafka")]
-    public async Task Producer_WithItsOnlyConnection_LearnsTheCountAndKeepsItsOrder(string setting)
+    public async Task Producer_WithItsOnlyConnection_KeepsTheEarlierCountAndLosesNothing(string setting)
     {
         var name = await cluster.CreateAsync();
         using var producer = cluster.Producer(setting);
@@ -104,14 +103,9 @@ public sealed class GrownKeysTests(GrowingCluster cluster) : IClassFixture<Growi
 
         await cluster.GrowAsync(name, 2);
 
-        await UntilAsync(async () => (await SendAsync()).Any(one => one.Partition == 1));
-        var stored = (await cluster.ReadNativeAsync(name)).OrderBy(one => one.Partition.Partition).ToArray();
-        Assert.Equal(sent, stored.Length);
-        Assert.All(stored.GroupBy(one => one.Partition), records =>
-        {
-            var numbers = records.Select(one => int.Parse(one.Value!.Value.Span, null)).ToArray();
-            Assert.Equal(numbers.Order(), numbers);
-        });
+        Assert.All(await SendAsync(), result => Assert.Equal(0, result.Partition.Value));
+        var stored = await cluster.ReadNativeAsync(name);
+        Assert.Equal(Enumerable.Range(0, sent), stored.Select(record => int.Parse(record.Value!.Value.Span, null)));
 
         Task<Confluent.Kafka.DeliveryResult<string?, string?>[]> SendAsync() => Task.WhenAll(Enumerable.Range(0, 20)
             .Select(key => producer.ProduceAsync(name, new() { Key = $"k{key}", Value = $"{sent++}" }, Cancelled)));

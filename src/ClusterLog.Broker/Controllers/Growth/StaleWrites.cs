@@ -16,8 +16,6 @@ internal sealed class StaleWrites(BrokerMetrics metrics, TimeProvider time)
     /// <summary>Twice the time for which Kafka clients keep metadata by default.</summary>
     private const long WatchMs = 10 * 60_000;
 
-    private const long LearningMs = 500;
-
     private readonly ConcurrentDictionary<GroupId, Watch> _parents = new();
 
     // Not an event, whose list would be copied for each of thousands of connections.
@@ -50,19 +48,20 @@ internal sealed class StaleWrites(BrokerMetrics metrics, TimeProvider time)
 
     /// <summary>Looks at a valid batch for a topic that has grown.</summary>
     /// <param name="sender">Stands for the connection.</param>
-    /// <returns>Whether it is stale, although its producer has had time to learn the count.</returns>
-    public bool Observe(
-        PartitionInfo partition, GrowthStep step, ReadOnlyMemory<byte> batch, object sender, bool isFromKafka)
+    /// <param name="mayDelay">Whether the producer is about to learn the count, so that the split waits for it.</param>
+    public void Observe(
+        PartitionInfo partition,
+        GrowthStep step,
+        ReadOnlyMemory<byte> batch,
+        object sender,
+        bool isFromKafka,
+        bool mayDelay)
     {
-        if (partition.Partition >= step.From || !_parents.TryGetValue(partition.Group, out var watch))
-        {
-            return false;
-        }
-
         var now = time.GetMilliseconds();
-        if (now - watch.BeganAt > WatchMs || watch.OtherRules.TryGetValue(sender, out _))
+        if (partition.Partition >= step.From || !_parents.TryGetValue(partition.Group, out var watch)
+            || now - watch.BeganAt > WatchMs || watch.OtherRules.TryGetValue(sender, out _))
         {
-            return false;
+            return;
         }
 
         var fit = MovedKeys.Judge(batch, partition.Partition, step, isFromKafka);
@@ -70,19 +69,14 @@ internal sealed class StaleWrites(BrokerMetrics metrics, TimeProvider time)
         {
             watch.OtherRules.TryAdd(sender, sender);
         }
-
-        if (fit != KeyFit.Earlier)
-        {
-            return false;
-        }
-
-        Volatile.Write(ref watch.StaleAt, now);
-        if (step.Offsets[partition.Partition] != ParentSplit.Pending)
+        else if (fit == KeyFit.Earlier && step.Offsets[partition.Partition] != ParentSplit.Pending)
         {
             metrics.GrowthUnordered("late_batch");
         }
-
-        return now - watch.BeganAt >= LearningMs;
+        else if (fit == KeyFit.Earlier && mayDelay)
+        {
+            Volatile.Write(ref watch.StaleAt, now);
+        }
     }
 
     /// <summary>Milliseconds since the growth was heard of, and since the last stale batch or that time.</summary>

@@ -1,14 +1,12 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
-using ClusterLog.Protocol;
-using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Broker.Services.Producing;
 
 /// <summary>What a valid batch for a topic that has grown goes through, on its connection's thread.</summary>
 internal static class GrownTopicSteps
 {
-    /// <summary>Looks for keys that have moved to a child, and may refuse the batch to remind its producer.</summary>
+    /// <summary>Looks for keys that have moved to a child.</summary>
     public static void WatchKeys(ServiceRequest request, ProduceWork work, GrowthStep step, bool isFromKafka)
     {
         // A front end that wants record ids places the records by hash ranges, which are not known here.
@@ -18,12 +16,7 @@ internal static class GrownTopicSteps
             return;
         }
 
-        var isStale = services.StaleWrites.Observe(work.Address, step, work.Batch, caller, isFromKafka);
-        if (!request.IsUnacknowledged
-            && caller.Reminder?.Refuses(work.Address.Group, step.To, isStale, services.Time.GetMilliseconds()) == true)
-        {
-            work.Refusal ??= new(ErrorCode.NotLeader, $"Topic '{work.Address.Topic}' has {step.To} partitions now.");
-        }
+        services.StaleWrites.Observe(work.Address, step, work.Batch, caller, isFromKafka, !caller.LearnsCountLate);
     }
 
     /// <summary>Makes this batch, and the caller's later ones for the partition, wait for the answer.</summary>

@@ -2,7 +2,6 @@ using System.IO.Hashing;
 using System.Text;
 using ClusterLog.Broker.Controllers.Compaction.Horizons;
 using ClusterLog.Broker.Controllers.Growth;
-using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Groups.Growth;
 using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
@@ -130,29 +129,13 @@ public sealed class GrowthRulesTests
         var keys = Enumerable.Range(0, 50).Select(static number => new[] { (byte)number }).ToArray();
         var moved = BatchOf(keys.Where(static key => KeyHash.PartitionOf(key, Step.To) == 3));
         var (hashing, other) = (new object(), new object());
-        stale.Observe(parent, Step, BatchOf(keys), other, isFromKafka: false);
+        stale.Observe(parent, Step, BatchOf(keys), other, isFromKafka: false, mayDelay: true);
         time.Advance(TimeSpan.FromSeconds(1));
 
-        stale.Observe(parent, Step, moved, other, isFromKafka: false);
+        stale.Observe(parent, Step, moved, other, isFromKafka: false, mayDelay: true);
         Assert.Equal(1_000, stale.AgeOf(parent.Group).Quiet);
-        stale.Observe(parent, Step, moved, hashing, isFromKafka: false);
+        stale.Observe(parent, Step, moved, hashing, isFromKafka: false, mayDelay: true);
         Assert.Equal(0, stale.AgeOf(parent.Group).Quiet);
-    }
-
-    [Fact]
-    public void CountReminder_RefusesAStaleBatchAndThoseBehindIt_OncePerGrowth()
-    {
-        var reminder = new CountReminder();
-
-        bool[] refused =
-        [
-            Refuses(2, false, 0), Refuses(2, true, 10), Refuses(2, false, 60), Refuses(2, true, 120),
-            Refuses(2, true, 220), Refuses(2, true, 230), Refuses(4, true, 240),
-        ];
-
-        Assert.Equal([false, true, true, true, false, false, true], refused);
-
-        bool Refuses(int count, bool isStale, long now) => reminder.Refuses(new(5), count, isStale, now);
     }
 
     private static bool AreMoved(IEnumerable<byte[]> keys) =>
