@@ -226,7 +226,7 @@ internal sealed class ClientCluster : ICluster
 
     /// <inheritdoc/>
     public IAsyncEnumerable<ConsumedRecord> ConsumeAsync(ConsumeOptions options, CancellationToken cancellationToken) =>
-        ParentsFirst.ConsumeAsync(_client, options, cancellationToken);
+        _client.ConsumeAsync(options, cancellationToken);
 
     /// <inheritdoc/>
     public IGroupMember JoinGroup(GroupConsumerOptions options) => new ClientGroupMember(_client.JoinGroup(options));

@@ -27,7 +27,10 @@ public sealed record ConsumeOptions
     /// <summary>Start offsets by partition, which override <see cref="From"/>; default null, for none.</summary>
     public IReadOnlyDictionary<int, Offset>? FromOffsets { get; init; }
 
-    /// <summary>Whether to stop at each partition's end as it was when the enumeration began; default false.</summary>
+    /// <summary>
+    /// Whether to stop at each partition's end as it was when the enumeration began; default false. In a grown topic,
+    /// a parent is read at least up to where its children took its keys.
+    /// </summary>
     public bool UntilEnd { get; init; }
 
     /// <summary>
@@ -67,6 +70,9 @@ public sealed record ConsumeOptions
     /// <summary>The budget of the gateway that reads, if any.</summary>
     internal IReadMemory? Memory { get; init; }
 
+    /// <summary>For a caller that continues later: leaves a child unread if its parent ends below the split.</summary>
+    internal bool LeavesWaitingChildren { get; init; }
+
     internal FetchSettings ToSettings() => new()
     {
         // With one, reader and brokers wait for each other in turns.
@@ -79,6 +85,8 @@ public sealed record ConsumeOptions
         Rack = Rack,
         Memory = Memory,
         EndsWhenDone = true,
+        ReadsParentsFirst = true,
+        LeavesWaitingChildren = LeavesWaitingChildren,
     };
 
     internal void Validate()

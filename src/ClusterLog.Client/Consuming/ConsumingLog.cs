@@ -13,4 +13,9 @@ internal static partial class ConsumingLog
         "Offset {Offset} of {Partition} is out of range; resuming at offset {Position}, skipping {Skipped} records.")]
     public static partial void Reset(
         ILogger logger, TopicPartition partition, long offset, long position, long skipped);
+
+    [LoggerMessage(1202, LogLevel.Warning,
+        "{Partition} waits for {Parent} to reach offset {Offset}, because its keys were there before the topic grew.")]
+    public static partial void WaitsForParent(
+        ILogger logger, TopicPartition partition, TopicPartition parent, long offset);
 }

@@ -37,9 +37,13 @@ internal sealed partial class FetchLoop
     {
         var request = new ListOffsetsRequest(
             [.. cursors.Select(static cursor =>
-                new ListOffsetsPartition(cursor.Id.Topic, cursor.Id.Partition, cursor.NeedsEnd ? OffsetLookup.Latest : cursor.LookFor!.Value)
+                new ListOffsetsPartition(cursor.Id.Topic, cursor.Id.Partition, TimestampOf(cursor))
                 {
                     TopicId = cursor.TopicId,
+
+                    // The fields behind CountFrom are sent only with it.
+                    CountFrom = cursor.ConfirmsFor is null ? null : 0,
+                    IncludesOpen = cursor.ConfirmsFor is not null,
                 })]);
         Ask(new Question<ListOffsetsRequest, ListOffsetsResponse>(request)
         {
@@ -49,6 +53,9 @@ internal sealed partial class FetchLoop
             Timeout = _access.Options.RequestTimeout,
         });
     }
+
+    private static long TimestampOf(PartitionCursor cursor) =>
+        cursor is { NeedsEnd: false, LookFor: { } timestamp } ? timestamp : OffsetLookup.Latest;
 
     private void Ask(Question question)
     {

@@ -63,6 +63,10 @@ internal sealed partial class FetchLoop
             {
                 (cursor.EndOffset, cursor.EndError, cursor.Failures) = (found.Offset, null, 0);
             }
+            else if (cursor.ConfirmsFor is { } child)
+            {
+                cursor.ConfirmEnd(child, found.Offset);
+            }
             else if (cursor.TakeLookup(found.Offset) is { } position)
             {
                 MoveTo(cursor, position);

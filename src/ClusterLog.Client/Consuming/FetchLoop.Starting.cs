@@ -11,9 +11,8 @@ internal sealed partial class FetchLoop
     private readonly Dictionary<PartitionLeader, List<PartitionCursor>> _byLeader = new(LeaderAddressComparer.Instance);
     private ClusterSnapshot? _snapshot;
 
-    private void StartAll(long now)
+    private void StartAll(ClusterSnapshot snapshot, long now)
     {
-        var snapshot = _access.Metadata.Current;
         if (snapshot != _snapshot)
         {
             _snapshot = snapshot;
@@ -25,7 +24,8 @@ internal sealed partial class FetchLoop
         foreach (var cursor in _cursors)
         {
             var leader = cursor.Route.LeaderIn(snapshot);
-            if (cursor.IsDone || cursor.IsHeld || (cursor.IsBusy && !cursor.HasMovedTo(leader)))
+            var isHeld = cursor.IsHeld || cursor.WaitsFor is not null;
+            if (cursor.IsDone || isHeld || (cursor.IsBusy && !cursor.HasMovedTo(leader)))
             {
                 continue;
             }
@@ -85,7 +85,7 @@ internal sealed partial class FetchLoop
         }
     }
 
-    private static bool IsLooking(PartitionCursor cursor) => cursor.NeedsEnd || cursor.LookFor is not null;
+    private static bool IsLooking(PartitionCursor cursor) => !cursor.HasRange;
 
     /// <summary>
     /// Asks a leader for all of its partitions that can be fetched now. If others of them are in a fetch that waits for new

@@ -25,6 +25,7 @@ internal sealed partial class FetchLoop : IAsyncDisposable
     private readonly FetchSettings _settings;
     private readonly FollowerRouting _followers;
     private readonly FetchMemory? _memory;
+    private readonly ParentGate? _parents;
     private readonly Action? _onFailed;
     private readonly ITimer _timer;
     private volatile Exception? _failure;
@@ -39,6 +40,7 @@ internal sealed partial class FetchLoop : IAsyncDisposable
         (_access, _settings, _onFailed) = (access, settings, onFailed);
         _followers = new FollowerRouting(settings.Rack, settings.FetchWaitMax, access.Time);
         _memory = settings.Memory is null ? null : new FetchMemory(settings.Memory);
+        _parents = settings.ReadsParentsFirst ? new ParentGate(settings, access.Logger) : null;
         _stopping = CancellationTokenSource.CreateLinkedTokenSource(access.Stopping);
         _timer = access.Time.CreateTimer(
             static state => ((LoopSignal)state!).Give(), _signal, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
@@ -186,6 +188,7 @@ internal sealed partial class FetchLoop : IAsyncDisposable
             while (_added.TryDequeue(out var added))
             {
                 _cursors.Add(added);
+                _parents?.OnCursorAdded();
             }
 
             _cursors.RemoveAll(static cursor => cursor.IsRemoved);
@@ -194,9 +197,12 @@ internal sealed partial class FetchLoop : IAsyncDisposable
                 Take(question);
             }
 
-            if (_settings.EndsWhenDone && _cursors.TrueForAll(static cursor => cursor.IsDone || cursor.EndError is not null))
+            var snapshot = _access.Metadata.Current;
+            _parents?.Update(_cursors, snapshot);
+            if (_settings.EndsWhenDone && _cursors.TrueForAll(
+                static cursor => cursor.IsDone || (cursor.WaitsFor ?? cursor).EndError is not null))
             {
-                if (_cursors.Find(static cursor => !cursor.IsDone) is { EndError: { } unavailable })
+                if (_cursors.Find(static cursor => cursor.EndError is not null) is { EndError: { } unavailable })
                 {
                     throw unavailable;
                 }
@@ -210,7 +216,7 @@ internal sealed partial class FetchLoop : IAsyncDisposable
             if (!_handoff.IsPending)
             {
                 var now = _access.Time.GetTimestamp();
-                StartAll(now);
+                StartAll(snapshot, now);
                 Arm(now);
             }
 

@@ -35,6 +35,12 @@ internal sealed record FetchSettings
     /// <summary>Whether the loop ends once all partitions are done. If not, it waits for others.</summary>
     public bool EndsWhenDone { get; init; }
 
+    /// <summary>Whether a <see cref="ParentGate"/> orders the partitions of a grown topic.</summary>
+    public bool ReadsParentsFirst { get; init; }
+
+    /// <inheritdoc cref="ConsumeOptions.LeavesWaitingChildren"/>
+    public bool LeavesWaitingChildren { get; init; }
+
     /// <summary>Whether a topic that is not there is waited for. If not, the loop fails after a while.</summary>
     public bool WaitsForTopics { get; init; }
 

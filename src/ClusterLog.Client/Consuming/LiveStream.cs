@@ -23,6 +23,7 @@ internal sealed class LiveStream(ClusterAccess access, IReadOnlyList<string> top
             FetchWaitMax = TimeSpan.FromMilliseconds(500),
             WhenOutOfRange = OffsetResetPolicy.Earliest,
             WaitsForTopics = true,
+            ReadsParentsFirst = true,
         });
         first.ForEach(topic => Follow(loop, known, topic, StartPosition.Latest));
         loop.RunBeside(stopping => FollowAsync(loop, known, stopping));

@@ -69,8 +69,23 @@ internal sealed class PartitionCursor
     /// <summary>The last error, once the end lookup has failed for the request timeout.</summary>
     public ClusterLogException? EndError { get; set; }
 
+    /// <summary>Whether its position and its end are known, and nothing is to be looked up.</summary>
+    public bool HasRange => !NeedsEnd && LookFor is null && ConfirmsFor is null;
+
     /// <summary>Whether all that is wanted has been fetched.</summary>
-    public bool IsDone => LookFor is null && (ChecksStart ? NextOffset == EndOffset : NextOffset >= EndOffset);
+    public bool IsDone => HasRange && (ChecksStart ? NextOffset == EndOffset : NextOffset >= EndOffset);
+
+    /// <summary>The ancestor that has to be fetched further before this partition is; null for none.</summary>
+    public PartitionCursor? WaitsFor { get; set; }
+
+    /// <summary>The child for which the leader is to confirm the high watermark; null for none.</summary>
+    public int? ConfirmsFor { get; set; }
+
+    /// <summary>The child for which <see cref="ConfirmedEnd"/> was looked up; 0 for none.</summary>
+    public int ConfirmedFor { get; private set; }
+
+    /// <summary>A high watermark that, unlike a fetch's, cannot come from a deposed leader or a follower.</summary>
+    public long ConfirmedEnd { get; private set; }
 
     /// <summary>
     /// Whether a start past <see cref="EndOffset"/> is still to be fetched once. Only the leader can tell an offset
@@ -191,6 +206,13 @@ internal sealed class PartitionCursor
         }
 
         return found < 0 ? _endBeforeSearch : found;
+    }
+
+    /// <summary>Takes the answer to <see cref="ConfirmsFor"/>.</summary>
+    public void ConfirmEnd(int child, long end)
+    {
+        (ConfirmsFor, ConfirmedFor, Failures) = (null, child, 0);
+        ConfirmedEnd = HighWatermark = end;
     }
 
     /// <summary>The offset of a time is to be asked for.</summary>

@@ -60,6 +60,7 @@ public sealed partial class ClusterLogClient : IClusterLogClient
     /// <summary>
     /// Reads a topic's partitions, returning each record once and in offset order within its partition. Continues
     /// across leader changes and broker restarts. Reading starts on enumeration, and each enumeration is independent.
+    /// In a grown topic, a partition's records follow those that its parents held when it was added.
     /// </summary>
     /// <param name="options">The topic, partitions, start position and stop condition.</param>
     /// <param name="cancellationToken">Cancels the enumeration with <see cref="OperationCanceledException"/>.</param>

@@ -126,7 +126,9 @@ internal sealed class ClusterSnapshot
         // The date stays with it: by that alone a few partitions that are told later are known to be a part, and not all of it.
         var createdAt = Math.Max(told.CreatedAt, known.CreatedAt);
         var id = told.TopicId == Guid.Empty ? known.TopicId : told.TopicId;
-        return Merge(known with { ReplicaCount = told.ReplicaCount, CreatedAt = createdAt, TopicId = id }, told.Partitions);
+        var splits = told.Splits?.Version > (known.Splits?.Version ?? -1) ? told.Splits : known.Splits;
+        var merged = known with { ReplicaCount = told.ReplicaCount, CreatedAt = createdAt, TopicId = id };
+        return Merge(merged with { Splits = splits }, told.Partitions);
     }
 
     /// <summary>A topic with partitions that have changed or were added, in their order.</summary>

@@ -102,7 +102,7 @@ internal static class RecordRoutes
     {
         var options = position.ToOptions();
         var partitions = options.Partitions ?? await call.Client.GetShuffledPartitionsAsync(topic, call.Aborted);
-        options = options with { UntilEnd = true, Partitions = partitions };
+        options = options with { UntilEnd = true, Partitions = partitions, LeavesWaitingChildren = true };
         return await ReadAsync(call, options, limit, decode, call.Client.Options.RequestTimeout);
     }
 

@@ -26,6 +26,21 @@ public sealed class ClusterSnapshotTests
     }
 
     [Fact]
+    public void With_SplitsFromALaggingOrOlderBroker_KeepsTheNewest()
+    {
+        var pending = new MetadataSplits(51, IsCopying: false, [new(2, [-1])]);
+        var recorded = new MetadataSplits(52, IsCopying: false, [new(2, [7])]);
+        var after = _known;
+        foreach (var splits in (MetadataSplits?[])[pending, recorded, pending, null])
+        {
+            after = after.With(Told(60, Topic(createdAt: 40) with { Splits = splits }));
+        }
+
+        Assert.Same(recorded, after.FindTopic("t")!.Splits);
+        Assert.Null(after.With(Told(70, Topic(createdAt: 70))).FindTopic("t")!.Splits);
+    }
+
+    [Fact]
     public void With_ChangedPartitionsOnly_KeepsTheOthersAndAddsNewOnes()
     {
         var after = _known.With(Told(60, Topic(createdAt: 40, new(2, 3, 1, [3]), new(1, 3, 6, [3]))));

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Client.Tests.Support;
@@ -23,6 +24,9 @@ internal sealed class FakeCluster : IAsyncDisposable
     public IReadOnlyList<FakeBroker> Brokers { get; }
 
     public Dictionary<string, FakePartition[]> Topics { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>How topics have grown in key order. Set with <see cref="Split"/>.</summary>
+    public Dictionary<string, MetadataSplits> Splits { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Told of the offset of each fetch before it is served.</summary>
     public Action<long>? BeforeFetch { get; set; }
@@ -147,6 +151,22 @@ internal sealed class FakeCluster : IAsyncDisposable
             FakePartition[] grown = [.. before, new FakePartition { LeaderId = Brokers[0].Id }];
             CreatedAt.Add(grown, CreatedAt[before]);
             Topics[name] = grown;
+        }
+
+        SignalChange();
+    }
+
+    /// <summary>Replaces the topic's growths, and in the same step adds the partitions that the last one needs.</summary>
+    public void Split(string name, bool isCopying, params MetadataGrowth[] growths)
+    {
+        lock (Gate)
+        {
+            while (Topics[name].Length < growths[^1].To)
+            {
+                Grow(name);
+            }
+
+            Splits[name] = new(++MetadataVersion, isCopying, growths);
         }
 
         SignalChange();

@@ -131,6 +131,9 @@ internal sealed partial class FakeConnection
             _cluster.CutOff.Contains(_broker.Id)
                 ? new MetadataPartition(i, 0, partition.Term, [partition.LeaderId])
                 : new MetadataPartition(i, partition.LeaderId, partition.Term, [partition.LeaderId]))])
+        {
+            Splits = _cluster.Splits.GetValueOrDefault(name),
+        }
         : new MetadataTopic(name, ErrorCode.UnknownTopic, 0, []);
 
     private ListOffsetsResponse ListOffsets(ListOffsetsRequest request)
@@ -143,7 +146,7 @@ internal sealed partial class FakeConnection
                 var error = Find(asked.Topic, asked.Partition, out var partition);
                 var offset = error != ErrorCode.None ? -1 : asked.Timestamp switch
                 {
-                    -1 => partition.NextOffset,
+                    -1 => asked.IncludesOpen ? partition.NextOffset : partition.OpenFrom ?? partition.NextOffset,
                     -2 => partition.LogStart,
                     _ => FirstSince(partition, asked.Timestamp),
                 };

@@ -186,11 +186,17 @@ internal sealed partial class FakeConnection
                 asked.Topic, asked.Partition, error, partition?.NextOffset ?? -1, partition?.LogStart ?? -1, []);
         }
 
+        partition.Fetches++;
         var batches = new List<ReadOnlySequence<byte>>();
         var bytes = 0;
         foreach (var batch in partition.Batches)
         {
             RecordBatchHeader.TryRead(batch, out var header);
+            if (header.NextOffset > partition.OpenFrom)
+            {
+                break;
+            }
+
             if (header.NextOffset <= asked.Offset || (bytes > 0 && bytes + batch.Length > asked.MaxBytes))
             {
                 continue;

@@ -104,6 +104,6 @@ internal sealed partial class FakeConnection
             partition.Partition >= before.Partitions.Count
             || (before.Partitions[partition.Partition] is var known
                 && (known.LeaderId, known.LeaderTerm) != (partition.LeaderId, partition.LeaderTerm)))];
-        return changed.Length == 0 ? null : now with { Partitions = changed };
+        return changed.Length == 0 && before.Splits == now.Splits ? null : now with { Partitions = changed };
     }
 }

@@ -18,6 +18,12 @@ internal sealed class FakePartition
 
     public long NextOffset { get; private set; }
 
+    /// <summary>Where an open transaction begins, and so what consumers get ends.</summary>
+    public long? OpenFrom { get; set; }
+
+    /// <summary>How often its leader has read it for a fetch.</summary>
+    public int Fetches { get; set; }
+
     public List<byte[]> Batches { get; } = [];
 
     public IEnumerable<ConsumedText> Records => Batches.SelectMany(ToTexts);

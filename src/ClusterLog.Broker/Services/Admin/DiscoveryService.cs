@@ -33,14 +33,15 @@ internal sealed class DiscoveryService(ClientServices services)
             return SubscribedTopics.TryFind(snapshot, subscription, out var found) is { } refusal
                 ? throw refusal
                 : Describe(request, snapshot, snapshot.Brokers.Values, found.Where(topic => CanSee(request, topic.Name))
-                    .Select(topic => Describe(request, topic, topic.Partitions)));
+                    .Select(topic => Describe(request, snapshot, topic, topic.Partitions)));
         }
 
         // Each name once, however often it is asked for: a short request must not make a huge answer.
         var names = topics?.Distinct(StringComparer.Ordinal) ?? NamesOf(snapshot).Where(name => CanSee(request, name));
         return Describe(request, snapshot, snapshot.Brokers.Values, names.Select(name =>
             topics is not null && request.Access.Refuse(AclResourceType.Topic, name, AclOperation.Describe) is not null ? Denied(name)
-            : snapshot.Topics.TryGetValue(name, out var topic) ? Describe(request, topic, topic.Partitions) : Missing(name)));
+            : snapshot.Topics.TryGetValue(name, out var topic) ? Describe(request, snapshot, topic, topic.Partitions)
+            : Missing(name)));
     }
 
     /// <summary>Answers once there is something that the client does not know, or its time is up.</summary>
@@ -60,7 +61,8 @@ internal sealed class DiscoveryService(ClientServices services)
             changes.Topics.Where(change => watch.Topics is not null || CanSee(request, change.Name)).Select(change =>
                 !CanSee(request, change.Name) ? Denied(change.Name)
                 : change.Info is { } topic
-                    ? Describe(request, topic, change.Partitions) with { CreatedAt = (long)topic.CreatedAt.Value }
+                    ? Describe(request, changes.Snapshot, topic, change.Partitions)
+                        with { CreatedAt = (long)topic.CreatedAt.Value }
                     : Missing(change.Name))));
     }
 
@@ -102,7 +104,8 @@ internal sealed class DiscoveryService(ClientServices services)
         .Select(static topic => topic.Name)
         .Order(StringComparer.Ordinal);
 
-    private MetadataTopic Describe(ServiceRequest request, TopicInfo topic, IEnumerable<PartitionInfo> partitions) =>
+    private MetadataTopic Describe(
+        ServiceRequest request, MetadataSnapshot snapshot, TopicInfo topic, IEnumerable<PartitionInfo> partitions) =>
         new(topic.Name, ErrorCode.None, topic.ReplicaCount, [.. partitions.Select(partition =>
         {
             var (leader, term) = services.Leaders.LeaderOf(partition.Group);
@@ -112,6 +115,12 @@ internal sealed class DiscoveryService(ClientServices services)
         {
             TopicId = request.Caller.WantsIds ? topic.Id : Guid.Empty,
             MirrorLink = request.Caller.WantsIds ? topic.Config.MirrorLink : "",
+            Splits = request.Caller.WantsIds && topic.Config.Splits is { } splits
+                ? new(
+                    (long)snapshot.Version.Value,
+                    IsCopying: topic.Config.IsMirror || topic.Config.IsRestoring,
+                    [.. splits.Steps.Select(static step => new MetadataGrowth(step.To, step.Offsets))])
+                : null,
             RecordBytesMax = request.Caller.KnowsLargeRecords && topic.Config.AllowsLargeRecords
                 ? Math.Min(
                     topic.Config.RecordBytesMax(services.Options.Limits),

@@ -63,7 +63,7 @@ internal sealed class OffsetService(ClientServices services)
         }
 
         // Also before a search: a deposed leader's "no such record" would make the caller skip or trim newer ones.
-        var isUncommitted = request.ReadsUncommitted;
+        var isUncommitted = request.ReadsUncommitted || wanted is { IncludesOpen: true, Timestamp: Latest };
         var (code, latest) = await LeaderRead.ReadLatestAsync(services, partition, isUncommitted);
         var found = code != ErrorCode.None || wanted.Timestamp == Latest
             ? Answer(wanted, code, latest, NoneFound)

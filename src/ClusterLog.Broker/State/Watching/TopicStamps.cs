@@ -31,7 +31,9 @@ internal sealed class TopicStamps(string name)
             return true;
         }
 
-        var hasChanged = info.ReplicaCount != before.ReplicaCount;
+        // Consumers follow the splits, and whether the topic is still being copied.
+        var hasChanged = info.ReplicaCount != before.ReplicaCount
+            || (info.Config.Splits is not null && info.Config != before.Config);
         Array.Resize(ref _partitions, info.Partitions.Length);
         for (var i = 0; i < _partitions.Length; i++)
         {

@@ -29,4 +29,8 @@ internal sealed partial record ListOffsetsPartition(string Topic, int Partition,
     /// </summary>
     [WireOptional]
     public bool AllowsStale { get; init; }
+
+    /// <summary>With <c>countFrom</c> and timestamp -1: do not stop at the first open transaction.</summary>
+    [WireOptional]
+    public bool IncludesOpen { get; init; }
 }

@@ -25,4 +25,8 @@ internal sealed partial record MetadataTopic(
     /// <summary>The link that copies it, if it is a mirror. Needs <c>wantsIds</c>.</summary>
     [WireOptional]
     public string MirrorLink { get; init; } = "";
+
+    /// <summary>nil unless the topic has grown in key order. Needs <c>wantsIds</c>.</summary>
+    [WireOptional]
+    public MetadataSplits? Splits { get; init; }
 }

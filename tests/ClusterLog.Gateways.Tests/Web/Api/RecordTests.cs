@@ -81,6 +81,23 @@ public sealed class RecordTests(SecureCluster secure)
     }
 
     [Fact]
+    public async Task Fetch_ByCursorInAGrownTopic_ReturnsTheParentFirst()
+    {
+        await _admin.OkAsync("POST topics", "{'name':'regrown','partitions':1}");
+        await _admin.OkAsync("POST topics/regrown/records", "{'records':[{'value':'a'},{'value':'b'},{'value':'c'}]}");
+        await _admin.OkAsync("POST topics/regrown/grow", "{'partitions':2}");
+        await _admin.OkAsync("POST topics/regrown/records", "{'records':[{'value':'d','partition':1}]}");
+
+        var query = "from=earliest";
+        foreach (var value in "abcd")
+        {
+            var page = await _admin.OkAsync($"GET topics/regrown/records?limit=1&{query}");
+            page.Has("items/value", $"{value}");
+            query = $"cursor={page["next"]}";
+        }
+    }
+
+    [Fact]
     public async Task Fetch_FromAnOffset_IsRefusedOnlyPastTheEndOfEverySelectedPartition()
     {
         await _admin.OkAsync("POST topics", "{'name':'short','partitions':2}");
