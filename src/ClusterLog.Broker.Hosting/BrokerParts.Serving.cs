@@ -169,6 +169,7 @@ internal sealed partial class BrokerParts
         Loops.Add(new ProducerEvictor(Shards, Options.Limits.ProducerBytesMax, Time, logger).CreateRounds());
         Loops.Add(splits.CreateRounds());
         Loops.Add(Clients.RetiredQueues.CreateRounds());
+        Loops.Add(new TrimOrder(Clients).CreateRounds());
     }
 
     private void OnStorageTimed(StallCause cause, TimeSpan elapsed)

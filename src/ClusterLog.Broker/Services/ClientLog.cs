@@ -30,4 +30,7 @@ internal static partial class ClientLog
 
     [LoggerMessage(5204, LogLevel.Debug, "Assigned producer id {ProducerId} to {ProducerName}")]
     public static partial void ProducerStarted(this ILogger logger, long producerId, string producerName);
+
+    [LoggerMessage(5249, LogLevel.Error, "Retention of grown compacted topics is held until this broker restarts")]
+    public static partial void TrimOrderFailed(this ILogger logger, Exception exception);
 }

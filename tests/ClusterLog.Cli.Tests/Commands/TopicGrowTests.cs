@@ -47,7 +47,7 @@ public sealed class TopicGrowTests : BackupTestBase
     }
 
     [Fact]
-    public async Task Get_InARestoredTopicWhoseChildWasPurged_FindsNoReplacedValue()
+    public async Task Get_InARestoredTopicThatWasPurged_FindsNoReplacedValue()
     {
         Dictionary<string, string> settings = new() { ["cleanup"] = "compact,delete", ["compaction.lag.min"] = "1h" };
         await Client.Admin.AlterTopicAsync("t", settings, Token);
@@ -55,13 +55,13 @@ public sealed class TopicGrowTests : BackupTestBase
         await ProduceAsync(Record("old") with { Key = key });
         await Client.Admin.GrowTopicAsync("t", 4, cancellationToken: Token);
         await ProduceAsync(Record("new") with { Key = key });
-        await Client.Admin.PurgeTopicAsync("t", KeyHash.PartitionOf(key, 4), Token);
+        await Client.Admin.PurgeTopicAsync("t", cancellationToken: Token);
 
         await BackupAsync("create");
         await ReplaceClusterAsync();
         await BackupAsync("restore");
 
-        Assert.Equal("0old", await ReadAsync());
+        Assert.Equal("", await ReadAsync());
         Assert.Null(await Client.GetAsync("t", key, Token));
     }
 

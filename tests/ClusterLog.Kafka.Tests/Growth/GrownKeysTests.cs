@@ -32,25 +32,6 @@ public sealed class GrownKeysTests(GrowingCluster cluster) : IClassFixture<Growi
     }
 
     [Fact]
-    public async Task Get_AfterAChildIsTrimmed_LosesOnlyTheTrimmedKeys()
-    {
-        var name = await cluster.CreateAsync("cleanup=compact,delete", "compaction.lag.min=1h");
-        await WriteAsync(cluster, name, 20, _ => true, "old");
-        await cluster.GrowAsync(name, 2);
-        var trimmed = await WriteAsync(cluster, name, 10, HasMoved, "trimmed");
-        Assert.Equal("trimmed", Text((await cluster.Native.GetAsync(name, Bytes(trimmed[0].Key), Cancelled))?.Value));
-        using var admin = cluster.Admin();
-
-        await admin.DeleteRecordsAsync([new(name, 1, trimmed.Count)]);
-
-        foreach (var (key, value) in _table)
-        {
-            var found = await cluster.Native.GetAsync(name, Bytes(key), Cancelled);
-            Assert.Equal(value == "trimmed" ? null : "old", Text(found?.Value));
-        }
-    }
-
-    [Fact]
     [Trait("Category", "Sweep")]
     public async Task Compaction_AfterTwoGrowths_LeavesOneRecordOfEachLiveKey()
     {

@@ -69,8 +69,18 @@ internal static class ResizeRules
     public static async Task CheckCompactionAsync(
         string name, TopicConfigChange change, MetadataSnapshot snapshot, PartitionProbe probe, CancellationToken cancellationToken)
     {
-        if (!snapshot.Topics.TryGetValue(name, out var topic) || topic.WasEmptyAtResize
+        if (!snapshot.Topics.TryGetValue(name, out var topic)
             || IsCompacted(topic.Config) || !IsCompacted(change.ApplyTo(topic.Config)))
+        {
+            return;
+        }
+
+        if (topic.Config.Splits is not null)
+        {
+            await AncestorStarts.RequireInOrderAsync(topic, probe, cancellationToken);
+        }
+
+        if (topic.WasEmptyAtResize)
         {
             return;
         }

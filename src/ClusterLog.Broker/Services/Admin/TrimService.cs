@@ -31,6 +31,7 @@ internal sealed class TrimService(ClientServices services)
             throw new BrokerException(ErrorCode.InvalidTopicName, AuditLog.ReadOnly);
         }
 
+        await new TrimOrder(services).RequireAsync(partition, offset, request.Caller.Closed);
         if (transaction is { } producer)
         {
             FeatureGate.Require(FeatureLevel.Failover, "a trim in a transaction", services.Metadata);

@@ -18,7 +18,7 @@ internal sealed class KeyReader(ClientServices services)
 {
     private const int RetryMs = 50;
 
-    /// <summary>Null if the partition knows nothing of the key.</summary>
+    /// <summary>Null if the log has no record of the key, whatever the index remembers of removed ones.</summary>
     /// <exception cref="BrokerException">This broker does not lead the partition, or cannot read it now.</exception>
     public async Task<LatestRecord?> FindAsync(PartitionInfo partition, byte[] key, int bytesMax, long deadline)
     {
@@ -26,38 +26,35 @@ internal sealed class KeyReader(ClientServices services)
         while (true)
         {
             var replacements = services.Storage.ReplacementsOf(partition.Group);
-            var offset = await FindOffsetAsync(partition, key, deadline);
-            var isGone = offset == missing && replacements == services.Storage.ReplacementsOf(partition.Group);
-            if (offset == KeyStore.Deleted)
-            {
-                return LatestRecord.Deleted;
-            }
-
-            if (offset is null)
+            if (await FindOffsetAsync(partition, key, deadline) is not { } indexed)
             {
                 return null;
             }
 
-            if (offset == KeyStore.Unknown || isGone)
+            // A tombstone hides the ancestors' records only while it is in the log, where every replica can see it.
+            var isTombstone = indexed < 0;
+            var offset = isTombstone ? ~indexed : indexed;
+            var isGone = offset == missing && replacements == services.Storage.ReplacementsOf(partition.Group);
+            if (isGone || (isTombstone && !partition.HasParent))
             {
-                return partition.HasParent && await IsTrimmedAsync(partition) ? LatestRecord.Deleted : null;
+                return null;
             }
 
-            var (batch, isTrimmed) = await ReadAsync(partition, key, offset.Value, bytesMax);
+            var (batch, isTrimmed) = await ReadAsync(partition, key, offset, bytesMax);
             if (batch is not null)
             {
-                return new(partition.Partition, offset.Value, batch);
+                return isTombstone ? LatestRecord.Deleted : new(partition.Partition, offset, batch);
             }
 
             if (isTrimmed)
             {
-                return LatestRecord.Deleted;
+                return null;
             }
 
             // Either a later record has replaced it, and the index will know that one; or the key is deleted, and its
             // tombstone was removed before the index reached it. Asking again tells these apart, unless the log was
             // compacted meanwhile.
-            missing = offset.Value;
+            missing = offset;
         }
     }
 
@@ -68,17 +65,6 @@ internal sealed class KeyReader(ClientServices services)
         var applied = await work.Answer;
         var left = TimeSpan.FromMilliseconds(Math.Max(1, deadline - services.Time.GetMilliseconds()));
         return await services.Keys.FindAsync(partition.Group, KeyDigest.Of(key), applied, left);
-    }
-
-    /// <summary>
-    /// If the index has missed a child's trimmed records, any key may have been among them. The ancestors' records are
-    /// older still, so they count as trimmed too.
-    /// </summary>
-    private async Task<bool> IsTrimmedAsync(PartitionInfo partition)
-    {
-        var isTrimmed = await services.Shards.AskAsync<bool?>(partition.Group, shard =>
-            shard.Find(partition.Group)?.Machine is Partition state ? state.StartOffset + state.ExpiredTo > 0 : null);
-        return isTrimmed ?? throw new BrokerException(ErrorCode.NotLeader, $"{partition} has left this broker.");
     }
 
     /// <summary>The batch that holds the record, compacted to it; null when the record is not there any more.</summary>

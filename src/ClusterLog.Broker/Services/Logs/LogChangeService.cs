@@ -49,6 +49,7 @@ internal sealed class LogChangeService(ClientServices services)
         var address = Begin(request, key, $"trim partition {key.Partition} {how}");
         var view = await LogView.OpenAsync(request, address);
         var before = Math.Min(view.End, await new IdSearch(services, address).FindOffsetAsync(minId));
+        await new TrimOrder(services).RequireAsync(address, view.End, request.Caller.Closed);
         return await ChangeAsync(address, (partition, proposal) =>
         {
             var start = partition.Ids!.Visible.FindStart(new(lengthMax, before, isApproximate, limit));

@@ -17,9 +17,6 @@ internal readonly record struct IndexKey(ulong Group, ulong High, ulong Low)
 
     /// <summary>Where the term of the entry at a group's position is kept. Digests are odd here.</summary>
     public static IndexKey TermOf(GroupId group) => new(group.Value, 1, 0);
-
-    /// <summary>Where the offset is kept up to which every record of a group has been indexed.</summary>
-    public static IndexKey CoverageOf(GroupId group) => new(group.Value, 2, 0);
 }
 
 /// <summary>Digests are as good as random already; positions are few.</summary>

@@ -102,6 +102,9 @@ internal sealed record PartitionInfo(
     /// <summary>Whether a growth has added it.</summary>
     public bool HasParent => Config.Splits?.ParentOf(Partition) is not null;
 
+    /// <summary>Whether its records replace those of the same keys in its ancestors, which are trimmed first.</summary>
+    public bool ReplacesAncestors => Config.Cleanup.Has(CleanupPolicy.Compact) && HasParent;
+
     /// <summary>Whether a growth has moved some of its keys to other partitions.</summary>
     public bool HasChildren => Partition < Config.Splits?.Last.From;
 

@@ -39,6 +39,8 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         (Ages, Delays) = (new RecordAges(this), new DelayIndex(this));
     }
 
+    public PartitionRetention Retention => _retention;
+
     /// <inheritdoc/>
     public PartitionInfo Address { get; private set; }
 

@@ -107,7 +107,8 @@ internal sealed class PartitionIds(Partition partition, IdMarks marks) : IPartit
     /// <summary>Deletes the hidden records at the start, as <c>hidden.retention.time</c> allows.</summary>
     public void OnDue(long nowMilliseconds)
     {
-        if (NeedsSweep() && partition.IsServing && FindSweepEnd() is var end && end > partition.FirstOffset)
+        var maySweep = NeedsSweep() && partition.IsServing && !partition.Retention.IsHeld;
+        if (maySweep && FindSweepEnd() is var end && end > partition.FirstOffset)
         {
             var deadline = nowMilliseconds + PartitionRetention.TrimTimeoutMilliseconds;
             partition.ProposeStart(new UnattendedProposal { DeadlineMilliseconds = deadline }, end);

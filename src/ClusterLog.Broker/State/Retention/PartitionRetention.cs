@@ -30,12 +30,16 @@ internal sealed class PartitionRetention(IRetentionHost partition) : IPartitionF
     private DepthTrimmer? _depth;
     private long _bytesUnseen;
     private (long Offset, long At) _done;
+    private bool _areAncestorsTrimmed;
 
     private TopicConfig Config => partition.Address.Config;
 
     // Records that were spared still have to go after the limit is removed.
     private bool IsOn =>
-        (Config.HasRetention || partition.ExpiredTo > 0) && !Config.IsRestoring && !Config.IsReadOnly;
+        (Config.HasRetention || partition.ExpiredTo > 0) && !Config.IsRestoring && !Config.IsReadOnly && !IsHeld;
+
+    /// <summary>Whether deleting the oldest records could bring back those that they replace in an ancestor.</summary>
+    public bool IsHeld => !_areAncestorsTrimmed && partition.Address.ReplacesAncestors;
 
     /// <summary>How often the replica captures its state.</summary>
     public RetentionPace Pace => _pace;
@@ -46,6 +50,19 @@ internal sealed class PartitionRetention(IRetentionHost partition) : IPartitionF
         _pace = RetentionPace.Of(Config, partition.Replica.Services.Storage.Options);
         partition.Replica.Log.Pace = _pace.Log;
         _depth = Config.Depth.Sheds ? new DepthTrimmer(partition) : null;
+    }
+
+    /// <summary>The ancestors have nothing left below their splits. False if that was known.</summary>
+    public bool Release()
+    {
+        if (!IsHeld)
+        {
+            return false;
+        }
+
+        _areAncestorsTrimmed = true;
+        LookSoon();
+        return true;
     }
 
     /// <summary>A batch was applied.</summary>

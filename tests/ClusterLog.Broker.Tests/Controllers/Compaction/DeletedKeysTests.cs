@@ -90,7 +90,7 @@ public sealed class DeletedKeysTests
 
     [Fact]
     [Trait("Category", "Sweep")]
-    public async Task Get_OfKeysWhoseTombstonesWerePurgedFromAChild_GivesNoneAfterARestartOrARebuild()
+    public async Task Get_AfterAnAttemptToPurgeAChild_IsTheSameAfterARestartOrARebuild()
     {
         await using var cluster = await StartAsync(brokers: 1);
         await using var client = cluster.CreateClient();
@@ -101,7 +101,9 @@ public sealed class DeletedKeysTests
         var moved = Enumerable.Range(0, Keys).Select(KeyOf).Where(key => KeyHash.PartitionOf(key, 2) == 1).ToArray();
         await producer.ProduceAsync(ProducerRecord.Deletion(Topic, moved[0]) with { Partition = 1 }, Cancelled);
         Assert.Null(await client.GetAsync(Topic, moved[0], Cancelled));
-        await client.Admin.PurgeTopicAsync(Topic, partition: 1, Cancelled);
+        var refusal = await Assert.ThrowsAsync<ClusterLogException>(
+            () => client.Admin.PurgeTopicAsync(Topic, partition: 1, Cancelled));
+        Assert.Equal(ErrorCode.InvalidArgument, refusal.Code);
 
         await RestartAsync(cluster, static () => { });
         Assert.Null(await client.GetAsync(Topic, moved[0], Cancelled));
@@ -110,6 +112,7 @@ public sealed class DeletedKeysTests
         var index = Path.Combine(cluster.OptionsOf(1).DataDirectory, "keys");
         await RestartAsync(cluster, () => Directory.Delete(index, recursive: true));
         Assert.Null(await client.GetAsync(Topic, moved[0], Cancelled));
+        Assert.NotNull(await client.GetAsync(Topic, moved[1], Cancelled));
     }
 
     [Fact]

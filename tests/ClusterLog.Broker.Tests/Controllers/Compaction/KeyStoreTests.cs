@@ -204,13 +204,13 @@ public sealed class KeyStoreTests : IDisposable
     private static KeyDigest Key(int i) => KeyDigest.Of(BitConverter.GetBytes(i));
 
     private static long? Expected(int i, int version) =>
-        (i + version) % 7 == 0 ? KeyStore.Deleted : (version * 1_000_000L) + i;
+        (i + version) % 7 == 0 ? ~((version * 1_000_000L) + i) : (version * 1_000_000L) + i;
 
     private static void Put(KeyStore store, int count, int version)
     {
         for (var i = 0; i < count; i++)
         {
-            var isDeletion = Expected(i, version) == KeyStore.Deleted;
+            var isDeletion = Expected(i, version) < 0;
             store.Put(new GroupId(1), Key(i), (version * 1_000_000L) + i, isDeletion);
         }
 

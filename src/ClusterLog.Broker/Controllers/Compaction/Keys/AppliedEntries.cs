@@ -1,6 +1,5 @@
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Transactions;
-using ClusterLog.Protocol.Batches;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Shards;
 using ClusterLog.Storage;
@@ -31,9 +30,6 @@ internal sealed record AppliedEntries(
     /// <summary>Entries end before the first open transaction, and include these aborted records.</summary>
     public AbortedOffsets Aborted { get; init; }
 
-    /// <summary>The oldest offset that the log still holds.</summary>
-    public long FirstOffset { get; init; }
-
     /// <summary>On the group's shard; null where this broker has no replica of it.</summary>
     public static AppliedEntries? Behind(Shard shard, GroupId group, LogIndex position)
     {
@@ -57,35 +53,10 @@ internal sealed record AppliedEntries(
             held)
         {
             Aborted = partition.Aborted,
-            FirstOffset = log.FirstOffset,
         };
     }
 
     /// <summary>The entries, read from disk where they are not in memory. Off the shard.</summary>
     /// <exception cref="CorruptLogException">What is stored is damaged.</exception>
     public IReadOnlyList<LogEntry> Read() => Cold?.ReadFromIndex(From.Next, Applied, BytesMax) ?? Entries;
-
-    /// <summary>The <see cref="KeyStore.CoverageOf"/> a group once the entries that were read are indexed.</summary>
-    public long ExtendCoverage(long coverage, IReadOnlyList<LogEntry> read)
-    {
-        if (coverage < FirstOffset)
-        {
-            return KeyStore.Unknown;
-        }
-
-        foreach (var entry in read.Where(static entry => entry.Kind == EntryKind.Data))
-        {
-            // Thinning removes trimmed records from batches, and a copy has empty batches in their place.
-            _ = RecordBatchHeader.TryRead(entry.Payload.Span, out var header);
-            var mayLackRecords = header.Attributes.IsCompacted || Partition.WasCreatedEmpty(entry.Payload.Span, header);
-            if (mayLackRecords || entry.BaseOffset != coverage)
-            {
-                return KeyStore.Unknown;
-            }
-
-            coverage = entry.NextOffset;
-        }
-
-        return coverage;
-    }
 }

@@ -151,8 +151,7 @@ internal sealed partial class KeyIndex
 
         if (applied > position)
         {
-            _store!.SetCoverage(group, found.ExtendCoverage(_store.CoverageOf(group), entries));
-            _store.SetPosition(group, applied, term);
+            _store!.SetPosition(group, applied, term);
         }
 
         return applied;
@@ -184,11 +183,6 @@ internal sealed partial class KeyIndex
             if (_store!.PositionOf(question.Group) >= question.From)
             {
                 var offset = _store.Find(question.Group, question.Key);
-                if (offset is null && _store.CoverageOf(question.Group) == KeyStore.Unknown)
-                {
-                    offset = KeyStore.Unknown;
-                }
-
                 _store.ThrowIfDamaged();
                 question.Complete(offset);
             }

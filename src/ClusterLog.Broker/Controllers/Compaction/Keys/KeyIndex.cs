@@ -77,8 +77,7 @@ internal sealed partial class KeyIndex : IAppliedObserver, IAsyncDisposable
 
     /// <summary>
     /// The offset of a key's latest record, as of an entry of its group that this broker has applied, or a later one; null
-    /// when there is none, and <see cref="KeyStore.Deleted"/> when it deletes the key. It remembers the keys of trimmed
-    /// records, and answers <see cref="KeyStore.Unknown"/> in place of null if it has missed any.
+    /// when there is none, and the offset's complement for a tombstone. The record may have left the log since.
     /// </summary>
     /// <exception cref="BrokerException">
     /// Too many wait, the time is up, or the broker stops.

@@ -12,12 +12,6 @@ namespace ClusterLog.Broker.Controllers.Compaction.Keys;
 /// </summary>
 internal sealed class KeyStore : IDisposable
 {
-    /// <summary>Stands for the offset of a record that deletes its key.</summary>
-    public const long Deleted = -1;
-
-    /// <summary>Stands for an offset that is unknown, because records were deleted before they were indexed.</summary>
-    public const long Unknown = -2;
-
     // Under this size the log is not worth cleaning.
     private const long LogBytesMin = 16L << 20;
 
@@ -113,24 +107,15 @@ internal sealed class KeyStore : IDisposable
         Write(IndexKey.PositionOf(group), (long)index.Value);
     }
 
-    /// <summary>
-    /// The offset after a group's last indexed record. <see cref="Unknown"/> if an earlier record was missed, or the
-    /// store is from a release that did not track this.
-    /// </summary>
-    public long CoverageOf(GroupId group) =>
-        _session.Find(IndexKey.CoverageOf(group)) ?? (PositionOf(group) == LogIndex.Zero ? 0 : Unknown);
-
-    public void SetCoverage(GroupId group, long offset) => Write(IndexKey.CoverageOf(group), offset);
-
     /// <summary>Notes the latest record of a key.</summary>
     public void Put(GroupId group, KeyDigest key, long offset, bool isDeletion) =>
         Write(IndexKey.Of(group, key), (offset << 1) | (isDeletion ? 1L : 0));
 
-    /// <summary>The offset of a key's latest record, or <see cref="Deleted"/>; null if there is none.</summary>
+    /// <summary>The offset of a key's latest record, or its complement for a tombstone; null for none.</summary>
     public long? Find(GroupId group, KeyDigest key)
     {
         var value = _session.Find(IndexKey.Of(group, key));
-        return (value & 1) == 1 ? Deleted : value >> 1;
+        return (value & 1) == 1 ? ~(value >> 1) : value >> 1;
     }
 
     /// <summary>Makes all that was written so far what the next <see cref="Open"/> finds.</summary>
