@@ -17,7 +17,7 @@ public enum WorkState : byte
     /// <summary>The record is <see cref="Retrying"/>, or <see cref="Ready"/> because its retry is due.</summary>
     Waiting = 4,
 
-    /// <summary>The record was dead-lettered and blocks later records with the same key.</summary>
+    /// <summary>The record was dead-lettered and blocks its key, or it waits for a dead-letter topic.</summary>
     Parked = 5,
 
     /// <summary>

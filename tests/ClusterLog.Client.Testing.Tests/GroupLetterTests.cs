@@ -226,6 +226,20 @@ public sealed class GroupLetterTests : IAsyncLifetime
         Assert.Equal(["order"], await ValuesAsync(Source));
     }
 
+    [Fact(Timeout = TimeoutMs)]
+    public async Task List_AfterTheGroupIsDeleted_HasItWhileItHasLetters()
+    {
+        await Admin.CreateSubscriptionAsync("shipping", "orders", cancellationToken: Token);
+        await WriteReleasedLetterAsync("orders", 0, "order", partition: 0);
+
+        await Admin.DeleteGroupAsync(Group, Token);
+
+        Assert.Equal(new(Group, "billing.dead", Count: 1, Unhandled: 0), await SummaryAsync());
+        Assert.Equal(Source, await Admin.FindLetterSourceAsync(Group, Token));
+        await Admin.PurgeDeadLettersAsync(Source, Token);
+        Assert.Empty(await Admin.ListGroupDeadLettersAsync(Token));
+    }
+
     private async Task<GroupDeadLetterSummary> SummaryAsync() =>
         Assert.Single(await Admin.ListGroupDeadLettersAsync(Token));
 

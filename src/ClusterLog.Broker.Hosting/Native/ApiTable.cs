@@ -139,10 +139,13 @@ internal sealed class ApiTable
                 Waits = group.Waits.Count > 0 ? group.Waits : null,
             });
         }),
-        ApiRoute.Async<ListGroupsRequest>(async (request, _) =>
+        ApiRoute.Async<ListGroupsRequest>(async (request, body) =>
         {
             var (coordinators, led, listed) = await groups.ListAsync(request);
-            request.Succeed(new ListGroupsResponse(coordinators, led, listed));
+            request.Succeed(new ListGroupsResponse(coordinators, led, listed)
+            {
+                LetterGroups = body.WantsLetterGroups ? DeadLetterService.ListGroups(request) : [],
+            });
         }),
         ApiRoute.Command<DeleteGroupRequest, DeleteGroupResponse>((request, body) =>
             groups.DeleteAsync(request, body.Group, body.TimeoutMs)),

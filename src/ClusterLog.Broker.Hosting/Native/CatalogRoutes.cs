@@ -48,6 +48,7 @@ internal static class CatalogRoutes
                 count.Ready, count.Delayed, count.Retrying, count.InFlight, consumers, count.Purged)
             {
                 Uninspected = count.Uninspected,
+                Parked = count.Parked,
             });
         }),
     ];

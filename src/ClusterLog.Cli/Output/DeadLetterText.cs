@@ -13,9 +13,12 @@ internal static class DeadLetterText
 {
     /// <summary>How many are left of each subscription and group, one a line.</summary>
     public static string List(
-        IReadOnlyList<DeadLetterSummary> summaries, IReadOnlyList<GroupDeadLetterSummary> groups, Palette palette)
+        IReadOnlyList<DeadLetterSummary> summaries,
+        IReadOnlyList<GroupDeadLetterSummary> groups,
+        IReadOnlyList<ParkedLettersJson> parked,
+        Palette palette)
     {
-        if (summaries.Count == 0 && groups.Count == 0)
+        if (summaries.Count == 0 && groups.Count == 0 && parked.Count == 0)
         {
             return "No subscriptions.\n";
         }
@@ -43,6 +46,12 @@ internal static class DeadLetterText
         {
             text.Append(summaries.Count > 0 ? "\n" : "");
             groupTable.AppendTo(text, palette);
+        }
+
+        foreach (var (name, records, problem) in parked)
+        {
+            var line = $"{name} has {HumanFormat.Count(records, "parked record")}. {PrintableText.Escape(problem)}";
+            text.Append(palette.Paint(Tone.Warning, line)).Append('\n');
         }
 
         return text.ToString();

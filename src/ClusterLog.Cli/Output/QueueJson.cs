@@ -16,6 +16,10 @@ internal sealed record QueueCountJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long Uninspected { get; init; }
 
+    /// <summary>Left out if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Parked { get; init; }
+
     /// <summary>Left out unless the queue's topic is a mirror.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MirrorLink { get; init; }

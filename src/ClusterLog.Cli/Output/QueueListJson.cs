@@ -24,6 +24,10 @@ internal sealed record QueueSummaryJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long Uninspected { get; init; }
 
+    /// <summary>Left out if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Parked { get; init; }
+
     /// <summary>Left out unless the queue's topic is a mirror.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MirrorLink { get; init; }
@@ -44,5 +48,6 @@ internal sealed record QueueSummaryJson(
         queue.IsPaused)
     {
         Uninspected = queue.Depth.Uninspected,
+        Parked = queue.Depth.Parked,
     };
 }

@@ -15,7 +15,8 @@ public sealed partial class Admin
 
     /// <summary>
     /// Counts the remaining dead letters of each consumer group that has a topic <c>GROUP.dead</c>, ordered by name.
-    /// Empty below feature level 38. To read, redrive or purge them, see <see cref="DeadLetters.OfGroup"/>.
+    /// A deleted group is listed while it has any. Empty below feature level 38. To read, redrive or purge them, see
+    /// <see cref="DeadLetters.OfGroup"/>.
     /// </summary>
     public Task<IReadOnlyList<GroupDeadLetterSummary>> ListGroupDeadLettersAsync(
         CancellationToken cancellationToken = default) =>

@@ -14,28 +14,29 @@ internal sealed class GroupLetterCollector(ClusterAccess access)
 
     public async Task<IReadOnlyList<GroupDeadLetterSummary>> CollectAsync(CancellationToken cancellationToken)
     {
-        var metadata = await access.RetryAsync(
-            token => access.CallAnyOnceAsync<MetadataRequest, MetadataResponse>(new(null), token), cancellationToken)
+        var request = new ListGroupsRequest { WantsLetterGroups = true };
+        var listed = await access.RetryAsync(
+            token => access.CallAnyOnceAsync<ListGroupsRequest, ListGroupsResponse>(request, token), cancellationToken)
             .ConfigureAwait(false);
-        var topics = metadata.Topics.Select(static topic => topic.Name).ToHashSet();
-        if (!topics.Any(static topic => GroupLetters.GroupOfTopic(topic) is not null))
+        if (listed.LetterGroups.Count == 0)
         {
             return [];
         }
 
         var groups = await access.RetryAsync(new GroupCollector(access).CollectAsync, cancellationToken)
             .ConfigureAwait(false);
-        var names = groups.Select(static group => group.Name)
-            .Where(name => topics.Contains(GroupLetters.TopicOf(name)));
+        var existing = groups.Select(static group => group.Name).ToHashSet();
         List<GroupDeadLetterSummary> summaries = [];
-        foreach (var chunk in names.Chunk(ConcurrentGroupsMax))
+        foreach (var chunk in listed.LetterGroups.Chunk(ConcurrentGroupsMax))
         {
             var counts = await Task.WhenAll(chunk.Select(name => TryCountAsync(name, cancellationToken)))
                 .ConfigureAwait(false);
             summaries.AddRange(counts.OfType<GroupDeadLetterSummary>());
         }
 
-        return summaries;
+        // Without letters, the topic is more likely a subscription's than a deleted group's.
+        return summaries.FindAll(
+            summary => existing.Contains(summary.Group) || summary.Count > 0 || summary.Unhandled > 0);
     }
 
     /// <exception cref="ClusterLogException">UnknownTopic: the group has no dead-letter topic.</exception>

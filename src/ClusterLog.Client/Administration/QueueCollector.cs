@@ -91,6 +91,7 @@ internal static class QueueCollector
             Math.Max(attached, queue.Consumers))
         {
             Uninspected = queue.Partitions.Sum(static partition => partition.Uninspected),
+            Parked = queue.Partitions.Sum(static partition => partition.Parked),
         };
         return new(name.Name, name.VirtualHost, queue.Name, protocol, queue.Topic, depth, queue.DeadLetters)
         {

@@ -19,6 +19,19 @@ public sealed class DeadLetterTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
+    public async Task List_RecordsThatWaitForATopic_AreCountedAndExplained()
+    {
+        var progress = new SubscriptionProgress(0, new(0), new(3), new(3), 0, 0, 3);
+        var parking = new SubscriptionDescription("jobs", "jobs", [], [progress]) { DeadLetterProblem = "No topic." };
+        _cluster.Subscriptions.Add("jobs", parking);
+
+        var text = await RunAsync("dlq", "list");
+        Assert.EndsWith("\njobs has 3 parked records. No topic.\n", text, StringComparison.Ordinal);
+        var parked = JsonElement.Parse(await RunAsync("dlq", "list", "jobs", "-o", "json")).GetProperty("parked");
+        Assert.Equal(3, Assert.Single(parked.EnumerateArray()).GetProperty("records").GetInt32());
+    }
+
+    [Fact]
     public async Task List_Letters_AreCounted()
     {
         Assert.Equal("SUBSCRIPTION  TOPIC       DEAD LETTERS\nmails         mails.dead             2\n", await RunAsync("dlq", "list"));

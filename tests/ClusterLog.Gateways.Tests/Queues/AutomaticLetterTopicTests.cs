@@ -181,6 +181,12 @@ public sealed class AutomaticLetterTopicTests(SecureCluster secure)
             $"Dead-lettering records are parked, because topic '{queue}.dead' {reason}. To move them to another topic, "
             + $"create it and run: clusterlog subscription alter {queue} --config dead.letter.topic=TOPIC",
             described.DeadLetterProblem);
+
+        var listed = Assert.Single(await Admin.Queues.ListAsync(Token), summary => summary.StoredName == queue);
+        var counted = await Admin.Queues.CountAsync(queue, Token);
+        Assert.Equal((records, records, records), (progress.Parked, listed.Depth.Parked, counted.Parked));
+        var peeked = await Admin.PeekAsync(queue, new() { State = WorkState.Parked }, Token);
+        Assert.Equal(Enumerable.Range(0, records), peeked.Select(static parked => (int)parked.Record.Offset.Value));
     }
 
     private async Task AssertMovesOnAsync(string queue, string values)

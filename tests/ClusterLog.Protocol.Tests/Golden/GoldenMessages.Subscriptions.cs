@@ -194,6 +194,8 @@ internal static partial class GoldenMessages
             "ReceiveResponse.None.Ids.Reserved"),
         new GoldenRequest<CreateQueueRequest>(
             "CreateQueueRequest.Session", 66, new(Mails, 7, 1, 3, [], [], [], 30000, 5) { OwnerSession = 9 }),
+        new GoldenRequest<CreateQueueRequest>(
+            "CreateQueueRequest.Session.Redriven", 66, new(Mails, 7, 1, 3, [], [], [], 0, 5) { HoldsRedriven = true }),
         new GoldenRequest<AttachQueueRequest>(
             "AttachQueueRequest.Session",
             67,
@@ -224,6 +226,11 @@ internal static partial class GoldenMessages
             68,
             new CountQueueResponse(1, 2, 3, 4, 5, 6) { Uninspected = 7 },
             "CountQueueResponse.Uninspected"),
+        Response(
+            ApiKey.CountQueue,
+            68,
+            new CountQueueResponse(1, 2, 3, 4, 5, 6) { Parked = 8 },
+            "CountQueueResponse.Uninspected.Parked"),
         new GoldenRequest<DeadLettersRequest>("DeadLettersRequest", 112, new(Mails, Topic, 7, true, [new(1, 3)])),
         new GoldenRequest<DeadLettersRequest>(
             "DeadLettersRequest.Partition", 112, new(Mails, Topic, 7, true, [new(1, 3)]) { Partition = 2 }),

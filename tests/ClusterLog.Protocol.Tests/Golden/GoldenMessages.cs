@@ -140,6 +140,12 @@ internal static partial class GoldenMessages
             ApiKey.ListGroups,
             25,
             new ListGroupsResponse(16, [0, 5], [new(Group, GroupState.Stable, 3, 1L << 33, 5)])),
+        new GoldenRequest<ListGroupsRequest>("ListGroupsRequest.Letters", 25, new() { WantsLetterGroups = true }),
+        Response(
+            ApiKey.ListGroups,
+            25,
+            new ListGroupsResponse(16, [], []) { LetterGroups = [Group] },
+            "ListGroupsResponse.Letters"),
         new GoldenRequest<DeleteGroupRequest>("DeleteGroupRequest", 26, new(Group, 30000)),
         Response(ApiKey.DeleteGroup, 26, new DeleteGroupResponse()),
         new GoldenRequest<PauseGroupRequest>("PauseGroupRequest", 27, new(Group, true, 30000)),

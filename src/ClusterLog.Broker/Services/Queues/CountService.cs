@@ -67,6 +67,7 @@ internal sealed class CountService(ClientServices services)
     private async Task<QueueCount> LookAsync(SubscribedPartition found, bool sweeps)
     {
         var group = found.Partition.Group;
+        var parksDead = LetterQueues.ParksDead(services.Metadata.Snapshot, found.Subscription);
         var count = await services.Shards.AskAsync(group, shard =>
         {
             if (PartitionQueues.LedOn(shard, group) is not { } queues)
@@ -79,7 +80,12 @@ internal sealed class CountService(ClientServices services)
                 queues.Shedder.Shed();
             }
 
-            return queues.CountOf(found.Subscription) with { Uninspected = queues.UninspectedOf(found.Subscription) };
+            var runs = queues.QueueOf(found.Subscription).Runs;
+            return queues.CountOf(found.Subscription) with
+            {
+                Uninspected = queues.UninspectedOf(found.Subscription),
+                Parked = runs.Parked + (parksDead ? runs.Dead : 0),
+            };
         });
         return count ?? throw new BrokerException(ErrorCode.NotLeader, $"This broker does not lead {found.Partition}.") { Leader = services.Leaders.LeaderOf(group) };
     }

@@ -63,6 +63,19 @@ internal sealed class DeadLetterService(ClientServices services)
         return Array.ConvertAll(listed, one => SubscriptionFilter.Apply(filter, snapshot, one));
     }
 
+    /// <summary>The groups whose letters the caller may count, by name. A deleted group leaves its letters.</summary>
+    public static string[] ListGroups(ServiceRequest request)
+    {
+        var access = request.Access;
+        var groups =
+            from topic in request.Services.Metadata.Snapshot.Topics.Keys
+            let name = GroupLetters.GroupOfTopic(topic)
+            where name is not null
+            where access.CanSee(AclResourceType.Topic, topic) && access.CanSee(AclResourceType.Group, name)
+            select name;
+        return [.. groups.Order(StringComparer.Ordinal)];
+    }
+
     public async Task<(LetterRange[] Ranges, long Count, long End)> ListAsync(
         ServiceRequest request, string name, TopicPartition place, long from, bool skipsLeased)
     {

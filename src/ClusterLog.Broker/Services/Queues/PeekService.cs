@@ -1,5 +1,6 @@
 using System.Buffers;
 using ClusterLog.Broker.Controllers.Queues;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
@@ -96,6 +97,7 @@ internal sealed class PeekService(ClientServices services)
             var work = new PeekWork(found.Partition, found.Subscription, state, recordsMax)
             {
                 DeadlineMilliseconds = services.Time.GetMilliseconds() + QueueWork.CommitMilliseconds,
+                ParksDead = LetterQueues.ParksDead(services.Metadata.Snapshot, found.Subscription),
             };
             found.Post(services, work);
             var peeked = await work.Answer;

@@ -11,13 +11,19 @@ internal sealed partial class PartitionQueues
     /// The records of a state, in the order in which workers get them. Where the log is yet to be read for more it is, and more may be
     /// found later.
     /// </summary>
-    public List<QueueRun> Peek(SubscriptionInfo subscription, WorkState state, int recordsMax)
+    public List<QueueRun> Peek(SubscriptionInfo subscription, WorkState state, int recordsMax, bool parksDead = false)
     {
         var queue = QueueOf(subscription);
         var runs = queue.Peek(state, UnixNow).Select(static run => (Run: run, run.Rank));
         if (state is WorkState.Ready or WorkState.Delayed)
         {
             runs = runs.Concat(PeekNew(subscription, queue, state, recordsMax).Select(static run => (run, (int)run.Priority)));
+        }
+
+        if (state == WorkState.Parked && parksDead)
+        {
+            // A dead run's At is its letter's number, which is no time.
+            runs = runs.Concat(queue.Runs.InLetterOrder.Select(static run => (run with { At = 0 }, run.Rank)));
         }
 
         if (state == WorkState.Ready && subscription.Settings.Order == QueueOrder.Strict)

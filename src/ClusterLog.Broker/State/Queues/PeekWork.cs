@@ -22,6 +22,9 @@ internal sealed class PeekWork(PartitionInfo address, SubscriptionInfo subscript
     private readonly TaskCompletionSource<Peeked> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private PartitionQueues? _queues;
 
+    /// <inheritdoc cref="LetterQueues.ParksDead"/>
+    public bool ParksDead { get; init; }
+
     /// <summary>What there is.</summary>
     /// <exception cref="BrokerException">NotLeader and the like.</exception>
     public Task<Peeked> Answer => _answer.Task;
@@ -47,7 +50,7 @@ internal sealed class PeekWork(PartitionInfo address, SubscriptionInfo subscript
     }
 
     protected override void OnCompleted() => _answer.TrySetResult(
-        new Peeked(_queues!.Peek(subscription, state, recordsMax), _queues.FindUnsorted(subscription)));
+        new Peeked(_queues!.Peek(subscription, state, recordsMax, ParksDead), _queues.FindUnsorted(subscription)));
 
     protected override void OnFailed(ErrorCode code, string message) =>
         _answer.TrySetException(new BrokerException(code, message) { Leader = Leader });

@@ -8,6 +8,8 @@ internal sealed record QueueCount(long Ready, long Delayed, long Retrying, long 
 {
     public long Purged { get; init; }
 
+    public long Parked { get; init; }
+
     /// <summary>See <see cref="PartitionQueues.UninspectedOf"/>.</summary>
     public long Uninspected { get; init; }
 }

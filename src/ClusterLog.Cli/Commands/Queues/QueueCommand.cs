@@ -95,9 +95,10 @@ internal static class QueueCommand
                 {
                     MirrorLink = link,
                     Uninspected = depth.Uninspected,
+                    Parked = depth.Parked,
                 },
-                ["READY", "DELAYED", "RETRYING", "IN FLIGHT", "CONSUMERS"],
-                [[$"{ready}", delayedText, $"{retrying}", $"{inFlight}", $"{consumers}"]]);
+                ["READY", "DELAYED", "RETRYING", "IN FLIGHT", "CONSUMERS", "PARKED"],
+                [[$"{ready}", delayedText, $"{retrying}", $"{inFlight}", $"{consumers}", $"{depth.Parked}"]]);
         });
     }
 

@@ -8,7 +8,10 @@ namespace ClusterLog.Cli.Commands;
 internal static class QueueListCommand
 {
     private static readonly string[] Headers =
-        ["QUEUE", "VHOST", "PROTOCOL", ">READY", ">DELAYED", ">RETRYING", ">IN FLIGHT", ">DEAD LETTERS", ">CONSUMERS"];
+    [
+        "QUEUE", "VHOST", "PROTOCOL", ">READY", ">DELAYED", ">RETRYING", ">IN FLIGHT", ">DEAD LETTERS", ">CONSUMERS",
+        ">PARKED",
+    ];
 
     public static Command Create(CliHost host)
     {
@@ -41,7 +44,7 @@ internal static class QueueListCommand
 
     private static string[] ToRow(QueueSummaryJson queue)
     {
-        long?[] others = [queue.Retrying, queue.InFlight, queue.DeadLetters, queue.Consumers];
+        long?[] others = [queue.Retrying, queue.InFlight, queue.DeadLetters, queue.Consumers, queue.Parked];
         var ready = TopicText.Number(queue.Ready);
         var delayed = SubscriptionText.Delayed(queue.Delayed, queue.Uninspected);
         var name = queue.Name + (queue.IsPaused ? " (paused)" : "") + (queue.MirrorLink is null ? "" : " (mirror)");

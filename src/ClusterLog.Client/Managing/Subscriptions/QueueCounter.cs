@@ -19,6 +19,7 @@ internal sealed class QueueCounter(ClusterAccess access)
                 one.Consumers)
             {
                 Uninspected = sum.Uninspected + one.Uninspected,
+                Parked = sum.Parked + one.Parked,
             });
 
     public async Task<long> PurgeAsync(string name, CancellationToken cancellationToken) =>

@@ -15,4 +15,7 @@ public sealed record QueueDepth(long Ready, long Delayed, long Retrying, long In
     /// many count as <see cref="Ready"/> although they are <see cref="Delayed"/>, or the reverse.
     /// </summary>
     public long Uninspected { get; init; }
+
+    /// <summary>Failed records that hold back their keys, or that wait for a dead-letter topic.</summary>
+    public long Parked { get; init; }
 }

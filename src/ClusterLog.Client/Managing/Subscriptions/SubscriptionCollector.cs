@@ -88,10 +88,17 @@ internal static class SubscriptionCollector
                 // While leadership moves two may answer: the one that is behind knows less.
                 .Select(same => ToProgress(same.Key.Topic, same.MaxBy(static partition => partition.HighWatermark)!, now)),
         ];
+        var problem = Array.Find(told, static one => one.LetterProblem.Length > 0)?.LetterProblem;
+        if (problem is not null)
+        {
+            partitions = Array.ConvertAll(
+                partitions, static partition => partition with { Parked = partition.Parked + partition.Dead });
+        }
+
         return new SubscriptionDescription(told[0].Name, told[0].Topic, told[0].Settings, partitions)
         {
             Unanswered = FindUnanswered(topics.SelectMany(static topic => PartitionsOf(topic.Topic, topic.PartitionCount)), partitions),
-            DeadLetterProblem = Array.Find(told, static one => one.LetterProblem.Length > 0)?.LetterProblem,
+            DeadLetterProblem = problem,
             LetterPlaces = LettersLeft.Merge(told),
             Consumers = told.Sum(static one => one.GatewayConsumers) + told.Max(static one => one.DirectConsumers),
         };

@@ -28,7 +28,7 @@ public sealed record SubscriptionDescription(
 
     /// <summary>
     /// Why dead records are parked instead of being dead-lettered, and the command that moves them on. Null if none
-    /// are. <see cref="SubscriptionProgress.Dead"/> counts them.
+    /// are. Both <see cref="SubscriptionProgress.Dead"/> and <see cref="SubscriptionProgress.Parked"/> count them.
     /// </summary>
     public string? DeadLetterProblem { get; init; }
 

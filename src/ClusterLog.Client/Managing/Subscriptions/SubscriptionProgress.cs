@@ -45,7 +45,10 @@ public sealed record SubscriptionProgress(
     /// </summary>
     public long Uninspected { get; init; }
 
-    /// <summary>Dead letters that hold back the later records of their keys, until they are redriven or purged.</summary>
+    /// <summary>
+    /// Dead letters that hold back the later records of their keys, until they are redriven or purged. Includes
+    /// <see cref="Dead"/> while there is a <see cref="SubscriptionDescription.DeadLetterProblem"/>.
+    /// </summary>
     public long Parked { get; init; }
 
     /// <summary>Why no record of a partition that a growth has added is delivered yet; otherwise null.</summary>

@@ -17,4 +17,8 @@ internal sealed partial record CountQueueResponse(
     /// <summary>Waiting records whose due times are yet to be read. <c>delayed</c> may be wrong by as many.</summary>
     [WireOptional]
     public long Uninspected { get; init; }
+
+    /// <summary>Dead letters that block their keys, and records that wait for a dead-letter topic.</summary>
+    [WireOptional]
+    public long Parked { get; init; }
 }
