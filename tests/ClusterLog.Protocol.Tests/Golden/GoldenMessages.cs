@@ -114,6 +114,13 @@ internal static partial class GoldenMessages
             "GroupHeartbeatRequest",
             21,
             new(Group, "m-1", 1L << 33, 5000, 45000, string.Empty, "a", [Topic], "logs.*", [new(Topic, [0, 3])])),
+        new GoldenRequest<GroupHeartbeatRequest>(
+            "GroupHeartbeatRequest.Ordered",
+            21,
+            new(Group, "m-1", 0, 5000, 45000, string.Empty, string.Empty, [Topic], string.Empty, [])
+            {
+                KeepsOrder = true,
+            }),
         Response(
             ApiKey.GroupHeartbeat,
             21,

@@ -161,6 +161,7 @@ FRAMES = {
     "FindCoordinatorRequest": [20, 1, 20, "billing", 30000],
     "FindCoordinatorResponse": [20, 0, 5, 16, 2, 7, "10.0.0.2", 9400],
     "GroupHeartbeatRequest": [21, 1, 21, "billing", "m-1", 2**33, 5000, 45000, "", "a", [TOPIC], "logs.*", [[TOPIC, [0, 3]]]],
+    "GroupHeartbeatRequest.Ordered": [21, 1, 21, "billing", "m-1", 0, 5000, 45000, "", "", [TOPIC], "", [], True],
     "GroupHeartbeatResponse": [21, 0, 2**33, [[TOPIC, 0, 2, 44], [TOPIC, 3, 2**33, -1]]],
     "LeaveGroupRequest": [22, 1, 22, "billing", "m-1", 30000],
     "LeaveGroupResponse": [22, 0],
