@@ -360,6 +360,11 @@ class Growth(Part):
         read = self.run(f"consume grown --group followers --key-separator : --follow --max {len(LINES) - 10}")
         assert by_key(read) == by_key(LINES[10:]), "the group lost, repeated or reordered the records of a key"
 
+        # Nothing tells whether the owner asked for that growth, so compaction must stay within each partition.
+        settings = self.broker.report("topic describe grown-table")["config"]
+        assert "compaction.scope" not in settings, f"the upgrade has chosen a compaction scope: {settings}"
+        self.run("topic alter grown-table --config compaction.scope=topic")
+
     def check_again(self) -> None:
         for key, value in (LATEST | REPLACED).items():
             assert self.run(f"get grown-table {key}") == [value], f"{key} does not have its latest value"

@@ -61,7 +61,7 @@ public sealed class ClusterDefinition
 
     /// <summary>Declares a topic.</summary>
     /// <param name="name">The topic's name.</param>
-    /// <param name="partitions">The partition count; null keeps an existing topic's, or uses the default.</param>
+    /// <param name="partitions">The minimum count; null keeps an existing topic's, or uses the default.</param>
     /// <param name="replicas">The replica count; null keeps an existing topic's, or uses the default.</param>
     /// <param name="settings">Values by name; see <see cref="Protocol.TopicSetting"/>.</param>
     public ClusterDefinition Topic(

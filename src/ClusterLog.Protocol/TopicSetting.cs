@@ -155,6 +155,19 @@ public static partial class TopicSetting
     /// </summary>
     public const string RetentionAcked = "retention.acked";
 
+    /// <summary>
+    /// What a record in a partition that a growth has added replaces: its key's records in that <c>partition</c>, or
+    /// also those from before the growth in the rest of the <c>topic</c>. <c>auto</c> works like <c>partition</c>, and
+    /// becomes <c>topic</c> if <c>topic grow</c> makes a compacted topic's first growth. Listed only when set.
+    /// </summary>
+    public const string CompactionScope = "compaction.scope";
+
+    /// <summary>
+    /// <c>true</c> makes Kafka's CreatePartitions to a multiple of the count grow the topic in key order. The broker's
+    /// <c>Topics.OrderedGrowth</c> does so for all topics. Listed only when it is on.
+    /// </summary>
+    public const string OrderedGrowth = "ordered.growth";
+
     // The CLI cannot ask a broker for its help, so each name is listed here with a hint at its values.
     internal static IReadOnlyList<(string Name, string Hint)> Hints { get; } =
     [
@@ -186,6 +199,8 @@ public static partial class TopicSetting
         (KeySchemaSubject, "topic, record or topic-record"),
         (HiddenRetentionTime, "such as 1d"),
         (RetentionAcked, "such as 1h"),
+        (CompactionScope, "auto, partition or topic"),
+        (OrderedGrowth, "true or false"),
     ];
 
     /// <summary>All setting names, in the order in which brokers list them.</summary>

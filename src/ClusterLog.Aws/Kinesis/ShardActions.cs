@@ -120,7 +120,7 @@ internal static class ShardActions
                 $"The shards of stream {stream.Name} cannot be recorded now. Retry, or make room in the catalog.");
         }
 
-        await call.Admin.BeginGrowthAsync(stream.Name, target, call.Aborted);
+        await call.Admin.BeginGrowthAsync(new(stream.Name, target, ChoosesScope: false), call.Aborted);
     }
 
     private static AwsException RefusalOf(AwsCall call, DataStream stream) => KinesisErrors.Validation(

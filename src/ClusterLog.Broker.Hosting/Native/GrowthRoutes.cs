@@ -13,9 +13,10 @@ internal static class GrowthRoutes
     [
         ApiRoute.Async<GrowTopicRequest>(async (request, body) =>
         {
-            await growth.BeginAsync(request, body.Name, body.TopicId, body.Partitions, body.TimeoutMs);
-            var closed = await growth.WaitUntilOpenAsync(request, body.Name, ProgressInterval);
-            request.Succeed(new GrowTopicResponse(closed));
+            await growth.BeginAsync(
+                request, body.Name, body.TopicId, body.Partitions, body.TimeoutMs, null, body.Force, body.ChoosesScope);
+            var (closed, scope) = await growth.WaitUntilOpenAsync(request, body.Name, ProgressInterval);
+            request.Succeed(new GrowTopicResponse(closed) { CompactionScope = scope });
         }),
         ApiRoute.Async<ResizeTopicRequest>(async (request, body) =>
         {

@@ -194,8 +194,12 @@ internal sealed class ClientServices
     public StaleWrites StaleWrites => field ?? LazyInitializer.EnsureInitialized(ref field, () => new(Metrics, Time));
 
     /// <summary>Makes a probe for the current feature level.</summary>
-    public PartitionProbe NewProbe(bool countsQueues = false) =>
-        new(Options.BrokerId, Shards, Leaders, Peers, Metadata.Snapshot.FeatureLevel) { CountsQueues = countsQueues };
+    public PartitionProbe NewProbe(bool countsQueues = false, StreamsQuestion? streams = null) =>
+        new(Options.BrokerId, Shards, Leaders, Peers, Metadata.Snapshot.FeatureLevel)
+        {
+            CountsQueues = countsQueues,
+            Streams = streams,
+        };
 
     /// <summary>The broker of a replica, if it is known and is not this one.</summary>
     public BrokerInfo? OtherBroker(ReplicaId replica) =>

@@ -62,12 +62,12 @@ internal sealed class TopicPlanner(Plan plan)
             token => plan.Admin.CreateTopicAsync(topic.Name, options, token));
     }
 
-    /// <summary>The declared partition and replica counts that differ from those of the topic.</summary>
+    /// <summary>The declared partition and replica counts that the topic lacks. The first is a minimum.</summary>
     public IEnumerable<PropertyChange> Counts(TopicDeclaration topic, TopicSummary? existing)
     {
         (string Name, int? From, int To)[] counts =
         [
-            ("partitions", existing?.PartitionCount, topic.Partitions),
+            ("partitions", existing?.PartitionCount, Math.Max(topic.Partitions, existing?.PartitionCount ?? 0)),
             ("replicas", existing?.ReplicaCount, plan.Replicas(topic.Replicas)),
         ];
         return counts.Where(static one => one.To != 0 && one.To != one.From)
@@ -89,15 +89,6 @@ internal sealed class TopicPlanner(Plan plan)
 
     private Step? Update(TopicDeclaration topic, TopicSummary existing, PreviewChangeResponse preview)
     {
-        if (topic.Partitions != 0 && topic.Partitions < existing.PartitionCount)
-        {
-            plan.Error(
-                topic.Origin,
-                "partitions",
-                $"it has {existing.PartitionCount} partitions, and partitions cannot be removed; "
-                + $"declare at least {existing.PartitionCount}, or delete it first");
-        }
-
         var settings = Differences.OfSettings(preview);
         int? partitions = topic.Partitions > existing.PartitionCount ? topic.Partitions : null;
         int? replicas = plan.Replicas(topic.Replicas) is > 0 and var count && count != existing.ReplicaCount
@@ -148,7 +139,8 @@ internal sealed class TopicPlanner(Plan plan)
 
         try
         {
-            await plan.Admin.GrowTopicAsync(name, partitions, progress: null, token).ConfigureAwait(false);
+            await plan.Admin.GrowAsync(new(name, partitions, ChoosesScope: false), progress: null, token)
+                .ConfigureAwait(false);
         }
         catch (ClusterLogException error)
             when (error.Code is ErrorCode.FeatureLevelTooLow or ErrorCode.UnknownApi or ErrorCode.UnsupportedVersion)

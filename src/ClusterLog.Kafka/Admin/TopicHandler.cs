@@ -173,7 +173,10 @@ internal sealed class TopicHandler(ClientServices services)
             ? ThirdReplicas.Add(
                 [.. assignments.Select(static one => one.Brokers.ToImmutableArray())], topic.Name, services)
             : default(ImmutableArray<ImmutableArray<int>>?);
-        var keepsOrder = GrowthRules.IsPreferred(services.Metadata.Snapshot, topic.Name, topic.Count);
+        var snapshot = services.Metadata.Snapshot;
+        var hasOptedIn = services.Options.Topics.OrderedGrowth
+            || snapshot.Topics.GetValueOrDefault(topic.Name) is { Config.OrderedGrowth: true };
+        var keepsOrder = hasOptedIn && GrowthRules.IsPossible(snapshot, topic.Name, topic.Count);
         await _previews.GrowAsync(call, topic.Name, topic.Count, placement, keepsOrder);
         if (body.ValidateOnly)
         {

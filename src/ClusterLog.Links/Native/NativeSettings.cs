@@ -43,6 +43,13 @@ internal static class NativeSettings
             config = config with { Splits = null };
         }
 
+        var older = config with { CompactionScope = CompactionScope.Auto, OrderedGrowth = false };
+        if (config != older && services.Metadata.Snapshot.FeatureLevel < FeatureLevel.ExactGrowth)
+        {
+            Warn("compaction.scope and ordered.growth are copied only after this cluster's upgrade is finished.");
+            config = older;
+        }
+
         var replicas = link.Replicas > 0
             ? link.Replicas
             : Math.Min(services.Options.Topics.ReplicasDefault, services.Metadata.Snapshot.Brokers.Count);

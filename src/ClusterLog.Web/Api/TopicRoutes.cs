@@ -25,7 +25,7 @@ internal static class TopicRoutes
         topics.MapPost("/{topic}/resize", ResizeAsync)
             .Named("resizeTopic", "Add partitions or change the replica count");
         topics.MapPost("/{topic}/grow", static (ApiCall call, string topic, GrowBody body) =>
-                call.Admin.BeginGrowthAsync(topic, body.Partitions, call.Aborted))
+                call.Admin.BeginGrowthAsync(new(topic, body.Partitions, body.Force), call.Aborted))
             .Named("growTopic", "Add partitions in key order; repeat the call until all are open");
         topics.MapPut("/{topic}/demotion", static (ApiCall call, string topic, DemotionBody? body) =>
                 call.Admin.DemoteTopicAsync(topic, body?.Reason, call.Aborted).NoContentAsync())
@@ -95,7 +95,7 @@ internal static class TopicRoutes
 
     internal sealed record ResizeBody(int? Partitions = null, int? Replicas = null, bool Force = false);
 
-    internal sealed record GrowBody(int Partitions);
+    internal sealed record GrowBody(int Partitions, bool Force = false);
 
     internal sealed record DemotionBody(string? Reason = null);
 

@@ -9,6 +9,8 @@ namespace ClusterLog.Cli.Tests.Commands;
 
 public sealed class TopicGrowTests : BackupTestBase
 {
+    private string _errors = "";
+
     [Theory]
     [InlineData("grow")]
     [InlineData("apply")]
@@ -22,13 +24,30 @@ public sealed class TopicGrowTests : BackupTestBase
 
         await RunAsync(0, command == "grow" ? ["topic", "grow", "t", "--partitions", "4"] : ["apply", "-f", file]);
 
-        Assert.Equal(4, (await Client.Admin.DescribeTopicAsync("t", Token)).Partitions.Count);
+        var topic = await Client.Admin.DescribeTopicAsync("t", Token);
+        Assert.Equal(4, topic.Partitions.Count);
+        Assert.Equal(command == "grow" ? "topic" : null, topic.Config.ToDictionary().GetValueOrDefault("compaction.scope"));
+        Assert.Equal(command == "grow", _errors.Contains("has compaction.scope=topic", StringComparison.Ordinal));
         foreach (var key in keys)
         {
             Assert.Equal(key + "\n", await RunAsync(0, ["get", "t", key]));
         }
 
         Assert.Contains("such as 8", await RunAsync(1, ["topic", "grow", "t", "--partitions", "6"]));
+    }
+
+    [Fact]
+    public async Task Growth_OfAChangelog_NeedsForce()
+    {
+        const string Name = "shop-counts-changelog";
+        await RunAsync(0, ["topic", "create", Name, "--partitions", "1"]);
+        var file = Path.Combine(Folder, "topics.yaml");
+        await File.WriteAllTextAsync(file, $"topics: [{{name: {Name}, partitions: 2}}]", Token);
+
+        Assert.Contains("Kafka Streams", await RunAsync(1, ["topic", "grow", Name, "--partitions", "2"]));
+        Assert.Contains("Kafka Streams", await RunAsync(1, ["apply", "-f", file, "--dry-run"]));
+        await RunAsync(0, ["topic", "grow", Name, "--partitions", "2", "--force"]);
+        await RunAsync(0, ["apply", "-f", file]);
     }
 
     [Fact]
@@ -62,6 +81,7 @@ public sealed class TopicGrowTests : BackupTestBase
         await BackupAsync("restore");
 
         Assert.Equal("", await ReadAsync());
+        Assert.Contains(new("compaction.scope", "topic"), (await Client.Admin.DescribeTopicAsync("t", Token)).Config);
         Assert.Null(await Client.GetAsync("t", key, Token));
     }
 
@@ -106,6 +126,7 @@ public sealed class TopicGrowTests : BackupTestBase
         var console = new CliConsole { Input = Stream.Null, Output = output, Error = error };
         var line = new CommandLine(new CliHost { Console = console });
         var code = await line.RunAsync([.. arguments, "--bootstrap", Cluster.Bootstrap[0]], Token);
+        _errors = error.ToString();
         Assert.True(code == exitCode, $"Exit code {code}: {error}");
         return code == 0 ? Encoding.UTF8.GetString(output.ToArray()) : error.ToString();
     }

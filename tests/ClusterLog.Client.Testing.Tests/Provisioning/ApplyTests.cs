@@ -90,6 +90,25 @@ public sealed class ApplyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Apply_AfterAGrowth_TakesItsCountsAsMinimumsAndKeepsTheScope()
+    {
+        const string Declared = """
+            topics: [{name: a, partitions: 1, settings: {cleanup: compact, ordered.growth: true}}]
+            queues: [{name: q, partitions: 1}]
+            """;
+        await ApplyAsync(Declared);
+        await Task.WhenAll(
+            _client.Admin.GrowTopicAsync("a", 2, cancellationToken: Token),
+            _client.Admin.GrowTopicAsync("q", 2, cancellationToken: Token));
+
+        Assert.Empty(await ApplyAsync(Declared));
+
+        var topic = await _client.Admin.DescribeTopicAsync("a", Token);
+        Assert.Equal((2, "topic"), (topic.Partitions.Count, topic.Config.ToDictionary()["compaction.scope"]));
+        await AssertRoundTripAsync(Declared);
+    }
+
+    [Fact]
     public async Task Apply_WithMistakes_ReportsAllAndChangesNothing()
     {
         await ApplyAsync("topics: [{name: a, partitions: 2}]");
@@ -97,7 +116,7 @@ public sealed class ApplyTests : IAsyncLifetime
             """
             topics:
               - name: a
-                partitions: 1
+                partitions: 0
               - name: b
                 replicas: 9
                 settings:

@@ -36,6 +36,26 @@ public sealed class RedisStreamTests(SecureCluster secure) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Stream_RefusesEveryWayOfAddingPartitions()
+    {
+        await _redis.RunAsync($"XADD {Key} * a 1");
+        await secure.Cluster.SyncAsync();
+        var (admin, token) = (secure.Admin, _user.Token);
+        Func<Task>[] ways =
+        [
+            () => admin.GrowTopicAsync(Topic, 2, cancellationToken: token),
+            () => admin.ForceGrowTopicAsync(Topic, 2, cancellationToken: token),
+            () => admin.ResizeTopicAsync(Topic, 2, cancellationToken: token),
+            () => admin.ForceResizeTopicAsync(Topic, 2, cancellationToken: token),
+        ];
+
+        foreach (var way in ways)
+        {
+            Assert.Contains("it is a Redis stream", (await Assert.ThrowsAsync<ClusterLogException>(way)).Message);
+        }
+    }
+
+    [Fact]
     public async Task Pipeline_OfWritesErrorsAndReads_AnswersInOrderAndReadsItsWrites()
     {
         var replies = await _redis.PipeAsync(

@@ -85,7 +85,7 @@ public sealed class CoordinatorFaultTests
 
     private static async Task<string> CreateAsync(GrowingCluster cluster)
     {
-        var name = await cluster.CreateAsync();
+        var name = await cluster.CreateAsync("ordered.growth=true");
         await using var producer = cluster.Native.CreateProducer();
         await producer.ProduceAsync(new(name, "unread"u8.ToArray()), Cancelled);
         return name;

@@ -139,6 +139,101 @@ public sealed class GrownKeysTests(GrowingCluster cluster) : IClassFixture<Growi
 
     [Fact]
     [Trait("Category", "Sweep")]
+    public async Task Compaction_AcrossPartitions_HappensOnlyWhileTheOwnerHasChosenIt()
+    {
+        var name = await cluster.CreateAsync("cleanup=compact", "tombstone.grace=0", "ordered.growth=true");
+        var control = await cluster.CreateAsync("cleanup=compact", "tombstone.grace=0");
+        var moved = (await WriteAsync(cluster, name, 40, HasMoved, "old")).Select(one => one.Key).ToArray();
+        using var admin = cluster.Admin();
+        await admin.CreatePartitionsAsync([new() { Topic = name, IncreaseTo = 2 }]);
+        await cluster.GrowAsync(name, 2);
+        await cluster.GrowAsync(control, 2);
+
+        await WriteAsync(cluster, name, 20, HasMoved, value: null);
+        await AssertKeptAsync(moved.Length + Deleted());
+        await SetScopeAsync("topic");
+        await UntilAsync(async () => (await ReadAsync(cluster, name)).Length == moved.Length - Deleted());
+
+        await SetScopeAsync("partition");
+        var left = moved.Length - Deleted();
+        await WriteAsync(cluster, name, 40, key => key >= 20 && HasMoved(key), value: null);
+        await AssertKeptAsync(2 * left);
+
+        int Deleted() => Enumerable.Range(0, 20).Count(HasMoved);
+
+        async Task SetScopeAsync(string scope)
+        {
+            Dictionary<string, string> settings = new() { ["compaction.scope"] = scope };
+            await cluster.Native.Admin.AlterTopicAsync(name, settings, Cancelled);
+            await cluster.SettleAsync();
+        }
+
+        // Each round of the control topic is one in which the values and their tombstones would have gone too.
+        async Task AssertKeptAsync(int records)
+        {
+            var deleted = moved.Where(key => _table[key] is null).ToArray();
+            for (var round = 0; round < 3; round++)
+            {
+                await using var producer = cluster.Native.CreateProducer();
+                await producer.ProduceAsync(ProducerRecord.Deletion(control, Bytes(moved[0])), Cancelled);
+                await UntilAsync(async () => (await ReadAsync(cluster, control)).Length == 0);
+            }
+
+            Assert.Equal(records, (await ReadAsync(cluster, name)).Length);
+            foreach (var key in deleted)
+            {
+                Assert.Null(await cluster.Native.GetAsync(name, Bytes(key), Cancelled));
+            }
+        }
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Growth_BetweenPlainResizes_KeepsLookupsAndGivesAGroupEveryRecord()
+    {
+        var name = await cluster.CreateAsync("cleanup=compact", "compaction.lag.min=1h");
+        using var admin = cluster.Admin();
+        await ResizeAsync(2);
+        var written = (await WriteAsync(cluster, name, 30, _ => true, "first")).Count;
+        await cluster.GrowAsync(name, 4);
+        written += (await WriteAsync(cluster, name, 30, key => key % 2 == 0, "second")).Count;
+        await AssertLookupsAsync();
+
+        // As in Kafka, a plain resize leaves a key's earlier records behind until it is written again.
+        await ResizeAsync(5);
+        written += (await WriteAsync(cluster, name, 30, _ => true, "third")).Count;
+        await cluster.GrowAsync(name, 10);
+        written += (await WriteAsync(cluster, name, 30, key => key % 3 == 0, value: null)).Count;
+        await AssertLookupsAsync();
+
+        using var consumer = cluster.Consumer("heartbeat.interval.ms=100");
+        consumer.Subscribe(name);
+        HashSet<Confluent.Kafka.TopicPartitionOffset> read = [];
+        while (read.Count < written)
+        {
+            var record = consumer.Consume(Patience);
+            read.Add(record.TopicPartitionOffset);
+            consumer.Commit(record);
+        }
+
+        async Task ResizeAsync(int partitions)
+        {
+            await admin.CreatePartitionsAsync([new() { Topic = name, IncreaseTo = partitions }]);
+            await cluster.SettleAsync();
+            await cluster.GrowAsync(name, partitions);
+        }
+
+        async Task AssertLookupsAsync()
+        {
+            foreach (var (key, value) in _table)
+            {
+                Assert.Equal(value, Text((await cluster.Native.GetAsync(name, Bytes(key), Cancelled))?.Value));
+            }
+        }
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
     public async Task Parent_WhoseLeaderHasNoMajority_DoesNotReportThatItIsFinished()
     {
         await using var own = new GrowingCluster();
@@ -174,7 +269,13 @@ public sealed class GrownKeysTests(GrowingCluster cluster) : IClassFixture<Growi
         NumPartitions = 1,
         ReplicationFactor = -1,
         ReplicasAssignments = new() { [0] = [broker] },
-        Configs = new() { ["cleanup.policy"] = "compact", ["delete.retention.ms"] = "0" },
+        Configs = new()
+        {
+            ["cleanup.policy"] = "compact",
+            ["delete.retention.ms"] = "0",
+            ["compaction.scope"] = "topic",
+            ["ordered.growth"] = "true",
+        },
     };
 
     private static async Task<string[]> ReadAsync(GrowingCluster brokers, string name) =>

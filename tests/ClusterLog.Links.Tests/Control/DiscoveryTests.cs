@@ -20,10 +20,14 @@ public sealed class DiscoveryTests(TwoSites sites)
         await Source.ProduceAsync(orders);
         await link.StartAsync(orders);
 
+        Dictionary<string, string> settings = new() { ["compaction.scope"] = "topic", ["ordered.growth"] = "true" };
+        await Source.Native.Admin.AlterTopicAsync(orders, settings, Cancelled);
         await Source.Native.Admin.GrowTopicAsync(orders, 2, cancellationToken: Cancelled);
 
         var split = new ParentSplit(0, (await Source.DumpAsync(orders)).Length);
         await UntilAsync(() => Target.Snapshot.Topics[orders].Config.Splits?.ParentOf(1) == split);
+        await UntilAsync(() =>
+            Target.Snapshot.Topics[orders].Config is { CompactionScope: CompactionScope.Topic, OrderedGrowth: true });
         await Source.ProduceAsync(orders, partitions: 2);
         await link.CatchUpAsync(orders);
         await link.AssertSameAsync(orders);

@@ -206,6 +206,10 @@ internal static partial class GoldenMessages
         Response(ApiKey.DemoteTopic, 244, new DemoteTopicResponse()),
         new GoldenRequest<GrowTopicRequest>("GrowTopicRequest", 245, new(Topic, 8, 5, TopicId)),
         Response(ApiKey.GrowTopic, 245, new GrowTopicResponse(4)),
+        new GoldenRequest<GrowTopicRequest>(
+            "GrowTopicRequest.Choices", 245, new(Topic, 8, 5, TopicId) { Force = true, ChoosesScope = true }),
+        Response(
+            ApiKey.GrowTopic, 245, new GrowTopicResponse(4) { CompactionScope = "topic" }, "GrowTopicResponse.Scope"),
         new GoldenRequest<CompareReplicasRequest>("CompareReplicasRequest", 246, new(Topic, 3)),
         Response(ApiKey.CompareReplicas, 246, new CompareReplicasResponse(
             9, false, 17, 0, [new(1, true, false, 7, new(5, null, new(1, 0, "v"u8.ToArray()), [new("h", null)]))])),

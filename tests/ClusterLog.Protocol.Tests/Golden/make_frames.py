@@ -289,6 +289,8 @@ FRAMES = {
     "DemoteTopicResponse": [244, 0],
     "GrowTopicRequest": [245, 1, 245, TOPIC, 8, 5, TOPIC_ID],
     "GrowTopicResponse": [245, 0, 4],
+    "GrowTopicRequest.Choices": [245, 1, 245, TOPIC, 8, 5, TOPIC_ID, True, True],
+    "GrowTopicResponse.Scope": [245, 0, 4, "topic"],
     "CompareReplicasRequest": [246, 1, 246, TOPIC, 3],
     "CompareReplicasResponse": [246, 0, 9, False, 17, 0, [[1, True, False, 7, [5, None, [1, 0, b"v"], [["h", None]]]]]],
     "KeepReplicaRequest": [247, 1, 247, TOPIC, 3, 9, 2, 5],

@@ -65,7 +65,7 @@ internal sealed class GrowthWorkload(World world, GrownTable? table = null) : IW
             await PauseAsync(4_000);
             while (Described?.Config.Splits?.Last is not { IsPending: false } step || step.To < count)
             {
-                var grow = new AddPartitionsCommand(Topic, count, []) { KeepsOrder = true };
+                var grow = new AddPartitionsCommand(Topic, count, []) { KeepsOrder = true, ChoosesScope = true };
                 await AskAnyAsync(life => life.MetadataService.ProposeAsync(grow, default));
             }
         }

@@ -52,7 +52,7 @@ internal sealed partial class Compactor
     private async Task CompactParentsAsync(CancellationToken cancellationToken)
     {
         var snapshot = _metadata();
-        var parents = snapshot.ByGroup.Values.Where(one => one.HasChildren && IsCompacted(one) && MayRewrite(one));
+        var parents = snapshot.ByGroup.Values.Where(one => IsReplacedByChildren(one) && MayRewrite(one));
         foreach (var parent in parents.Where(one => !_putOff.Contains(one.Group)))
         {
             if (_storage.CompactionOf(parent.Group, _pace) is not { } log)
@@ -73,7 +73,8 @@ internal sealed partial class Compactor
                 Time = _time,
                 Clean = _clean,
                 ReadKeysAsync = ReadKeysAsync,
-                IsWanted = () => IsStillWanted(parent),
+                IsWanted = () => IsStillWanted(parent)
+                    && _metadata().ByGroup.TryGetValue(parent.Group, out var current) && IsReplacedByChildren(current),
             };
             await TryRewriteAsync(parent, async () =>
             {
@@ -87,6 +88,10 @@ internal sealed partial class Compactor
             });
         }
     }
+
+    // Any other parent reports no progress on its descendants' keys, so their tombstones stay.
+    private static bool IsReplacedByChildren(PartitionInfo partition) =>
+        partition is { HasChildren: true, Config.CompactionScope: CompactionScope.Topic } && IsCompacted(partition);
 
     private OffsetMap EmptyMap()
     {

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
@@ -12,7 +13,7 @@ namespace ClusterLog.Broker.Controllers.Growth;
 /// <summary>
 /// Asks partition leaders for <see cref="PartitionFacts"/>. Answers are in the order of the request. Thread safe.
 /// <code>
-/// request   [11, [group ...], countsQueues?]
+/// request   [11, [group ...], countsQueues?, streamsQuestion?]
 /// response  [[firstOffset ...], [endOffset ...], [resizeObstacle ...], [diskBytes ...], [dead ...]?]
 /// </code>
 /// </summary>
@@ -28,6 +29,9 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
     /// <summary>Whether to count the dead records of subscriptions. Release 0.4.0 and earlier report none.</summary>
     public bool CountsQueues { get; init; }
 
+    /// <summary>Group coordinators answer it in place of an obstacle, except in release 0.4.0 and earlier.</summary>
+    public StreamsQuestion? Streams { get; init; }
+
     /// <summary>Asks each leader once; below feature level 14, only this broker. Partitions whose leader does not answer are left out.</summary>
     public async Task<Dictionary<TopicPartition, PartitionFacts>> AskLeadersAsync(IEnumerable<PartitionInfo> partitions, CancellationToken cancellationToken)
     {
@@ -40,14 +44,8 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
 
     public static async Task<ProbeResponse> AnswerAsync(IShards shards, ProbeRequest request)
     {
-        var facts = await Task.WhenAll(request.Groups.Select(group => shards.AskAsync(group, shard =>
-            shard.Find(group) is { IsReadyToServe: true, Machine: Partition partition }
-                ? new PartitionFacts(partition.FirstOffset, partition.HighWatermark, ResizeRules.FindObstacle(partition) ?? string.Empty)
-                {
-                    DiskBytes = partition.Replica.Log.DiskBytes,
-                    DeadRecords = request.CountsQueues ? partition.OpenQueues.Sum(static queue => queue.Runs.Dead) : 0,
-                }
-                : new PartitionFacts(-1, -1, string.Empty))));
+        var facts = await Task.WhenAll(
+            request.Groups.Select(group => shards.AskAsync(group, shard => Describe(shard.Find(group), request))));
         return new ProbeResponse(
             Array.ConvertAll(facts, static one => one.FirstOffset),
             Array.ConvertAll(facts, static one => one.EndOffset),
@@ -58,10 +56,27 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
         };
     }
 
+    private static PartitionFacts Describe(Replica? replica, ProbeRequest request) => replica switch
+    {
+        { IsReadyToServe: true, Machine: Partition partition } =>
+            new(partition.FirstOffset, partition.HighWatermark, ResizeRules.FindObstacle(partition) ?? string.Empty)
+            {
+                DiskBytes = partition.Replica.Log.DiskBytes,
+                DeadRecords = request.CountsQueues ? partition.OpenQueues.Sum(static queue => queue.Runs.Dead) : 0,
+            },
+        { IsReadyToServe: true, Machine: GroupCoordinator coordinator } when request.Streams is { } streams =>
+            new(0, 0, streams.FindApplication(coordinator.Groups.Values)),
+        _ => new(-1, -1, string.Empty),
+    };
+
     private async Task<PartitionFacts[]> AskAsync(ReplicaId leader, PartitionInfo[] partitions, CancellationToken cancellationToken)
     {
         var call = new LeaderPaths(brokerId, leaders, peers).For(Call, one => AnswerAsync(shards, one), Timeout);
-        var request = new ProbeRequest([.. partitions.Select(static one => one.Group)]) { CountsQueues = CountsQueues };
+        var request = new ProbeRequest([.. partitions.Select(static one => one.Group)])
+        {
+            CountsQueues = CountsQueues,
+            Streams = Streams,
+        };
         if (await call.TryAskAsync(leader, request, cancellationToken) is not { } response)
         {
             return [];
@@ -83,6 +98,9 @@ internal sealed partial record ProbeRequest(IReadOnlyList<GroupId> Groups) : IPe
 {
     [WireOptional]
     public bool CountsQueues { get; init; }
+
+    [WireOptional]
+    public StreamsQuestion? Streams { get; init; }
 }
 
 [WireRecord]

@@ -1,7 +1,6 @@
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol;
-using ClusterLog.Protocol.Catalog.Kinds;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Foundation.Features;
 
@@ -23,11 +22,7 @@ internal static class ResizeRules
         bool mayMoveKeys,
         CancellationToken cancellationToken)
     {
-        if (!snapshot.Topics.TryGetValue(add.Name, out var topic) || add.PartitionCount <= topic.Partitions.Length)
-        {
-            return add;
-        }
-
+        var topic = snapshot.Topics[add.Name];
         if (add.KeepsOrder)
         {
             // What is kept per key follows it, so a growth strands no key that an earlier resize has not.
@@ -37,10 +32,6 @@ internal static class ResizeRules
 
         var facts = await probe.AskLeadersAsync(topic.Partitions, cancellationToken);
         var refused = $"Topic '{topic.Name}' cannot get more partitions now";
-        if (CatalogKinds.FindObstacle(snapshot.Catalog, topic.Name, ResourceOperation.AddPartitions) is { } reason)
-        {
-            throw new BrokerException(ErrorCode.InvalidArgument, $"{refused}: {reason}");
-        }
 
         // A compacted topic has no subscriptions and takes no message ids, so its keys are the only obstacle.
         var isChecked = !(mayMoveKeys && IsCompacted(topic.Config));

@@ -23,6 +23,9 @@ internal sealed class TopicOptions
     [Setting("Default timeout for creating a topic.", Min = "100 ms", Max = "10 min")]
     public TimeSpan CreateTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
+    [Setting("Whether Kafka's CreatePartitions to a multiple of the count grows any topic in key order.")]
+    public bool OrderedGrowth { get; set; }
+
     [Setting("When a topic grows, how long an earlier partition must get no moved keys before its new partitions open. "
         + "Keep it above the producers' linger.",
         Min = "100 ms", Max = "1 min")]

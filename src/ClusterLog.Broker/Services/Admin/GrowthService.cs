@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using ClusterLog.Broker.Controllers.Growth;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Replication.Foundation.Features;
@@ -11,13 +10,16 @@ internal sealed class GrowthService(ClientServices services)
 {
     /// <summary>Starts the growth, unless the topic has this count. It then completes without the caller.</summary>
     /// <param name="placement">The brokers of each new partition, if the client chooses them.</param>
+    /// <param name="choosesScope">See <see cref="AddPartitionsCommand.ChoosesScope"/>.</param>
     public async Task BeginAsync(
         ServiceRequest request,
         string name,
         Guid topicId,
         int partitions,
         int timeoutMs,
-        ImmutableArray<ImmutableArray<int>>? placement = null)
+        ImmutableArray<ImmutableArray<int>>? placement = null,
+        bool force = false,
+        bool choosesScope = false)
     {
         request.Access.Topic(name, AclOperation.Alter);
         var snapshot = services.Metadata.Snapshot;
@@ -27,7 +29,7 @@ internal sealed class GrowthService(ClientServices services)
             return;
         }
 
-        request.AuditChange($"topic:{name}", $"grow the topic to {partitions} partitions");
+        request.AuditChange($"topic:{name}", $"grow the topic to {partitions} partitions{(force ? " (forced)" : "")}");
         services.RequireCaughtUp();
         FeatureGate.Require(FeatureLevel.KeyedGrowth, GrowthRules.Feature, services.Metadata);
         var add = new AddPartitionsCommand(name, partitions, placement ?? [])
@@ -35,26 +37,30 @@ internal sealed class GrowthService(ClientServices services)
             Guard = TopicGuard.Of(name, topicId),
             IsPinned = placement is not null,
             KeepsOrder = true,
+            ChoosesScope = choosesScope && services.Metadata.Snapshot.FeatureLevel >= FeatureLevel.ExactGrowth,
         };
         var (timeout, closed) = (services.AdminTimeout(timeoutMs), request.Caller.Closed);
-        var probe = services.NewProbe();
-        add = await ResizeRules.CheckAsync(add, services.Metadata.Snapshot, probe, mayMoveKeys: false, closed);
+        add = await ResizeCheck.RunAsync(request, add, force);
         await services.MetadataService.ChangeAsync(add, $"Topic '{name}' has {partitions} partitions", timeout, closed);
         await services.MetadataService.WaitForLeadersAsync(name, timeout, closed);
     }
 
-    /// <summary>Waits for a while until all partitions accept records, and returns how many do not.</summary>
-    public async Task<int> WaitUntilOpenAsync(ServiceRequest request, string name, TimeSpan wait)
+    /// <summary>Waits for a while until all partitions accept records.</summary>
+    /// <returns>How many do not, and the <c>compaction.scope</c> of a compacted topic.</returns>
+    public async Task<(int Closed, string? Scope)> WaitUntilOpenAsync(
+        ServiceRequest request, string name, TimeSpan wait)
     {
         using var timeout = new CancellationTokenSource(wait, services.Time);
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, request.Caller.Closed);
         while (true)
         {
             var snapshot = services.Metadata.Snapshot;
-            var closed = snapshot.Topics.GetValueOrDefault(name)?.Config.Splits?.Last.ClosedCount ?? 0;
+            var config = snapshot.Topics.GetValueOrDefault(name)?.Config ?? TopicConfig.Default;
+            var closed = config.Splits?.Last.ClosedCount ?? 0;
             if (closed == 0 || waiting.IsCancellationRequested)
             {
-                return closed;
+                var isCompacted = config.Cleanup.Has(CleanupPolicy.Compact);
+                return (closed, isCompacted ? GrowthDescriptors.Scope.Format(config) : null);
             }
 
             await services.Metadata.WaitForVersionAsync(new(snapshot.Version.Value + 1), waiting.Token)

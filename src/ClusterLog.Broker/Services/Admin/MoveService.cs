@@ -137,8 +137,7 @@ internal sealed class MoveService(ClientServices services)
         };
 
         // First, so that a refused request does not change the replica count either.
-        add = force ? add : await ResizeRules.CheckAsync(
-            add, services.Metadata.Snapshot, services.NewProbe(), request.Caller.MayMoveKeys, request.Caller.Closed);
+        add = await ResizeCheck.RunAsync(request, add, force);
         if (replicas != 0)
         {
             await ReserveReplicasAsync(request, name, replicas, only: null);

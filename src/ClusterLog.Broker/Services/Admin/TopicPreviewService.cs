@@ -75,7 +75,6 @@ internal sealed class TopicPreviewService(ClientServices services)
             KeepsOrder = keepsOrder,
         };
         services.MetadataService.Preview(add);
-        return ResizeRules.CheckAsync(
-            add, services.Metadata.Snapshot, services.NewProbe(), request.Caller.MayMoveKeys, request.Caller.Closed);
+        return ResizeCheck.RunAsync(request, add, force: false);
     }
 }

@@ -84,7 +84,7 @@ internal sealed class ChangePreviewService(ClientServices services)
 
         if (wanted.Partitions > topic.Partitions.Length)
         {
-            var keepsOrder = GrowthRules.IsPreferred(services.Metadata.Snapshot, name, wanted.Partitions);
+            var keepsOrder = GrowthRules.IsPossible(services.Metadata.Snapshot, name, wanted.Partitions);
             await _topics.GrowAsync(request, name, wanted.Partitions, placement: null, keepsOrder);
         }
 

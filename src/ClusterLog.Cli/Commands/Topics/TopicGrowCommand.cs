@@ -14,25 +14,32 @@ internal static class TopicGrowCommand
         var topic = TopicArgument.Existing(host);
         var partitions = Options.Integer("--partitions", "New partition count: a multiple of the current one", 1);
         partitions.Required = true;
+        var force = new Option<bool>("--force")
+        {
+            Description = "Grow even if that breaks an application, such as one of Kafka Streams",
+        };
         var command = new CliCommand(
             "grow",
             "Add partitions without breaking key order",
             new("Go from 6 partitions to 12", "clusterlog topic grow orders --partitions 12"),
             new("See which partitions a group still waits for", "clusterlog group describe billing"))
         {
-            topic, partitions,
+            topic, partitions, force,
         };
         command.Details = "Producers and consumers keep running. Records for the new partitions wait for about a "
             + "second. A group, or a subscription with order=key, reads a new partition once it has finished the "
-            + "earlier records of that partition's keys.";
-        return AccountRun.Bind(host, command, run =>
-            RunAsync(run, run.Parse.GetRequiredValue(topic), run.Parse.GetValue(partitions).GetValueOrDefault()));
+            + "earlier records of that partition's keys. The first growth of a compacted topic sets "
+            + "compaction.scope=topic, unless you have set that setting.";
+        return AccountRun.Bind(host, command, run => RunAsync(
+            run, run.Parse.GetRequiredValue(topic), run.Parse.GetValue(partitions) ?? 0, run.Parse.GetValue(force)));
     }
 
-    private static async Task<int> RunAsync(AccountRun run, string topic, int partitions)
+    private static async Task<int> RunAsync(AccountRun run, string topic, int partitions, bool force)
     {
         var progress = new ProgressLines(run.Context.Console.Error);
-        await run.Client.Admin.GrowTopicAsync(topic, partitions, progress, run.Cancel);
+        await (force
+            ? run.Client.Admin.ForceGrowTopicAsync(topic, partitions, progress, run.Cancel)
+            : run.Client.Admin.GrowTopicAsync(topic, partitions, progress, run.Cancel));
         return await run.WriteAsync(
             new TopicResizedJson(topic, partitions, Replicas: null),
             $"Topic {topic} has {HumanFormat.Count(partitions, "partition")}.\n");
@@ -49,6 +56,14 @@ internal static class TopicGrowCommand
                 output.WriteLine(
                     $"{value.Open} of {value.Partitions} partitions accept records so far. The others open when "
                     + "their parents have leaders, and producers use the new count.");
+            }
+
+            if (value.Open == value.Partitions && value.CompactionScope is { } scope)
+            {
+                output.WriteLine($"The topic has compaction.scope={scope}: " + (scope == "topic"
+                    ? "a record in a new partition also replaces its key's records from before the growth."
+                    : "moved keys keep their earlier records, and their tombstones stay. To remove them, set "
+                        + "compaction.scope=topic."));
             }
 
             _last = value;

@@ -136,5 +136,13 @@ internal enum ExportScope
 internal enum ResourceOperation
 {
     PurgeQueue,
+
+    /// <summary>A resize that is not forced.</summary>
     AddPartitions,
+
+    /// <summary>A growth that is not forced.</summary>
+    GrowInOrder,
+
+    /// <summary>Any resize or growth of a topic with one partition, even a forced one.</summary>
+    AddSecondPartition,
 }

@@ -25,10 +25,11 @@ internal static class CatalogKinds
     /// <summary>Why an entry of a topic or a queue prevents an operation on it; null if none does.</summary>
     public static string? FindObstacle(CatalogSnapshot catalog, string resource, ResourceOperation operation)
     {
-        var type = operation == ResourceOperation.PurgeQueue ? AclResourceType.Subscription : AclResourceType.Topic;
+        // A queue's topic has the queue's name.
         var reasons =
             from kind in All
             where kind.Blocks is not null
+            from type in (AclResourceType[])[AclResourceType.Topic, AclResourceType.Subscription]
             let entry = catalog.Find(new(kind.Name, type, resource))
             where entry is not null
             select kind.Blocks!(entry, operation);

@@ -12,7 +12,7 @@ internal static class StreamKinds
             LinkScope.Topic, LinkLevel: 30, Secret: null, Hide: null,
             Audit: key => $"the Redis key of topic '{key.Resource}'",
             TopicClaim.Topic | TopicClaim.Exclusive, ExportScope.Reported, Listing: new(null, QueueNameEntry.Read),
-            Blocks: null),
+            Blocks: BlockSecondPartition),
         new(ExpiryEntry.Kind, Writers.Clients, TenantCharge.Definition, RestoreScope.Cluster,
             LinkScope.Topic, LinkLevel: 30, Secret: null, Hide: null,
             Audit: key => $"the expiry time of topic '{key.Resource}'",
@@ -39,6 +39,11 @@ internal static class StreamKinds
             LinkScope.Topic, LinkLevel: 30, Secret: null, Hide: null, Audit: null,
             TopicClaim.None, ExportScope.None, Listing: null, Blocks: BlockResize),
     ];
+
+    private static string? BlockSecondPartition(CatalogEntry entry, ResourceOperation operation) =>
+        operation == ResourceOperation.AddSecondPartition
+            ? "it is a Redis stream, which Redis clients could no longer read or write. Use several streams."
+            : null;
 
     private static string? BlockResize(CatalogEntry entry, ResourceOperation operation) =>
         operation == ResourceOperation.AddPartitions

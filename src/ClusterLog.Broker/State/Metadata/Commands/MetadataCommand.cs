@@ -200,8 +200,13 @@ internal sealed partial record AddPartitionsCommand(
     [WireOptional]
     public bool KeepsOrder { get; init; }
 
+    /// <summary>Whether the growth counts as the owner's choice of <see cref="CompactionScope.Topic"/>.</summary>
+    [WireOptional]
+    public bool ChoosesScope { get; init; }
+
     public override (int Level, string What) NeededByValues() =>
-        KeepsOrder ? (FeatureLevel.OrderedGrowth, GrowthRules.Feature)
+        ChoosesScope ? (FeatureLevel.ExactGrowth, GrowthRules.Feature)
+        : KeepsOrder ? (FeatureLevel.OrderedGrowth, GrowthRules.Feature)
         : IsPinned ? (FeatureLevel.KafkaTools, ManualAssignment.Feature)
         : FeatureGate.None;
 }

@@ -9,11 +9,13 @@ internal static class GrowthRules
 {
     public const string Feature = "growing a topic in key order";
 
-    /// <summary>Whether a request for more partitions that names no method is served in key order.</summary>
-    public static bool IsPreferred(MetadataSnapshot snapshot, string name, int partitionCount) =>
+    /// <summary>Whether the topic can get this many partitions in key order.</summary>
+    public static bool IsPossible(MetadataSnapshot snapshot, string name, int partitionCount) =>
         snapshot.FeatureLevel >= FeatureLevel.KeyedGrowth
         && snapshot.Topics.TryGetValue(name, out var topic)
         && IsMultiple(topic, partitionCount);
+
+    public static string StillGrowing(string topic) => $"Topic '{topic}' is still growing. Retry afterwards.";
 
     /// <summary>Adds closed partitions.</summary>
     public static Applied Begin(MetadataSnapshot before, AddPartitionsCommand command)
@@ -37,13 +39,21 @@ internal static class GrowthRules
 
         if (topic.Config.Splits is { Last.IsPending: true })
         {
-            return Refuse(
-                before, ErrorCode.AssignmentChanged, $"Topic '{topic.Name}' is still growing. Retry afterwards.");
+            return Refuse(before, ErrorCode.AssignmentChanged, StillGrowing(topic.Name));
         }
 
         var earlier = topic.Config.Splits?.Steps ?? [];
         var splits = new TopicSplits(earlier.Add(GrowthStep.Begin(count, command.PartitionCount)));
-        return WithSplits(added.Snapshot, topic.Name, splits);
+        var config = topic.Config with { Splits = splits };
+
+        // The scope covers earlier growths too, and those may not have been the owner's choice.
+        if (command.ChoosesScope && earlier.IsEmpty
+            && config.CompactionScope == CompactionScope.Auto && config.Cleanup.Has(CleanupPolicy.Compact))
+        {
+            config = config with { CompactionScope = CompactionScope.Topic };
+        }
+
+        return Done(TopicConfigRules.WithConfig(added.Snapshot, added.Snapshot.Topics[topic.Name], config));
     }
 
     public static Applied Split(MetadataSnapshot before, SplitPartitionsCommand command)

@@ -8,6 +8,15 @@ internal static class CompactionDescriptors
 {
     private const long KafkaSegmentMs = 7 * 86_400_000L;
 
+    public static readonly Setting<TopicConfig, long> TombstoneGrace = new(
+        TopicSetting.TombstoneGrace,
+        NumberType.Duration(),
+        config => config.TombstoneGraceMs,
+        (config, value) => config with { TombstoneGraceMs = value })
+    {
+        Kafka = new("delete.retention.ms") { Normalize = KafkaSetting.ForeverAsLongest },
+    };
+
     public static readonly Setting<TopicConfig, long> SegmentTime = new(
         TopicSetting.SegmentTime,
         NumberType.Duration(min: 1).OrUnlimited(),

@@ -154,6 +154,11 @@ internal sealed record TopicConfig
     /// <summary>Null unless the topic has grown in key order. Read-only.</summary>
     public TopicSplits? Splits { get; init; }
 
+    public CompactionScope CompactionScope { get; init; }
+
+    /// <summary>Whether Kafka's CreatePartitions grows the topic in key order.</summary>
+    public bool OrderedGrowth { get; init; }
+
     /// <summary>Whether only a link writes to the topic.</summary>
     public bool IsMirror => MirrorLink.Length > 0;
 

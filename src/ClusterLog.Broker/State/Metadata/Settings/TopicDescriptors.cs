@@ -72,15 +72,6 @@ internal static class TopicDescriptors
         config => config.Durability,
         (config, value) => config with { Durability = value });
 
-    public static readonly Setting<TopicConfig, long> TombstoneGrace = new(
-        TopicSetting.TombstoneGrace,
-        NumberType.Duration(),
-        config => config.TombstoneGraceMs,
-        (config, value) => config with { TombstoneGraceMs = value })
-    {
-        Kafka = new("delete.retention.ms") { Normalize = KafkaSetting.ForeverAsLongest },
-    };
-
     public static readonly Setting<TopicConfig, long> MaxRecordBytes = new(
         TopicSetting.MaxRecordBytes,
         NumberType.Size(max: int.MaxValue).OrUnlimited(),
@@ -268,7 +259,7 @@ internal static class TopicDescriptors
     public static readonly SettingTable<TopicConfig> Table = new(
         "topic",
         TopicConfig.Default,
-        new(Cleanup, RetentionBytes, RetentionTime, Durability, TombstoneGrace),
+        new(Cleanup, RetentionBytes, RetentionTime, Durability, CompactionDescriptors.TombstoneGrace),
         new(MaxRecordBytes),
         new(Depth) { IsNested = true, IsNilIfUnchanged = true },
         new(DeduplicationWindow),
@@ -294,8 +285,9 @@ internal static class TopicDescriptors
         new(RetentionAcked, RetiredFrom),
         new(Demoted),
         new(CopyDescriptors.Lineage, CopyDescriptors.IdleGraceEnd),
-        new(SplitsDescriptor.Splits),
-        new(HoldsRedriven));
+        new(GrowthDescriptors.Splits),
+        new(HoldsRedriven),
+        new(GrowthDescriptors.Scope, GrowthDescriptors.Ordered));
 
     private static int LevelOfRetention(long limit) => limit == 0 ? FeatureLevel.KafkaTools : FeatureLevel.First;
 }
