@@ -6,7 +6,6 @@ using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
-using ClusterLog.Replication.Peers;
 
 namespace ClusterLog.Features.Forwarding;
 
@@ -40,10 +39,10 @@ internal sealed class DueRouting(ClientServices services, DeadLetterCourier cour
         Dictionary<long, string> refusals = [];
         foreach (var chunk in copies.Chunk(QueuesAtOnceMax))
         {
-            var errors = await Task.WhenAll(chunk.Select(one => SendAsync(snapshot, one, cancellationToken)));
-            foreach (var (batch, error) in chunk.Zip(errors))
+            var results = await Task.WhenAll(chunk.Select(one => SendAsync(snapshot, one, cancellationToken)));
+            foreach (var (batch, refused) in chunk.Zip(results))
             {
-                Note(batch, error, refusals);
+                Note(batch, refused, refusals);
             }
         }
 
@@ -55,11 +54,12 @@ internal sealed class DueRouting(ClientServices services, DeadLetterCourier cour
         return refusals;
     }
 
-    private void Note(IGrouping<string, DueMessage> batch, string? error, Dictionary<long, string> refusals)
+    private void Note(
+        IGrouping<string, DueMessage> batch, Dictionary<long, string> refused, Dictionary<long, string> refusals)
     {
         foreach (var message in batch)
         {
-            if (error is not null)
+            if (refused.TryGetValue(message.Offset, out var error))
             {
                 refusals[message.Offset] = error;
                 continue;
@@ -107,8 +107,8 @@ internal sealed class DueRouting(ClientServices services, DeadLetterCourier cour
         }
     }
 
-    /// <returns>Why the queue may not have the messages; null if it has, or will never take them.</returns>
-    private async Task<string?> SendAsync(
+    /// <returns>By offset, why the queue may lack a message. It has the others, or will never take them.</returns>
+    private async Task<Dictionary<long, string>> SendAsync(
         MetadataSnapshot snapshot, IGrouping<string, DueMessage> copies, CancellationToken cancellationToken)
     {
         if (LetterTarget.Find(snapshot, copies.Key) is not { } target)
@@ -118,26 +118,19 @@ internal sealed class DueRouting(ClientServices services, DeadLetterCourier cour
                 _dropped.Add(_exchange, copies.Key, DropReason.Missing);
             }
 
-            return null;
+            return [];
         }
 
         if (target.Partition.Config.IsRestoring)
         {
-            return $"Topic '{target.Partition.Topic}' is being restored.";
+            var restoring = $"Topic '{target.Partition.Topic}' is being restored.";
+            return copies.ToDictionary(static message => message.Offset, _ => restoring);
         }
 
         var messages = copies.Where(one => IsAccepted(target, one)).ToList();
-        try
-        {
-            var (error, message) = messages.Count == 0
-                ? default
-                : await courier.AppendAsync(target.Partition.Group, Build(target, messages), cancellationToken);
-            return error == ErrorCode.None ? null : message;
-        }
-        catch (PeerUnavailableException error)
-        {
-            return error.Message;
-        }
+        var (stored, problem) = await FittingBatches.SendAsync(
+            messages, part => courier.AppendAsync(target.Partition.Group, Build(target, part), cancellationToken));
+        return messages.Skip(stored).ToDictionary(static message => message.Offset, _ => problem!);
     }
 
     /// <summary>A delay must not get a publisher past a queue's limits. Dead letters are exempt from them.</summary>

@@ -5,7 +5,6 @@ using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Routing;
 using ClusterLog.Raft;
-using ClusterLog.Replication.Foundation;
 
 namespace ClusterLog.Features.Forwarding;
 
@@ -104,20 +103,22 @@ internal sealed class LetterForwarding(
     /// <param name="kept">Gets the offsets of the copies that may not be stored.</param>
     private async Task SendAllAsync(List<Copy> copies, SortedSet<long> kept, CancellationToken cancellationToken)
     {
-        var batches = copies.GroupBy(static copy => copy.Target).ToArray();
-        List<string?> errors = [];
-        foreach (var some in batches.Chunk(QueuesAtOnceMax))
+        List<Copy> stored = [];
+        foreach (var some in copies.GroupBy(static copy => copy.Target).Chunk(QueuesAtOnceMax))
         {
-            errors.AddRange(await Task.WhenAll(some.Select(batch => SendAsync(batch.Key, batch, cancellationToken))));
+            var results = await Task.WhenAll(some.Select(batch => FittingBatches.SendAsync(
+                [.. batch], (List<Copy> part) => SendAsync(batch.Key, part, cancellationToken))));
+            foreach (var (batch, (count, problem)) in some.Zip(results))
+            {
+                stored.AddRange(batch.Take(count));
+                if (problem is not null)
+                {
+                    _refusals[batch.Key.Queue] = problem;
+                    kept.UnionWith(batch.Skip(count).Select(static copy => copy.Offset));
+                }
+            }
         }
 
-        foreach (var (batch, error) in batches.Zip(errors).Where(static pair => pair.Second is not null))
-        {
-            _refusals[batch.Key.Queue] = error!;
-            kept.UnionWith(batch.Select(static copy => copy.Offset));
-        }
-
-        var stored = batches.Where((_, i) => errors[i] is null).SelectMany(static batch => batch);
         foreach (var (target, offset, _, isLetter) in stored.Where(copy => kept.Contains(copy.Offset)))
         {
             _stored.TryAdd(target.Queue, new OffsetSet());
@@ -129,21 +130,11 @@ internal sealed class LetterForwarding(
         }
     }
 
-    /// <returns>Why the letters may not be stored; null if they are.</returns>
-    private async Task<string?> SendAsync(
-        LetterTarget target, IEnumerable<Copy> copies, CancellationToken cancellationToken)
+    private async Task<(ErrorCode Error, string Message)> SendAsync(
+        LetterTarget target, List<Copy> copies, CancellationToken cancellationToken)
     {
-        try
-        {
-            using var batch = new RecordBatchBuilder();
-            var bytes = Build(batch, target, copies);
-            var (error, message) = await append(target.Partition.Group, bytes, cancellationToken);
-            return error == ErrorCode.None ? null : message;
-        }
-        catch (Exception error) when (error is BrokerException or Replication.Peers.PeerUnavailableException)
-        {
-            return error.Message;
-        }
+        using var batch = new RecordBatchBuilder();
+        return await append(target.Partition.Group, Build(batch, target, copies), cancellationToken);
     }
 
     private Memory<byte> Build(RecordBatchBuilder batch, LetterTarget target, IEnumerable<Copy> copies)

@@ -2,6 +2,7 @@ using ClusterLog.Broker.Controllers.Queues;
 using ClusterLog.Broker.Foundation.Telemetry;
 using ClusterLog.Broker.Hosting.Native;
 using ClusterLog.Broker.Services;
+using ClusterLog.Replication.Foundation.Threads;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterLog.Features.Forwarding;
@@ -12,6 +13,7 @@ internal sealed class LetterParts : IFeatureJob
     private readonly LetterForwarder _forwarder;
     private readonly LetterSweeper _sweeper;
     private readonly DelayForwarder _delays;
+    private readonly Rounds _counting;
 
     public LetterParts(ClientServices services, LetterBox box, DeadLetterCourier courier, ILoggerFactory loggers)
     {
@@ -36,6 +38,11 @@ internal sealed class LetterParts : IFeatureJob
             _forwarder,
             services.Time);
         _delays = new(services, courier);
+        _counting = new(
+            TimeSpan.FromMilliseconds(500),
+            services.Time,
+            new UnroutedLetterCounter(services).RunOnceAsync,
+            _forwarder.Logger.LetterSweeperFailed);
         box.OnAppended = _forwarder.Wake;
     }
 
@@ -43,10 +50,12 @@ internal sealed class LetterParts : IFeatureJob
     {
         _sweeper.Start();
         _delays.Start();
+        _counting.Start();
     }
 
     public async ValueTask DisposeAsync()
     {
+        await _counting.DisposeAsync();
         await _delays.DisposeAsync();
         await _sweeper.DisposeAsync();
         await _forwarder.DisposeAsync();

@@ -127,7 +127,13 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         var (reason, cause) = (string.Empty, (Exception?)null);
         try
         {
-            (var stored, reason) = await StoreAsync(dead, cancellationToken);
+            (var stored, reason, var fewer) = await StoreAsync(dead, cancellationToken);
+            while (fewer > 0)
+            {
+                dead = dead with { Runs = DeadRecords.Take(dead.Runs, fewer) };
+                (stored, reason, fewer) = await StoreAsync(dead, cancellationToken);
+            }
+
             if (stored > 0)
             {
                 return await ConfirmAsync(dead, stored).WaitAsync(cancellationToken);
@@ -152,18 +158,19 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         return false;
     }
 
-    /// <returns>How many of the first letters are known to be in their topic, and why none is.</returns>
-    private async Task<(long Stored, string Problem)> StoreAsync(DeadRecords dead, CancellationToken cancellationToken)
+    /// <returns>How many of the first letters are stored, why none is, and how many to try instead.</returns>
+    private async Task<(long Stored, string Problem, long FewerLetters)> StoreAsync(
+        DeadRecords dead, CancellationToken cancellationToken)
     {
         if (dead.Subscription.Settings.DeadLetterTopic.Length == 0)
         {
             // It was set to none after the record died, and the feature level is too low for a retry.
-            return (1, string.Empty);
+            return (1, string.Empty, FewerLetters: 0);
         }
 
         if (_metadata().FindPartition(dead.Subscription.Settings.DeadLetterTopic, 0) is not { } target)
         {
-            return (0, "the topic does not exist");
+            return (0, "the topic does not exist", FewerLetters: 0);
         }
 
         using var batch = _writer.NewBatch(dead);
@@ -175,6 +182,12 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         var response = batch.Count > 0
             ? await SendAsync(target.Group, batch.Build(), holdsLetters: true, cancellationToken)
             : await SendFirstAsync(dead, target.Group, cancellationToken);
+        if (response.Error == ErrorCode.QueueFull && batch.Count > 1)
+        {
+            // The topic may have room for fewer.
+            return (0, response.Message, FewerLetters: batch.Count / 2);
+        }
+
         var stored = response.Error switch
         {
             ErrorCode.None => Math.Max(1, batch.Count),
@@ -183,7 +196,7 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
             ErrorCode.ProducerFenced => Math.Clamp(response.NextLetter - dead.FirstLetter, 1, dead.Count),
             _ => 0,
         };
-        return (stored, response.Message);
+        return (stored, response.Message, FewerLetters: 0);
     }
 
     private async Task<LetterResponse> SendFirstAsync(

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ClusterLog.Broker.Foundation;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Foundation.Telemetry;
@@ -19,6 +20,12 @@ internal sealed class MachineServices : ShardServices
 
     /// <summary>Says whether brokers empty a topic into an exchange: its dead letters or delayed messages.</summary>
     public Func<string, bool> IsForwarded { get; init; } = static _ => false;
+
+    /// <summary>
+    /// By queue, how many of its dead letters wait for their exchange. It has only the queues that are led here, and
+    /// whose length includes those letters.
+    /// </summary>
+    public ConcurrentDictionary<LogIndex, long> UnroutedLetters { get; } = [];
 
     /// <summary>Says whether a topic's queue is about to be deleted if it is empty.</summary>
     public Func<string, bool> IsSealed { get; init; } = static _ => false;

@@ -3,6 +3,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Queues;
 using ClusterLog.Broker.State.Retention;
 using ClusterLog.Protocol;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Partitions;
 
@@ -51,6 +52,12 @@ internal sealed class DepthGate(Partition partition)
             return true;
         }
 
+        if (FindOverfilled(work) is { } overfilled)
+        {
+            work.Fail(ErrorCode.QueueFull, Describe(overfilled));
+            return false;
+        }
+
         // One that must not wait overtakes those that wait only for their tenant.
         if (IsHolding && !(work.MustNotWait && _held.Peek().WaitsForTenant))
         {
@@ -65,7 +72,7 @@ internal sealed class DepthGate(Partition partition)
             return false;
         }
 
-        if (_limited.Length == 0 || FindFull(UnixNow) is not { } full)
+        if (_limited.Length == 0 || FindFull(work, UnixNow) is not { } full)
         {
             if (!work.WaitsForTenant)
             {
@@ -118,7 +125,8 @@ internal sealed class DepthGate(Partition partition)
         // One whose predecessor is gone is refused now, and not held once more.
         _isServing = true;
         var unixNow = UnixNow;
-        while (IsHolding && (!partition.IsServing || (FindFull(unixNow) is null && !_held.Peek().WaitsForTenant)))
+        while (_held.TryPeek(out var next)
+            && (!partition.IsServing || (FindFull(next, unixNow) is null && !next.WaitsForTenant)))
         {
             partition.Produce(Take());
         }
@@ -186,11 +194,15 @@ internal sealed class DepthGate(Partition partition)
         }
     }
 
-    private Limited? FindFull(long unixNow)
+    private Limited? FindFull(ProduceWork work, long unixNow)
     {
         foreach (var limited in _limited)
         {
-            if (IsFull(limited, WaitingOf(limited), unixNow))
+            // Queues can send letters to each other, so letters that wait must not keep out a broker's batch.
+            var letters = work.IsFromBroker ? 0 : CountLetters(limited);
+            var waiting = WaitingOf(limited);
+            if (IsFullBySize(limited, waiting, limited.Limits.Less(letters, bytes: 0))
+                || (waiting.Count > 0 && limited.Age is { } age && age.IsExceeded(waiting.First, unixNow)))
             {
                 return limited;
             }
@@ -198,6 +210,36 @@ internal sealed class DepthGate(Partition partition)
 
         return null;
     }
+
+    /// <summary>
+    /// The limit that a broker's batch of several records would exceed. From feature level 39 on, its sender tries
+    /// again with fewer. A single record meets the limits as a client's does.
+    /// </summary>
+    private Limited? FindOverfilled(ProduceWork work)
+    {
+        var more = work.Header.RecordCount - 1;
+        if (!work.IsFromBroker || more == 0 || partition.Replica.Services.FeatureLevel() < FeatureLevel.ExactGrowth)
+        {
+            return null;
+        }
+
+        foreach (var limited in _limited)
+        {
+            if (IsFullBySize(limited, WaitingOf(limited), limited.Limits.Less(more, work.Batch.Length)))
+            {
+                return limited;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The dead letters that count against a queue's length.</summary>
+    private long CountLetters(Limited limited) =>
+        limited.Subscription is { } queue
+        && partition.Replica.Host().UnroutedLetters.TryGetValue(queue.Id, out var sent)
+            ? sent + partition.Queues.QueueOf(queue).Runs.Dead
+            : 0;
 
     // What is on its way counts too: else a leader would take in as much as comes until the next commit.
     private WaitingRecords WaitingOf(Limited limited)
@@ -208,14 +250,14 @@ internal sealed class DepthGate(Partition partition)
             : partition.Records.Find(partition.StartOffset, end);
     }
 
-    private bool IsFull(Limited limited, WaitingRecords waiting, long unixNow) => waiting.Count > 0
-        && (IsFullBySize(limited, waiting) || (limited.Age is { } age && age.IsExceeded(waiting.First, unixNow)));
-
-    private bool IsFullBySize(Limited limited, WaitingRecords waiting) =>
-        partition.Estimator.Reaches(waiting, limited.Limits)
-        && (limited.Subscription is not { } queue
-            || !partition.Replica.Host().HasExactLimits(queue.Name)
-            || partition.DueLength.IsFull(queue));
+    /// <param name="limits">What is left of its limits; null for nothing.</param>
+    private bool IsFullBySize(Limited limited, WaitingRecords waiting, DepthLimits? limits) =>
+        limits is null
+        || (waiting.Count > 0
+            && partition.Estimator.Reaches(waiting, limits)
+            && (limited.Subscription is not { } queue
+                || !partition.Replica.Host().HasExactLimits(queue.Name)
+                || partition.DueLength.IsFull(queue, limits)));
 
     private long UnixNow => partition.UnixNow;
 
@@ -223,7 +265,8 @@ internal sealed class DepthGate(Partition partition)
     {
         var (count, first) = WaitingOf(full);
         var who = full.Subscription is { } subscription ? $"subscription '{subscription.Name}' has" : "the topic has";
-        return $"{partition.Address} is full: {count} records are waiting from offset {first}, and {who} "
+        var letters = CountLetters(full) is > 0 and var unrouted ? $", {unrouted} dead letters are not routed" : "";
+        return $"{partition.Address} is full: {count} records are waiting from offset {first}{letters}, and {who} "
             + DepthDescriptors.Describe(full.Limits) + ".";
     }
 

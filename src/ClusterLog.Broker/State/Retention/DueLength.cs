@@ -14,9 +14,9 @@ internal sealed class DueLength(IRetentionHost partition)
     private BodySizes? _sizes;
 
     /// <summary>Whether the queue refuses messages. Uncommitted ones count.</summary>
-    public bool IsFull(SubscriptionInfo queue)
+    public bool IsFull(SubscriptionInfo queue, DepthLimits limits)
     {
-        var (limits, due) = (queue.Settings.Depth, FindDue(queue, partition.Replica.Log.NextOffset));
+        var due = FindDue(queue, partition.Replica.Log.NextOffset);
         return (limits.Records != DepthLimits.Unlimited && Count(due) >= limits.Records)
             || PassBytes(due, limits.Bytes) > 0;
     }

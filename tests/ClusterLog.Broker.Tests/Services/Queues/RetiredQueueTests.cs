@@ -116,6 +116,22 @@ public sealed class RetiredQueueTests(DefaultBroker broker) : IClassFixture<Defa
     }
 
     [Fact]
+    public async Task Letters_OfOneBatch_FillTheirTopicOnlyToItsLimit()
+    {
+        await CreateWithDeadRecordsAsync(sharesTopic: false);
+        await Admin.DeleteTopicAsync(Letters, Cancelled);
+        await RejectAsync("a", "b", "c", "d", "e");
+        await Admin.Queues.DeleteAsync(_name, Cancelled);
+
+        await Admin.Queues.CreateAsync(Letters, new() { Settings = Parse("depth.records=3") }, Cancelled);
+
+        var retired = Assert.Single(FindRetired()).Name;
+        await UntilAsync(async () => (await ReadLettersAsync()).Count >= 3);
+        Assert.Equal(["a", "b", "c"], (await ReadLettersAsync()).Select(static letter => letter.Value));
+        await Admin.Queues.DeleteAsync(retired, Cancelled);
+    }
+
+    [Fact]
     public async Task Touch_AfterTheControllerHasFoundTheQueueIdle_MakesThatDeletionFail()
     {
         await Admin.Queues.CreateAsync(_name, null, Cancelled);

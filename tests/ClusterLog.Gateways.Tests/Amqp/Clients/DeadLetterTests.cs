@@ -215,6 +215,60 @@ public sealed class DeadLetterTests(SharedCluster shared) : AmqpTest(shared)
     }
 
     [Fact]
+    public async Task LimitedTarget_TakesOnlyThoseLettersOfABatchThatFit_AndTheRestLater()
+    {
+        await DeclareBoundAsync("open");
+        await DeclareBoundAsync("small", ("x-max-length", 3), ("x-overflow", "reject-publish"));
+        await One.DeclareAsync("q", (Exchange, "amq.fanout"));
+        await One.FillAsync("q", "abcdefgh");
+        var last = 0UL;
+        while (await One.BasicGetAsync("q", autoAck: false) is { } message)
+        {
+            last = message.DeliveryTag;
+        }
+
+        await One.BasicNackAsync(last, multiple: true, requeue: false);
+
+        await UntilAsync("open", 8);
+        await GatewayCluster.UntilAsync(async () => await Two.MessageCountAsync("small") >= 3);
+        Assert.Equal(3u, await Two.MessageCountAsync("small"));
+        var received = "";
+        await GatewayCluster.UntilAsync(async () => (received += await Two.DrainAsync("small")).Length >= 8);
+        Assert.Equal(("abcdefgh", "abcdefgh"), (received, await Two.DrainAsync("open")));
+    }
+
+    [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task Letters_ThatWaitUnderAtLeastOnce_CountAgainstTheLengthOfTheirQueue()
+    {
+        await One.DeclareAsync(
+            "q", (Exchange, "amq.fanout"), ("x-dead-letter-strategy", "at-least-once"),
+            ("x-overflow", "reject-publish"), ("x-max-length", 2));
+        await RejectAsync("q", "a");
+        await RejectAsync("q", "b");
+
+        await GatewayCluster.UntilAsync(async () => !await TakesMessagesAsync());
+
+        await DeclareBoundAsync("dead");
+        await GatewayCluster.UntilAsync(TakesMessagesAsync);
+        await UntilAsync("dead", 2);
+
+        async Task<bool> TakesMessagesAsync()
+        {
+            try
+            {
+                await One.SendAsync("q", "-");
+                Assert.Equal("-", await One.DrainAsync("q"));
+                return true;
+            }
+            catch (RabbitMQ.Client.Exceptions.PublishException)
+            {
+                return false;
+            }
+        }
+    }
+
+    [Fact]
     public async Task RedriveProgressOfAnOlderClient_RemovesTheLetterFromItsQueue()
     {
         await One.DeclareAsync("dead");

@@ -32,4 +32,24 @@ internal sealed record DepthLimits
 
     /// <summary>Whether the oldest records are given up for it.</summary>
     public bool Sheds => IsLimited && Overflow == Overflow.DropOldest;
+
+    /// <summary>The limits that remain if some room is taken; null if one of them is used up.</summary>
+    public DepthLimits? Less(long records, long bytes)
+    {
+        if (records == 0 && bytes == 0)
+        {
+            return this;
+        }
+
+        if ((Records != Unlimited && records >= Records) || (Bytes != Unlimited && bytes >= Bytes))
+        {
+            return null;
+        }
+
+        return this with
+        {
+            Records = Records == Unlimited ? Unlimited : Records - records,
+            Bytes = Bytes == Unlimited ? Unlimited : Bytes - bytes,
+        };
+    }
 }
