@@ -28,7 +28,8 @@ internal sealed class AwsEndpoint(
     private static readonly MemoryShare Requests = new(64 << 20, BytesMin: 32 << 20);
 
     private static readonly MemoryShare Responses = new(128 << 20, BytesMin: 16 << 20);
-    private static readonly MemoryShare KinesisResponses = new(256 << 20, BytesMin: 8 << 20);
+    private static readonly MemoryShare KinesisResponses = new(256 << 20, BytesMin: 16 << 20) { ShrinksFirst = true };
+
     /// <summary>A larger body is parsed only after the login. An unsigned ConfirmSubscription is smaller.</summary>
     private const int UnverifiedBytesMax = 16 << 10;
 

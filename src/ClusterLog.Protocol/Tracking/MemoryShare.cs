@@ -8,5 +8,12 @@ internal sealed record MemoryShare(long FullBytes, long BytesMin, long AmpleByte
 {
     public int Bytes => Within(MemoryLimit.Process);
 
-    public int Within(MemoryLimit limit) => limit.Share(FullBytes, BytesMin, AmpleBytes);
+    /// <summary>Whether half of the heap gives it a quarter. That leaves room for the minimums of others.</summary>
+    public bool ShrinksFirst { get; init; }
+
+    public int Within(MemoryLimit limit)
+    {
+        var bytes = limit.Share(FullBytes, BytesMin, AmpleBytes);
+        return ShrinksFirst ? limit.Share(bytes, BytesMin, AmpleBytes) : bytes;
+    }
 }

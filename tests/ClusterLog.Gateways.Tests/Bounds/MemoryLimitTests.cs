@@ -58,8 +58,9 @@ public sealed class MemoryLimitTests
             where member.FieldType == typeof(MemoryShare)
             let share = (MemoryShare)member.GetValue(null)!
             // Those for requests have the highest minimums, and a reserve of another quarter.
-            let isForRequests = share.BytesMin >= 32 * MiB && type.Name is not ("ColdFetches" or "ChannelLimits")
-            select (long)share.Within(limit) * (isForRequests ? 5 : 4) / 4;
+            let isForRequests = share.BytesMin >= 32 * MiB
+                && type.Name is not ("ColdFetches" or "ChannelLimits" or "RecordSpill")
+            select (Owner: type.Name, Bytes: (long)share.Within(limit) * (isForRequests ? 5 : 4) / 4);
         long[] others =
         [
             // AMQP, Redis, large frames and Pub/Sub's other requests derive further budgets from these three.
@@ -73,8 +74,8 @@ public sealed class MemoryLimitTests
             options.Compaction.IndexMemoryBytes,
         ];
 
-        Assert.NotEmpty(withoutSetting);
-        Assert.InRange((withoutSetting.Sum() + others.Sum()) / MiB, 0, heapMiB);
+        Assert.Contains(withoutSetting, static budget => budget.Owner == "RecordSpill");
+        Assert.InRange((withoutSetting.Sum(static budget => budget.Bytes) + others.Sum()) / MiB, 0, heapMiB);
     }
 
     [Theory]

@@ -20,17 +20,17 @@ namespace ClusterLog.Broker.State.Queues.Spilling;
 /// <param name="spareBytes">The free space that the log does not need soon.</param>
 internal sealed class RecordSpill(IStorageDisk disk, Func<long> spareBytes, ILogger logger)
 {
+    /// <summary>The minimum has room for about 12 million offsets.</summary>
+    private static readonly MemoryShare IndexMemory = new(192 << 20, BytesMin: 48 << 20);
+
     private readonly ConcurrentDictionary<GroupId, QueueSpill[]> _byPartition = new();
     private readonly Lock _lock = new();
     private long _fileCount;
     private long _diskBytes;
     private long _indexBytes;
 
-    /// <summary>
-    /// The memory of all indexes beyond which no more records are spilled. Like that of producers, it is state of the
-    /// partitions, and comes on top of the budgets for requests.
-    /// </summary>
-    public long IndexBytesMax { get; init; } = MemoryLimit.Process.Share(256 << 20, bytesMin: 48 << 20);
+    /// <summary>The memory of all indexes beyond which no more records are spilled.</summary>
+    public long IndexBytesMax { get; init; } = IndexMemory.Bytes;
 
     public DataCipher? Cipher => disk.Cipher;
 
