@@ -133,9 +133,12 @@ internal abstract class ServiceRequest(Caller caller, ClientServices services)
     /// False if a response of this size has to wait for the budget of large ones. The caller then frees what it has
     /// read, calls <see cref="ReserveLargeAsync"/>, and reads again.
     /// </summary>
-    public bool TryReserveLarge(long bytes)
+    public bool TryReserveLarge(long bytes) =>
+        TryReserveLarge(bytes, Math.Max(services.Options.Limits.FetchBytesMax, ProtocolLimits.LargeBytesMin));
+
+    /// <summary>The same for a caller whose ordinary reads are smaller than a fetch.</summary>
+    public bool TryReserveLarge(long bytes, int ordinaryBytesMax)
     {
-        var ordinaryBytesMax = Math.Max(services.Options.Limits.FetchBytesMax, ProtocolLimits.LargeBytesMin);
         if (HoldsLargeResponse || bytes <= ordinaryBytesMax)
         {
             return true;

@@ -11,8 +11,9 @@ namespace ClusterLog.Broker.Services.Logs;
 internal readonly record struct ScannedBatch(LogEntry Entry, long Time, List<(long First, long End)> Wanted);
 
 /// <summary>Reads the batches that hold some offsets, from any tier, and works out their ids. Used once.</summary>
+/// <param name="request">Takes the budget of large responses before the scan keeps a large batch.</param>
 /// <param name="ranges">Ascending, and below the view's end.</param>
-internal sealed class BatchScan(ClientServices services, LogView view, IReadOnlyList<(long First, long End)> ranges)
+internal sealed class BatchScan(ServiceRequest request, LogView view, IReadOnlyList<(long First, long End)> ranges)
 {
     /// <summary>A scan ends early once it has read this much.</summary>
     private const int ScanBytesMax = 8 << 20;
@@ -24,7 +25,7 @@ internal sealed class BatchScan(ClientServices services, LogView view, IReadOnly
 
     private const int BytesPerRead = 4 << 10;
 
-    private readonly IdSearch _search = new(services, view.Address);
+    private readonly IdSearch _search = new(request.Services, view.Address);
     private (long NextOffset, long Time) _previous = (-1, 0);
     private int _index;
 
@@ -37,13 +38,22 @@ internal sealed class BatchScan(ClientServices services, LogView view, IReadOnly
     /// <summary>Passes at least one offset. A batch is valid until the next one. Deleted offsets are skipped.</summary>
     public async IAsyncEnumerable<ScannedBatch> ReadAsync()
     {
-        var reader = services.ColdFetches.Leases;
+        var reader = request.Services.ColdFetches.Leases;
         while (_index < ranges.Count && ScannedBytes < ScanBytesMax)
         {
             using var memory = reader.NewBuffers();
             var before = Position;
             var (start, entries) = await reader.ReadFromAsync(view.Address, Position, NextReadBytes(), memory);
-            ScannedBytes += BytesPerRead + entries.Sum(static entry => (long)entry.Payload.Length);
+            var bytes = entries.Sum(static entry => (long)entry.Payload.Length);
+            if (!request.TryReserveLarge(bytes, ProtocolLimits.LargeBytesMin))
+            {
+                // The batch would stay in memory while its id is looked up, and any number of scans can wait for that.
+                memory.Dispose();
+                await request.ReserveLargeAsync(bytes);
+                continue;
+            }
+
+            ScannedBytes += BytesPerRead + bytes;
             PassTo(start);
             foreach (var entry in entries.Where(static entry => entry.Kind == EntryKind.Data))
             {

@@ -29,7 +29,7 @@ internal sealed class LogChangeService(ClientServices services)
 
         var view = await LogView.OpenAsync(request, address, ids.Count == 0 ? -1 : ids.Max(static id => id.Offset));
         await RequireStableAsync(view, ids);
-        var found = await FindVisibleAsync(view, [.. ids]);
+        var found = await FindVisibleAsync(request, view, [.. ids]);
         return (int)await ChangeAsync(address, (partition, proposal) =>
         {
             if (found.Count > 0)
@@ -88,7 +88,7 @@ internal sealed class LogChangeService(ClientServices services)
     }
 
     /// <summary>The ids that visible records have, in ascending order.</summary>
-    private async Task<List<RecordId>> FindVisibleAsync(LogView view, HashSet<RecordId> ids)
+    private async Task<List<RecordId>> FindVisibleAsync(ServiceRequest request, LogView view, HashSet<RecordId> ids)
     {
         var offsets = ids.Select(static id => id.Offset).Where(offset => offset < view.End);
         var wanted = OffsetRanges.Of(offsets.Distinct().Order());
@@ -96,7 +96,7 @@ internal sealed class LogChangeService(ClientServices services)
         var found = new List<RecordId>();
         while (ranges.Count > 0)
         {
-            var scan = new BatchScan(services, view, ranges);
+            var scan = new BatchScan(request, view, ranges);
             await foreach (var batch in scan.ReadAsync())
             {
                 found.AddRange(scan.FindRecords(batch)

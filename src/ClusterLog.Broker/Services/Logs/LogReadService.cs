@@ -35,7 +35,7 @@ internal sealed class LogReadService(ClientServices services)
         end = Math.Clamp(end, first, view.End);
         while (true)
         {
-            var read = new RangeRead(services, view, query.IsReverse, Math.Min(query.CountMax, CountMax), bytesMax);
+            var read = new RangeRead(request, view, query.IsReverse, Math.Min(query.CountMax, CountMax), bytesMax);
             var page = await read.ReadAsync(first, end);
             var bytes = page.Batches.Sum(static one => (long)one.Batch.Length);
             if (request.TryReserveLarge(bytes))
@@ -60,7 +60,7 @@ internal sealed class LogReadService(ClientServices services)
         var view = await LogView.OpenAsync(request, address, offsets is [.., var last] ? last : -1);
         var wanted = OffsetRanges.Of(offsets.Where(offset => offset < view.End));
         var ranges = await new IdSearch(services, address).AskAsync((_, ids) => ids.Visible.Filter(wanted));
-        var read = await RecordSelection.ReadAsync(new(services, view, ranges), CountMax, pageBytes, needsOne: true);
+        var read = await RecordSelection.ReadAsync(new(request, view, ranges), CountMax, pageBytes, needsOne: true);
         await ChargeAsync(request, address, read.Batches, bytesMax);
         return (offsets.Count(offset => offset < read.Next), read.Batches);
     }
@@ -76,7 +76,7 @@ internal sealed class LogReadService(ClientServices services)
         view = offsets is [.., var last] && last >= view.End ? await LogView.OpenAsync(request, address, last) : view;
         var bounds = await new IdSearch(services, address).AskAsync((_, ids) =>
             offsets.Select(offset => offset < view.End ? ids.BoundsAt(offset) : default).ToArray());
-        var scan = new BatchScan(services, view, OffsetRanges.Of(offsets.Where((_, i) => !bounds[i].IsExact)));
+        var scan = new BatchScan(request, view, OffsetRanges.Of(offsets.Where((_, i) => !bounds[i].IsExact)));
         var (times, next) = (Array.ConvertAll(bounds, static known => known.IsExact ? known.Low : 0), 0);
         await foreach (var batch in scan.ReadAsync())
         {

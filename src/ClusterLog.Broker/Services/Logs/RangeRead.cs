@@ -8,14 +8,14 @@ namespace ClusterLog.Broker.Services.Logs;
 /// span of offsets and reads it. The span grows over offsets without records, and shrinks if a reverse round does
 /// not fit into the page.
 /// </summary>
-internal sealed class RangeRead(ClientServices services, LogView view, bool isReverse, int countMax, int bytesMax)
+internal sealed class RangeRead(ServiceRequest request, LogView view, bool isReverse, int countMax, int bytesMax)
 {
     /// <summary>A page ends early once this much has been read for it.</summary>
     private const int ScanBytesMax = 16 << 20;
 
     private const long SpanMax = 1L << 56;
 
-    private readonly IdSearch _search = new(services, view.Address);
+    private readonly IdSearch _search = new(request.Services, view.Address);
     private readonly List<IdentifiedBatch> _batches = [];
     private int _count;
     private long _bytes;
@@ -54,7 +54,7 @@ internal sealed class RangeRead(ClientServices services, LogView view, bool isRe
     private async Task<(RecordSelection Part, long Bound)> ReadSpanAsync(long first, long end, long span)
     {
         var (ranges, rest) = await _search.AskAsync((_, ids) => ids.Visible.Select(first, end, span, isReverse));
-        var scan = new BatchScan(services, view, ranges);
+        var scan = new BatchScan(request, view, ranges);
         var part = await RecordSelection.ReadAsync(scan, countMax - _count, bytesMax - _bytes, needsOne: _count == 0);
         _scannedBytes += scan.ScannedBytes;
         return (part, rest);
