@@ -31,7 +31,7 @@ internal sealed record DeadRecords(
         return taken;
     }
 
-    /// <summary>The exception for a letter of one of the runs, if it is known.</summary>
+    /// <summary>The exception for a letter of one of the runs: the replicated one, else one known here.</summary>
     public string? FindException(QueueRun run, long letter) =>
-        Details.Find(new(Partition.Group, Subscription.Id, letter), run);
+        run.Details.Length > 0 ? run.Details : Details.FindRecent(new(Partition.Group, Subscription.Id, letter));
 }

@@ -20,8 +20,8 @@ public sealed class FailureDetailsTests
             details.Add(new(default, default, letter), $"{letter,4000}");
         }
 
-        Assert.Null(details.Find(new(default, default, 400), Dead));
-        Assert.Equal("600", details.Find(new(default, default, 600), Dead)?.Trim());
+        Assert.Null(details.FindRecent(new(default, default, 400)));
+        Assert.Equal("600", details.FindRecent(new(default, default, 600))?.Trim());
     }
 
     [Fact]
@@ -32,7 +32,7 @@ public sealed class FailureDetailsTests
         Assert.Equal(9, queue.Runs.DetailsBytes);
 
         var restored = QueueTableHex.Read(QueueTableHex.Of(_table), startOffset: 0, out _).Queues.Single();
-        Assert.Equal("at Bill()", new FailureDetails().Find(default, restored.Runs.FirstDead!));
+        Assert.Equal("at Bill()", restored.Runs.FirstDead!.Details);
         Assert.Equal(9, restored.Runs.DetailsBytes);
 
         Apply(new CopiedChange(Subscription, 0), new CopiedChange(Subscription, 1) { RetryAt = 5 });
