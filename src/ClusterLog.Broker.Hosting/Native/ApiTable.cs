@@ -142,10 +142,8 @@ internal sealed class ApiTable
         ApiRoute.Async<ListGroupsRequest>(async (request, body) =>
         {
             var (coordinators, led, listed) = await groups.ListAsync(request);
-            request.Succeed(new ListGroupsResponse(coordinators, led, listed)
-            {
-                LetterGroups = body.WantsLetterGroups ? DeadLetterService.ListGroups(request) : [],
-            });
+            var withLetters = body.WantsLetterGroups ? DeadLetterService.ListGroups(request) : [];
+            request.Succeed(new ListGroupsResponse(coordinators, led, listed) { LetterGroups = withLetters });
         }),
         ApiRoute.Command<DeleteGroupRequest, DeleteGroupResponse>((request, body) =>
             groups.DeleteAsync(request, body.Group, body.TimeoutMs)),

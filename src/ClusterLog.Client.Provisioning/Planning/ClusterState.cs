@@ -115,7 +115,7 @@ internal sealed class ClusterState
         || RouteTopics.SourceOf(topic.Name) is not null
         || OwnsTopic(topic.Name);
 
-    /// <summary>Whether a subscription is temporary or deleted, or serves a redrive, a gateway or a share group.</summary>
+    /// <summary>Whether a subscription is temporary or deleted, or serves a redrive, gateway or share group.</summary>
     public bool IsAutomatic(ListedSubscription queue) =>
         IsRedrive(queue) || _groupQueues.Contains(queue.Name)
         || SnapshotNames.Parse(queue.Name) is not null || RetiredTopics.IsName(queue.Topic)
