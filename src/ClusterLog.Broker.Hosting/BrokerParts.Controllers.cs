@@ -255,6 +255,7 @@ internal sealed partial class BrokerParts
         Applied = Keys,
         Pacing = new ShardPacing().SharedBy(Options.Shards),
         FeatureLevel = () => Metadata.Snapshot.FeatureLevel,
+        Recoveries = () => Metadata.Snapshot.Recoveries.Count,
         HasSessionEnded = id => Sessions.HasEnded(id),
         HasExactLimits = queue => Metadata.Snapshot.Catalog.Find(AmqpValues.QueueKeyOf(queue)) is not null
             || LetterQueues.IsRetiredWithBuffer(Metadata.Snapshot, queue),

@@ -402,4 +402,8 @@ public enum ErrorCode : short
     /// <summary>The partition has reached its limit of cancelled or of rescheduled records.</summary>
     /// <remarks>Wait until older ones are delivered or deleted, or use more partitions.</remarks>
     TooManyDelayChanges = 220,
+
+    /// <summary>The topic has grown since the batch's records were partitioned. The batch is not stored.</summary>
+    /// <remarks>Refresh the metadata and partition the records again. The .NET producer does so by itself.</remarks>
+    StalePartitionCount = 221,
 }

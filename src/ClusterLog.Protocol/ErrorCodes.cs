@@ -104,6 +104,7 @@ public static class ErrorCodes
             [ErrorCode.SourceNotAllowed] = (false, "the link's source is not on the allow-list"),
             [ErrorCode.TooManyHiddenRecords] = (false, "the partition has too many ranges of hidden records"),
             [ErrorCode.TooManyDelayChanges] = (false, "the partition has too many cancelled or rescheduled records"),
+            [ErrorCode.StalePartitionCount] = (false, "the topic has grown since the records were partitioned"),
             [ErrorCode.SubscriberDropped] = (false, "the subscriber read too slowly and was dropped"),
             [ErrorCode.ChannelLimitExceeded] = (false, "there are too many subscriptions to channels"),
         }.ToFrozenDictionary();

@@ -24,7 +24,8 @@ internal static class ProduceRoutes
                     body.Acks,
                     body.TimeoutMs,
                     body.Backlog,
-                    body.IsTransactional);
+                    body.IsTransactional,
+                    partitionCount: body.PartitionCount);
             }
         }),
 
@@ -74,7 +75,8 @@ internal static class ProduceRoutes
                     body.Acks,
                     body.TimeoutMs,
                     body.Backlog,
-                    body.IsTransactional);
+                    body.IsTransactional,
+                    partitionCount: body.Batches[i].PartitionCount);
             }
         }
     }

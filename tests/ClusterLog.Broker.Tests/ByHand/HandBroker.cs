@@ -182,6 +182,7 @@ internal sealed class HandBroker : IReplicaTransport, IColdReads, IShards
         Time = new ClusterClock(_cluster.Time, () => !_comparesClocks),
         Raft = _cluster.Raft,
         FeatureLevel = () => _cluster.Level,
+        Recoveries = () => _cluster.Recoveries,
         HasExactLimits = _ => _cluster.HasAmqpQueues,
         HasSessionEnded = _cluster.EndedSessions.Contains,
         QueueRecordsMax = _cluster.QueueRecordsMax,

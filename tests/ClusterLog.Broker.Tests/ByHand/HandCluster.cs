@@ -44,6 +44,9 @@ internal sealed class HandCluster : IDisposable
     /// <summary>The feature level that shards go by.</summary>
     public int Level { get; set; } = FeatureLevel.Safeguards;
 
+    /// <summary>How often shards take the cluster to have been recovered.</summary>
+    public int Recoveries { get; set; }
+
     /// <summary>The broker sessions that shards take for ended.</summary>
     public HashSet<long> EndedSessions { get; } = [];
 
@@ -223,7 +226,8 @@ internal sealed class HandCluster : IDisposable
     }
 
     /// <summary>The same without letting it settle.</summary>
-    public HandReply Begin(int broker, PartitionInfo info, Memory<byte> batch, bool isTransactional = false)
+    public HandReply Begin(
+        int broker, PartitionInfo info, Memory<byte> batch, bool isTransactional = false, int partitionCount = 0)
     {
         Assert.True(RecordBatchHeader.TryRead(batch.Span, out var header));
         var reply = new HandReply();
@@ -231,6 +235,7 @@ internal sealed class HandCluster : IDisposable
         var ids = BatchMessageIds.TryRead(batch.Span, header);
         var work = ProduceWork.Of(_works, info, batch, header, Acks.All, reply);
         (work.DeadlineMilliseconds, work.MessageIds, work.IsTransactional) = (deadline, ids, isTransactional);
+        work.PartitionCount = partitionCount;
         _brokers[broker].Post(info.Group, work);
         return reply;
     }

@@ -30,6 +30,10 @@ internal static partial class GoldenMessages
                 "ProduceRequest.Backlog.Ids.Transaction.RecordIds",
                 1,
                 new(Topic, 3, Acks.All, 5, Batch("Batch.One")) { WantsRecordIds = true }),
+            new GoldenRequest<ProduceRequest>(
+                "ProduceRequest.Backlog.Ids.Transaction.RecordIds.Count",
+                1,
+                new(Topic, 3, Acks.All, 5, Batch("Batch.One")) { PartitionCount = 4 }),
             Response(
                 ApiKey.Produce,
                 7,

@@ -434,6 +434,8 @@ FRAMES["ChangeDelayRequest"] = [141, 1, 141, ["t", 2, bytes(16)], 3, 4]
 FRAMES["ChangeDelayResponse"] = [141, 0, 3]
 FRAMES["ProduceRequest.Backlog.Ids.Transaction.RecordIds"] = [
     5, 1, 1, TOPIC, 3, 2, 5, ONE, False, bytes(16), False, True]
+FRAMES["ProduceRequest.Backlog.Ids.Transaction.RecordIds.Count"] = [
+    5, 1, 1, TOPIC, 3, 2, 5, ONE, False, bytes(16), False, False, 4]
 FRAMES["ProduceResponse.Duplicate.Backlog.Offsets.Others.RecordIds"] = [7, 0, 42, False, None, [], [], [9]]
 FRAMES["ReceivePendingRequest"] = [222, 1, 222, "s", [["t", [2]]], "c", 7, 8, 9, 10, True]
 FRAMES["ReceivePendingResponse"] = [222, 0, "t", 2, 0, [], [[7, 8, 9, 1, 0]], bytes(16), True]

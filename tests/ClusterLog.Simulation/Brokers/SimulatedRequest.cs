@@ -44,11 +44,13 @@ internal sealed class SimulatedRequest : ServiceRequest
         Acks acks,
         int timeoutMs,
         bool isTransactional = false,
-        KafkaBatchSummary? summary = null)
+        KafkaBatchSummary? summary = null,
+        int partitionCount = 0)
     {
         var records = new ReadOnlySequence<byte>(batch);
         _life.Services.Produce.Produce(
-            this, target, records, acks, timeoutMs, backlog: false, isTransactional, summary: summary);
+            this, target, records, acks, timeoutMs, backlog: false, isTransactional, sentBytes: null, summary,
+            partitionCount);
         await _ended.Task;
         return _produced;
     }

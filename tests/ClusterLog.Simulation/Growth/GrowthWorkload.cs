@@ -57,6 +57,7 @@ internal sealed class GrowthWorkload(World world, GrownTable? table = null) : IW
         {
             _groups = GrowthGroup.RunAll(this, world.Seed);
             clients.Work();
+            new StaleProducer(this).Run();
         }
 
         for (var count = 2; count <= PartitionsMax; count *= 2)

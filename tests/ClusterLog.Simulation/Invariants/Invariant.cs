@@ -298,6 +298,9 @@ internal enum Invariant
     /// <summary>A record that is sent again to a child is a duplicate of its original below the split.</summary>
     IdsSurviveGrowth,
 
+    /// <summary>No batch that names the count from before a growth is stored at or above its parent's split.</summary>
+    StaleBatchesStayBelowSplit,
+
     /// <summary>
     /// No subscription leases a record whose cancellation was answered as in time, before or after that answer.
     /// </summary>

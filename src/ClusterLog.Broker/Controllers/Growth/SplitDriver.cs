@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace ClusterLog.Broker.Controllers.Growth;
 
 /// <summary>
-/// Splits the parents that this broker leads, once producers have stopped writing moved keys to them. It keeps nothing
-/// on disk: a new leader starts over.
+/// Splits the parents that this broker leads. Their <see cref="GrowthFence"/> stops producers that name their count,
+/// and the quiet time waits for the others. It keeps nothing on disk: a new leader starts over.
 /// </summary>
 internal sealed class SplitDriver(
     IMetadataGroup metadata,
@@ -105,7 +105,7 @@ internal sealed class SplitDriver(
         List<(int, long)> splits = [];
         foreach (var (parent, sample) in parents.Zip(samples))
         {
-            if (sample is not null && IsSettled(parent, sample))
+            if (sample is not null && IsSettled(parent, sample, step.To))
             {
                 splits.Add((parent.Partition, sample.HighWatermark));
             }
@@ -133,7 +133,7 @@ internal sealed class SplitDriver(
     private async Task<Sample?> SampleAsync(PartitionInfo parent) =>
         await shards.AskAsync(parent.Group, shard => Sample.Of(shard, parent.Group));
 
-    private bool IsSettled(PartitionInfo parent, Sample sample)
+    private bool IsSettled(PartitionInfo parent, Sample sample, int partitionCount)
     {
         var quietMs = (long)QuietTime.TotalMilliseconds;
         var age = stale.AgeOf(parent.Group);
@@ -143,6 +143,12 @@ internal sealed class SplitDriver(
 
         // A stale batch that is not committed may be lost, and sent again after the split.
         if (earlier?.Term != sample.Term || sample.HighWatermark < earlier.LogEnd || sample.LeadsMs < LeadsMinMs)
+        {
+            return false;
+        }
+
+        // Nothing stale was appended after the earlier sample if that had the fence, so all such lie below the split.
+        if (earlier.FencedBelow < partitionCount)
         {
             return false;
         }
@@ -163,7 +169,10 @@ internal sealed class SplitDriver(
 
     private sealed record Sample(Term Term, long LeadsMs, long HighWatermark, long LogEnd, bool HoldsBatches)
     {
-        /// <summary>Null unless this broker leads the partition.</summary>
+        /// <summary>Batches that name a lower count are refused. Null if the feature level has no fences.</summary>
+        public int? FencedBelow { get; init; }
+
+        /// <summary>Raises the partition's fence. Null unless this broker leads the partition.</summary>
         public static Sample? Of(Shard shard, GroupId group)
         {
             if (shard.Find(group) is not { Machine: Partition { IsServing: true } partition } replica)
@@ -171,9 +180,14 @@ internal sealed class SplitDriver(
                 return null;
             }
 
+            partition.Fence.Raise();
+
             // The first leader has no predecessor whose batches could be retried.
             var leadsMs = replica.Term.Value <= 1 ? long.MaxValue : replica.NowMilliseconds - partition.LeaderSince;
-            return new(replica.Term, leadsMs, partition.HighWatermark, replica.Log.NextOffset, partition.HoldsBatches);
+            return new(replica.Term, leadsMs, partition.HighWatermark, replica.Log.NextOffset, partition.HoldsBatches)
+            {
+                FencedBelow = partition.Fence.IsSupported ? partition.Fence.CountMin : null,
+            };
         }
     }
 }

@@ -37,6 +37,7 @@ internal sealed class ProduceService(ClientServices services)
     /// <summary>Copies the batch before it returns. Ends the request with Complete or Fail, on any thread.</summary>
     /// <param name="sentBytes">The batch's size as sent, if its protocol's size limit counts that.</param>
     /// <param name="summary">Set by the Kafka listener for a <see cref="KafkaBatch"/> that it has validated.</param>
+    /// <param name="partitionCount">See <see cref="ProduceWork.PartitionCount"/>.</param>
     public void Produce(
         ServiceRequest request,
         PartitionKey target,
@@ -46,7 +47,8 @@ internal sealed class ProduceService(ClientServices services)
         bool backlog,
         bool isTransactional = false,
         int? sentBytes = null,
-        KafkaBatchSummary? summary = null)
+        KafkaBatchSummary? summary = null,
+        int partitionCount = 0)
     {
         if (FindPartition(request, target) is not { } partition
             || !ProduceAdmission.Admits(services, request, partition)
@@ -55,8 +57,7 @@ internal sealed class ProduceService(ClientServices services)
             return;
         }
 
-        request.Span?.SetTag("messaging.destination.name", partition.Topic)
-            .SetTag("messaging.destination.partition.id", partition.Partition);
+        TagSpan(request, partition);
         var length = (int)records.Length;
         if (!services.BytesWaiting.TryTake(length))
         {
@@ -87,9 +88,9 @@ internal sealed class ProduceService(ClientServices services)
         var work = ProduceWork.Of(
             _works.Of(request.Caller), partition, batch, header, isTransactional ? Acks.All : acks, reply);
         work.IsTransactional = isTransactional;
+        work.PartitionCount = partitionCount;
         work.DeadlineMilliseconds = Deadline(timeoutMs);
-        work.Refusal = CheckTopicLimits(partition, batch, mayExpand, summary, reply);
-        reply.Refusal = work.Refusal;
+        reply.Refusal = work.Refusal = CheckTopicLimits(partition, batch, mayExpand, summary, reply);
         work.MessageIds = BatchMessageIds.TryRead(batch.Span, header);
         work.TellsBacklog = backlog;
         work.Tenant = tenant;
@@ -102,7 +103,12 @@ internal sealed class ProduceService(ClientServices services)
     {
         if (work.Address.Config.Splits is { } splits)
         {
-            GrownTopicSteps.WatchKeys(request, work, splits.Last, isFromKafka);
+            // The parent's fence judges a batch that names its count, so its keys need not delay the split.
+            if (work.PartitionCount <= 0 || services.Metadata.Snapshot.FeatureLevel < FeatureLevel.ExactGrowth)
+            {
+                GrownTopicSteps.WatchKeys(request, work, splits.Last, isFromKafka);
+            }
+
             GrownTopicSteps.AskAncestors(request, work);
         }
 
@@ -113,6 +119,10 @@ internal sealed class ProduceService(ClientServices services)
             Post(work, request.ProduceReply);
         }
     }
+
+    private static void TagSpan(ServiceRequest request, PartitionInfo partition) => request.Span
+        ?.SetTag("messaging.destination.name", partition.Topic)
+        .SetTag("messaging.destination.partition.id", partition.Partition);
 
     private void FailAsBusy(ServiceRequest request) => request.Fail(
         ErrorCode.TooManyRequests,

@@ -30,6 +30,9 @@ internal sealed class MachineServices : ShardServices
     /// <summary>Says whether a topic's queue is about to be deleted if it is empty.</summary>
     public Func<string, bool> IsSealed { get; init; } = static _ => false;
 
+    /// <summary>Says how often the cluster has been recovered from a lost majority.</summary>
+    public Func<int> Recoveries { get; init; } = static () => 0;
+
     /// <summary>Says whether a broker session has ended, as far as this broker has heard.</summary>
     public Func<long, bool> HasSessionEnded { get; init; } = static _ => false;
 

@@ -152,6 +152,11 @@ internal sealed class BatchAppender : IPartitionFeature
             return;
         }
 
+        if (!_partition.Fence.Admits(work))
+        {
+            return;
+        }
+
         if (work.Refusal is { } refusal)
         {
             work.Fail(refusal.Error, refusal.Message);

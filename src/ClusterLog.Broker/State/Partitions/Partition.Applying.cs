@@ -181,6 +181,9 @@ internal sealed partial class Partition
             case TrackTermsCommand:
                 Terms ??= TermHistory.Begin(Checksum);
                 break;
+            case GrowthFenceCommand fence:
+                Fence.Applied = fence;
+                break;
             case HideCommand hide:
                 Ids?.Apply(hide);
                 break;

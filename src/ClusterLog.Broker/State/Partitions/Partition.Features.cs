@@ -46,6 +46,9 @@ internal sealed partial class Partition
         new(_ => null,
             (one, state) => state with { Horizon = one.Tombstones.Horizon },
             (one, state) => one.Tombstones.Restore(state.Horizon)),
+        new(_ => null,
+            (one, state) => state with { Fence = one.Fence.Applied },
+            (one, state) => one.Fence.Applied = state.Fence),
     ];
 
     private PartitionTransactions? UsedTransactions => Transactions is { Ledger.IsEmpty: false } ? Transactions : null;

@@ -34,6 +34,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         _durability = new PartitionDurability(this);
         _appender = new BatchAppender(this, services.ProducersMax);
         Trimmer = new PartitionTrimmer(this);
+        Fence = new GrowthFence(this);
         Tombstones = new HorizonTracker(this, services.Horizons);
         (Estimator, Records) = (new RecordEstimator(this), new RecordCounter(this));
         (Ages, Delays) = (new RecordAges(this), new DelayIndex(this));
@@ -79,6 +80,8 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
     } = null!;
 
     public PartitionTrimmer Trimmer { get; }
+
+    public GrowthFence Fence { get; }
 
     public HorizonTracker Tombstones { get; }
 

@@ -59,4 +59,7 @@ internal readonly record struct PartitionState(
 
     /// <summary>Null before the partition's <see cref="TrackIdsCommand"/>.</summary>
     public StoredIds? Ids { get; init; }
+
+    /// <summary>Null unless the partition is a parent of a growth.</summary>
+    public GrowthFenceCommand? Fence { get; init; }
 }

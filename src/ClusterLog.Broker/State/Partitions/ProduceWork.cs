@@ -69,6 +69,9 @@ internal sealed partial class ProduceWork : Proposal, IMessageIdWork
     /// <summary>If set, the batch is refused unless its producer and epoch have a transaction open here.</summary>
     public bool IsTransactional { get; set; }
 
+    /// <summary>The count by which the producer has placed the records; 0 or less if it has named none.</summary>
+    public int PartitionCount { get; set; }
+
     /// <summary>The message ids, one for each record and the default for those without; null where the batch has none.</summary>
     public KeyDigest[]? MessageIds { get; set; }
 
@@ -246,6 +249,7 @@ internal sealed partial class ProduceWork : Proposal, IMessageIdWork
         (MessageIds, Archived, Lookup, Offsets, IsTransactional) = (null, [], null, [], false);
         (Tenant, FreesSpace, Inherited) = (null, false, null);
         HasMetPace = false;
+        PartitionCount = 0;
         home?.Add(this);
     }
 

@@ -69,6 +69,12 @@ internal sealed partial record StoredPartition(
     [WireOptional(IfNull = NullField.WriteNil), WireCodec(typeof(ChangedDelaysCodec))]
     public ChangedDelays? Delays { get; init; }
 
+    [WireOptional]
+    public int FenceCount { get; init; }
+
+    [WireOptional]
+    public int FenceRecoveries { get; init; }
+
     /// <summary>Always written. Only the oldest stored states lack the horizon.</summary>
     private bool HasHorizon { get; } = true;
 
@@ -98,6 +104,8 @@ internal sealed partial record StoredPartition(
             Ids = state.Ids,
             Terms = state.Terms,
             Delays = state.Queues?.Delays,
+            FenceCount = state.Fence?.PartitionCount ?? 0,
+            FenceRecoveries = state.Fence?.Recoveries ?? 0,
         };
 
     public PartitionState ToState()
@@ -121,6 +129,7 @@ internal sealed partial record StoredPartition(
             Mirror = Mirror,
             Ids = Ids,
             Terms = Terms,
+            Fence = FenceCount > 0 ? new(FenceCount, FenceRecoveries) : null,
         };
     }
 

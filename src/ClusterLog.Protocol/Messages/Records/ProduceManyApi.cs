@@ -23,7 +23,12 @@ internal readonly partial record struct ProduceManyRequest(
 /// <summary>One batch of a ProduceMany request.</summary>
 [WireRecord]
 internal readonly partial record struct PartitionBatch(
-    int Partition, [WireField(ZeroCopy = true)] ReadOnlySequence<byte> Batch);
+    int Partition, [WireField(ZeroCopy = true)] ReadOnlySequence<byte> Batch)
+{
+    /// <summary>As in Produce.</summary>
+    [WireOptional]
+    public int PartitionCount { get; init; }
+}
 
 /// <summary>A batch of a ProduceMany request that was stored whole, and is not a duplicate.</summary>
 /// <param name="BaseOffset">The first record's offset; -1 with acks 0.</param>

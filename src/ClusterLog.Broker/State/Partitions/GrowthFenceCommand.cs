@@ -1,0 +1,11 @@
+using ClusterLog.Broker.State.Machines;
+using ClusterLog.Protocol.Serialization;
+using ClusterLog.Replication.Foundation.Features;
+
+namespace ClusterLog.Broker.State.Partitions;
+
+/// <summary>Sets a partition's <see cref="GrowthFence"/>. Needs <see cref="FeatureLevel.ExactGrowth"/>.</summary>
+/// <param name="PartitionCount">The lowest count that a batch may name from now on.</param>
+/// <param name="Recoveries">How often the cluster had been recovered from a lost majority.</param>
+[Command(124)]
+internal sealed partial record GrowthFenceCommand(int PartitionCount, int Recoveries) : IPartitionCommand;
