@@ -188,10 +188,10 @@ internal sealed partial class BrokerConnection
             {
                 if (_sharedBatches.Count == 0)
                 {
-                    _sharedBatches.Add(new(first.Request.Partition, first.Request.Batch));
+                    _sharedBatches.Add(first.ToShared());
                 }
 
-                _sharedBatches.Add(new(next.Request.Partition, next.Request.Batch));
+                _sharedBatches.Add(next.ToShared());
                 _inFlight.Add(++_nextCorrelationId, _waiting.Dequeue());
             }
         }

@@ -24,8 +24,8 @@ internal abstract class PendingProduce : PendingRequest
     /// <summary>Why it failed; null if it did not.</summary>
     public ClusterLogException? Error { get; private set; }
 
-    /// <summary>The most that its batch and partition number take in a ProduceMany request.</summary>
-    public long SharedBytesMax => Request.Batch.Length + 16;
+    /// <summary>The most that its batch, partition number and count take in a ProduceMany request.</summary>
+    public long SharedBytesMax => Request.Batch.Length + 24;
 
     // A traced request needs its own header, a shared result has no record ids, and a large batch gains nothing.
     private bool CanShare =>
@@ -39,6 +39,10 @@ internal abstract class PendingProduce : PendingRequest
             && (a.TopicId, a.Acks, a.TimeoutMs, a.Backlog, a.IsTransactional, a.Topic)
             == (b.TopicId, b.Acks, b.TimeoutMs, b.Backlog, b.IsTransactional, b.Topic);
     }
+
+    /// <summary>Its part of a ProduceMany request.</summary>
+    public PartitionBatch ToShared() =>
+        new(Request.Partition, Request.Batch) { PartitionCount = Request.PartitionCount };
 
     public override void WriteTo(IBufferWriter<byte> output, FrameBuffer scratch, uint correlationId) =>
         RequestFrame.Write(output, scratch, correlationId, Request, Trace);

@@ -23,11 +23,12 @@ internal static class BatchCalls
     /// Commits records as one batch, so all of them or none, and returns the first offset. Only attempts that surely
     /// stored nothing are repeated.
     /// </summary>
+    /// <param name="target">With the count by which the partition was chosen.</param>
     /// <param name="reportsAtOnce">Further transient errors that are not retried, such as backpressure.</param>
     /// <param name="wantsIdTime">Also returns the time of the record ids, such as the batch's append time.</param>
     public static async Task<(long Offset, DateTimeOffset? IdTime)> ProduceBatchAsync(
         this ClusterLogClient client,
-        (TopicPartition Partition, Guid TopicId) target,
+        (TopicPartition Partition, Guid TopicId, int PartitionCount) target,
         IReadOnlyList<ProducerRecord> records,
         bool wantsIdTime,
         Func<ErrorCode, bool> reportsAtOnce,
@@ -37,6 +38,7 @@ internal static class BatchCalls
         var request = new ProduceRequest(topic, number, Acks.All, access.BrokerTimeoutMs, Build(access, records))
         {
             TopicId = target.TopicId,
+            PartitionCount = target.PartitionCount,
             WantsRecordIds = wantsIdTime,
         };
         var stored = await access.RetryAsync(AttemptAsync, cancellationToken).ConfigureAwait(false);
@@ -68,6 +70,20 @@ internal static class BatchCalls
             }
         }
     }
+
+    /// <summary>Waits for the new partition count of a topic that has refused a batch as stale.</summary>
+    public static Task<int> FindGrownCountAsync(
+        this ClusterLogClient client, string topic, int staleCount, CancellationToken cancellationToken) =>
+        client.Access.RetryAsync(
+            async token =>
+            {
+                var snapshot = await client.Access.Metadata.RefreshAsync().WaitAsync(token).ConfigureAwait(false);
+                var count = snapshot.FindTopic(topic)?.Partitions.Count ?? 0;
+                return count > staleCount
+                    ? count
+                    : throw new ClusterLogException(ErrorCode.MetadataNotAvailable, $"Topic '{topic}' is growing.");
+            },
+            cancellationToken);
 
     // Not pooled: a connection may still be sending the bytes after the call has ended.
     private static ReadOnlySequence<byte> Build(ClusterAccess access, IReadOnlyList<ProducerRecord> records)

@@ -9,6 +9,9 @@ internal enum AppendResult
     /// <summary>It did not fit into the open batch, which was closed: choose a partition again and try again.</summary>
     BatchClosed,
 
+    /// <summary>The topic has grown since the partition was chosen: choose again.</summary>
+    TopicGrew,
+
     /// <summary>The buffer is full: wait until a batch is settled.</summary>
     BufferFull,
 

@@ -20,7 +20,6 @@ internal sealed partial class BatchAccumulator
 
     private readonly Lock _gate = new();
     private readonly Stack<ProducerBatch> _spares = [];
-    private readonly Queue<ProducerBatch> _ready = [];
     private readonly HashSet<ProducerBatch> _unsettled = [];
     private readonly BufferBudget _budget;
     private readonly TimeProvider _time;
@@ -29,6 +28,7 @@ internal sealed partial class BatchAccumulator
     private readonly int _batchBytesMax;
     private readonly int _reserveBytes;
     private readonly long _lingerTicks;
+    private Queue<ProducerBatch> _ready = [];
     private ProducerBatch? _open;
 
     // The next is likely to be as long, and then is not copied as it grows.
@@ -70,8 +70,10 @@ internal sealed partial class BatchAccumulator
     public CompressionType Compression { get; set; }
 
     /// <summary>Puts a record of at most <paramref name="bytesMax"/> encoded bytes into the open batch.</summary>
+    /// <param name="partitionCount">See <see cref="Placement.PartitionCount"/>.</param>
     public AppendResult TryAppend(
-        in ProducerRecord record, ReadOnlySpan<WireHeader> headers, long bytesMax, object? handler)
+        in ProducerRecord record, ReadOnlySpan<WireHeader> headers, long bytesMax, object? handler,
+        int partitionCount = 0)
     {
         AppendResult result;
         ProducerBatch? open;
@@ -81,7 +83,7 @@ internal sealed partial class BatchAccumulator
         lock (_gate)
         {
             (open, life) = (_open, _open?.Life ?? 0);
-            result = AppendLocked(record, headers, bytesMax, handler, now, out mustWake);
+            result = AppendLocked(record, headers, bytesMax, handler, partitionCount, now, out mustWake);
             isAlone = mustWake && _lingerTicks == 0 && _open?.ReservedBytes == _budget.Used;
         }
 
@@ -185,33 +187,6 @@ internal sealed partial class BatchAccumulator
         }
     }
 
-    /// <summary>A batch has been reported and its memory is free: its bytes go back to the budget.</summary>
-    public void Release(ProducerBatch batch)
-    {
-        var bytes = batch.ReservedBytes;
-        batch.Release();
-        lock (_gate)
-        {
-            _unsettled.Remove(batch);
-            _heldBytes -= bytes;
-            if (_spares.Count < SparesMax)
-            {
-                _spares.Push(batch);
-            }
-        }
-
-        _budget.Release(bytes);
-    }
-
-    /// <summary>Adds the tasks of all batches whose outcome is open.</summary>
-    public void CollectUnsettled(List<Task> tasks)
-    {
-        lock (_gate)
-        {
-            tasks.AddRange(_unsettled.Select(static batch => batch.WhenSettled()));
-        }
-    }
-
     /// <summary>Takes no more records from now on.</summary>
     public void End()
     {
@@ -226,6 +201,7 @@ internal sealed partial class BatchAccumulator
         ReadOnlySpan<WireHeader> headers,
         long bytesMax,
         object? handler,
+        int partitionCount,
         long now,
         out bool mustWake)
     {
@@ -233,6 +209,11 @@ internal sealed partial class BatchAccumulator
         if (_ended)
         {
             return AppendResult.Ended;
+        }
+
+        if (partitionCount > 0 && partitionCount < _partitionCountMin)
+        {
+            return AppendResult.TopicGrew;
         }
 
         var sizeBytes = _open?.SizeBytesBefore(record) ?? RecordBatchHeader.Size;
@@ -261,7 +242,7 @@ internal sealed partial class BatchAccumulator
             _heldBytes += missing;
         }
 
-        _open!.Append(record, headers, handler, now);
+        _open!.Append(record, headers, handler, now, partitionCount);
         mustWake |= EndsLinger(_open, now);
         return AppendResult.Appended;
     }

@@ -63,6 +63,9 @@ internal sealed class BufferBudget
         return false;
     }
 
+    /// <summary>Takes bytes even beyond the limit, for records that are in the buffer already.</summary>
+    public void Reserve(long bytes) => Interlocked.Add(ref _used, bytes);
+
     /// <summary>Gives bytes back.</summary>
     public void Release(long bytes)
     {

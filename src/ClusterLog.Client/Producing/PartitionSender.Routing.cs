@@ -96,7 +96,7 @@ internal sealed partial class PartitionSender
     private void PublishHealth()
     {
         var oldest = _inFlight.Count > 0 ? _inFlight[0] : null;
-        _isRetrying = oldest?.LastError is not null;
+        _isRetrying = oldest?.LastError is not null || IsHeldByAncestor();
         Volatile.Write(ref _slowAt, (oldest?.SentAt + _access.Time.ToTimestamps(SlowAfter)) ?? long.MaxValue);
         Volatile.Write(ref _isHealthCheckDue, 1);
     }

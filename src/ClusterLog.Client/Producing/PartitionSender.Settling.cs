@@ -173,6 +173,9 @@ internal sealed partial class PartitionSender
         // A batch before it is still to be stored, so the leader was right, and will take it when that one is.
         ErrorCode.OutOfOrderSequence or ErrorCode.UnknownProducer => _inFlight[0] != batch || _mustReseal,
 
+        // Its records are partitioned again once the batches before it are settled.
+        ErrorCode.StalePartitionCount => true,
+
         // Bytes that were damaged on their way arrive whole with another attempt; bytes that were damaged here never do.
         ErrorCode.CorruptBatch => batch.IsIntact,
         _ when IsCompressionRefused(batch, error) => true,

@@ -75,7 +75,10 @@ internal sealed partial class PartitionSender
     public BatchAccumulator Accumulator { get; }
 
     /// <summary>The topic that it sends to.</summary>
-    public required TopicBinding Topic { private get; init; }
+    public required TopicBinding Topic { get; init; }
+
+    /// <summary>The number of its partition.</summary>
+    public int Number => _partition.Partition;
 
     /// <summary>When the loop is to call <see cref="Advance"/> again; kept by the loop.</summary>
     public long ScheduledAt { get; set; } = long.MaxValue;
@@ -94,6 +97,7 @@ internal sealed partial class PartitionSender
     public long Advance(long now)
     {
         Interlocked.Exchange(ref _isDirty, 0);
+        WakeHeldChildren();
         while (_returned.TryDequeue(out var exchange))
         {
             Settle(exchange, now);
@@ -116,7 +120,7 @@ internal sealed partial class PartitionSender
     /// </summary>
     public bool TrySendAlone(long now)
     {
-        if (_inFlight.Count > 0 || _isRecovering || _isSequenceBroken || _identity is null
+        if (_inFlight.Count > 0 || _isRecovering || _isSequenceBroken || _identity is null || IsHeldByAncestor()
             || !Accumulator.IsDue(now, isIdle: true, out _) || IsInEarlierTransaction || !TryGetOpenConnection(now, out var connection))
         {
             return false;
@@ -127,33 +131,13 @@ internal sealed partial class PartitionSender
         return true;
     }
 
-    /// <summary>Gives the batches in flight, none of which is stored, consecutive sequences under a new producer id.</summary>
-    private bool TryReseal(long now, out long wakeAt)
-    {
-        if (_isSequenceBroken)
-        {
-            (_spentIdentity, _identity) = (_identity ?? _spentIdentity, null);
-            (_nextSequence, _isSequenceBroken) = (0, false);
-        }
-
-        wakeAt = long.MaxValue;
-        if (_inFlight.Count > 0 && !TryGetIdentity(now, out wakeAt))
-        {
-            return false;
-        }
-
-        foreach (var batch in _inFlight)
-        {
-            batch.Seal(_identity!, _options.Idempotent ? _nextSequence : -1, _sealedBatches++);
-            _nextSequence = ProducerSequence.Add(_nextSequence, batch.Count);
-        }
-
-        _mustReseal = false;
-        return true;
-    }
-
     private long SendAgain(long now)
     {
+        if (_inFlight is [{ LastError.Code: ErrorCode.StalePartitionCount }, ..])
+        {
+            Repartition();
+        }
+
         if (_mustReseal && !TryReseal(now, out var identifiedAt))
         {
             return identifiedAt;
@@ -195,6 +179,11 @@ internal sealed partial class PartitionSender
 
     private long SendNew(long now)
     {
+        if (IsHeldByAncestor())
+        {
+            return long.MaxValue;
+        }
+
         // Over a quota, pipelined batches would only be rejected and sent again.
         while (HasRoom(now) && (_inFlight.Count == 0 || now >= _throttledUntil))
         {
@@ -235,6 +224,7 @@ internal sealed partial class PartitionSender
     {
         var batch = Accumulator.Take();
         Seal(batch);
+        batch.NamedCount = CountToName(batch);
         _inFlight.Add(batch);
         Send(batch, connection, isAlone);
     }
@@ -271,6 +261,7 @@ internal sealed partial class PartitionSender
             WantsRecordIds = _options.ReportIds,
             TopicId = _topicId!.Value,
             IsTransactional = _transaction is not null,
+            PartitionCount = batch.NamedCount,
         };
         var frameBytesMax = connection.Handshake.FrameBytesMaxFor(batch.Count);
         if (batch.Bytes.Length > frameBytesMax)

@@ -26,7 +26,7 @@ public sealed partial class Producer
         var topic = FindTopic(name)
             ?? AddTopic(await _access.Metadata.GetTopicAsync(name, cancellationToken).ConfigureAwait(false));
         var route = new ProducerRecord(name) { Partition = 0 };
-        while (!topic.Choose(route).Accumulator.TryAppendAll(records, headers, bytesMax, handlerOf))
+        while (!topic.Choose(route).Sender.Accumulator.TryAppendAll(records, headers, bytesMax, handlerOf))
         {
             await (_access.Time.GetElapsedTime(start) < Options.DeliveryTimeout
                 ? Task.Delay(RoomCheckInterval, _access.Time, cancellationToken)

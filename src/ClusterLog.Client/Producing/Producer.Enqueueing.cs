@@ -76,11 +76,14 @@ public sealed partial class Producer
             topic = FollowsTopicLimits ? null : throw TooLarge(record, bytesMax, Options.RecordBytesMax);
         }
 
-        var binding = topic?.GetBinding();
-        var queue = topic is null ? WaitingRecords.Unassigned : Put(topic, WaitingRecords.Unassigned, record, headers, bytesMax, handler);
-        return queue is null
-            ? ValueTask.CompletedTask
-            : new ValueTask(_waiting.AddAsync(queue.Value, new WaitingRecord(record, handler, cancellationToken) { RoutedFor = binding }));
+        Placement? queue = null;
+        if (topic is not null && TryPut(topic, ref queue, record, headers, bytesMax, handler))
+        {
+            return ValueTask.CompletedTask;
+        }
+
+        var waiting = new WaitingRecord(record, handler, cancellationToken) { Placement = queue };
+        return new ValueTask(_waiting.AddAsync(queue?.Sender.Number ?? WaitingRecords.Unassigned, waiting));
     }
 
     private bool FollowsTopicLimits => Options.RecordBytesMax == ProtocolLimits.RecordBytesMax;
@@ -112,15 +115,21 @@ public sealed partial class Producer
         return topic;
     }
 
-    /// <summary>Returns null if the record is in the buffer, else the queue of <see cref="WaitingRecords"/> in which it has to wait.</summary>
-    /// <param name="assigned">The partition in whose queue the record is first, or <see cref="WaitingRecords.Unassigned"/>.</param>
-    private int? Put(
-        TopicProducer topic, int assigned, in ProducerRecord record, ReadOnlySpan<WireHeader> headers, long bytesMax, object? handler)
+    /// <summary>True if the record is in the buffer, and false if it has to wait.</summary>
+    /// <param name="queue">The partition in whose queue the record is first or has to wait; null for none.</param>
+    private bool TryPut(
+        TopicProducer topic,
+        ref Placement? queue,
+        in ProducerRecord record,
+        ReadOnlySpan<WireHeader> headers,
+        long bytesMax,
+        object? handler)
     {
         if (record.DeliverAfter is not null || record.ExpireAfter is not null)
         {
             // The topic is known, so a handshake has measured the skew.
-            return Put(topic, assigned, record.ToBrokerTime(_access.Connections.Skew.Milliseconds), headers, bytesMax, handler);
+            var corrected = record.ToBrokerTime(_access.Connections.Skew.Milliseconds);
+            return TryPut(topic, ref queue, corrected, headers, bytesMax, handler);
         }
 
         if (record.Delivery.ExpiresAt != 0 && !_access.Connections.SupportsExpiry)
@@ -130,19 +139,22 @@ public sealed partial class Producer
 
         while (true)
         {
-            var (accumulator, partition, isSticky) = topic.Choose(record);
-            var result = assigned == WaitingRecords.Unassigned && _waiting.Contains(record.Topic, partition)
+            var placement = topic.Choose(record, queue);
+            var mustWait = (queue is null && _waiting.Contains(record.Topic, placement.Sender.Number))
+                || _waiting.HasOlderFor((queue ?? placement).Sender);
+            var result = mustWait
                 ? AppendResult.BufferFull
-                : accumulator.TryAppend(record, headers, bytesMax, handler);
+                : placement.Sender.Accumulator.TryAppend(record, headers, bytesMax, handler, placement.PartitionCount);
             switch (result)
             {
                 case AppendResult.Appended:
-                    return null;
+                    return true;
                 case AppendResult.BufferFull:
-                    return isSticky || assigned != WaitingRecords.Unassigned ? assigned : partition;
+                    queue ??= placement.IsSticky ? null : placement;
+                    return false;
                 case AppendResult.Ended:
                     throw new ObjectDisposedException(nameof(Producer));
-                case AppendResult.BatchClosed:
+                case AppendResult.BatchClosed or AppendResult.TopicGrew:
                     break;
             }
         }
@@ -174,19 +186,15 @@ public sealed partial class Producer
             }
         }
 
-        if (assigned == WaitingRecords.Unassigned)
+        var queue = waiting.Placement;
+        if (TryPut(topic, ref queue, record, headers, bytesMax, waiting.Handler))
         {
-            waiting.RoutedFor = topic.GetBinding();
-        }
-        else if (waiting.RoutedFor == topic.GetBinding())
-        {
-            // It keeps its partition when the topic grows: in another one it would follow later records of its key.
-            record = record with { Partition = assigned };
+            return null;
         }
 
-        var queue = Put(topic, assigned, record, headers, bytesMax, waiting.Handler);
-        _isShortOfRoom |= queue is not null;
-        return queue;
+        waiting.Placement = queue;
+        _isShortOfRoom = true;
+        return queue?.Sender.Number ?? WaitingRecords.Unassigned;
     }
 
     private TopicProducer? TryAddTopic(WaitingRecord waiting) =>
@@ -205,12 +213,16 @@ public sealed partial class Producer
         var count = found.Partitions.Count;
         var sticky = new StickyPartition(_access.Backoff.Choose(count), _access.Time);
         var topic = new TopicProducer(
-            found, _identities, sticky, _access.Metadata, Options.Partitioner, (partition, binding, onBatchClosed) =>
+            found, _identities, sticky, _access.Metadata, Options.Partitioner,
+            (owner, number, binding, ancestors, onClosed) =>
             {
+                var partition = new TopicPartition(found.Name, number);
                 var sender = new PartitionSender(
-                    _access, Options, _counters, _unheard, _identities, _budget, _loop, partition, onBatchClosed)
+                    _access, Options, _counters, _unheard, _identities, _budget, _loop, partition, onClosed)
                 {
                     Topic = binding,
+                    Owner = owner,
+                    Ancestors = ancestors,
                 };
                 _loop.Add(sender);
                 return sender;

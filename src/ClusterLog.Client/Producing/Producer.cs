@@ -144,6 +144,19 @@ public sealed partial class Producer : IProducer
     private async Task SettleAsync(CancellationToken cancellationToken)
     {
         await _waiting.WhenDrainedAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        long moves;
+        do
+        {
+            // When a topic has grown, a batch can also end by handing its records to other batches.
+            moves = _counters.Moves;
+            await Task.WhenAll(CloseBatches()).WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+        while (moves != _counters.Moves);
+    }
+
+    /// <returns>The tasks of all unsettled batches.</returns>
+    private List<Task> CloseBatches()
+    {
         var batches = new List<Task>();
         foreach (var topic in _topics.Values)
         {
@@ -154,6 +167,6 @@ public sealed partial class Producer : IProducer
             }
         }
 
-        await Task.WhenAll(batches).WaitAsync(cancellationToken).ConfigureAwait(false);
+        return batches;
     }
 }

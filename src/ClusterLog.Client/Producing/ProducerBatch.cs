@@ -15,7 +15,7 @@ namespace ClusterLog.Client.Producing;
 /// </summary>
 [SuppressMessage(
     "Design", "CA1001", Justification = "Release ends its life, and must not be called while it is being sent.")]
-internal sealed class ProducerBatch(TimeProvider time)
+internal sealed partial class ProducerBatch(TimeProvider time)
 {
     private const int HandlersMin = 64;
 
@@ -28,9 +28,8 @@ internal sealed class ProducerBatch(TimeProvider time)
     private long _openedUnixMs;
     private bool _isFinal;
     private ProducerIdentity _identity = ProducerIdentity.None;
-    private int _baseSequence = -1;
     private object?[] _handlers = [];
-    private long[] _enqueuedAt = [];
+    private Origin[] _origins = [];
 
     /// <summary>How often it has been opened. Under the lock of the accumulator.</summary>
     public long Life { get; private set; }
@@ -63,6 +62,15 @@ internal sealed class ProducerBatch(TimeProvider time)
 
     /// <summary>How many batches of its partition were sealed before it.</summary>
     public long Number { get; private set; }
+
+    /// <summary>The sequence of its first record, once it is sealed.</summary>
+    public int BaseSequence { get; private set; } = -1;
+
+    /// <summary>The count by which its records were placed; 0 if none of them depends on it.</summary>
+    public int PartitionCount { get; private set; }
+
+    /// <summary>The count that its requests name: its own, or the lower one of the batch that it follows.</summary>
+    public int NamedCount { get; set; }
 
     /// <summary>Whether an attempt is under way.</summary>
     public bool IsSent { get; set; }
@@ -99,14 +107,18 @@ internal sealed class ProducerBatch(TimeProvider time)
         }
 
         _builder.Renew(capacityBytes);
-        (_handlers, _enqueuedAt) = (ArrayPool<object?>.Shared.Rent(HandlersMin), ArrayPool<long>.Shared.Rent(HandlersMin));
+        _handlers = ArrayPool<object?>.Shared.Rent(HandlersMin);
+        _origins = ArrayPool<Origin>.Shared.Rent(HandlersMin);
         (OpenedAt, _openedUnixMs) = (now, time.GetUtcNow().ToUnixTimeMilliseconds());
         (ReservedBytes, SentAt, Attempts, LastError, IsReported, _settled) = (0, null, 0, null, false, null);
         RecordErrors = [];
+        PartitionCount = 0;
     }
 
     /// <summary>Adds a record. The handler is null, an action, or a task's source.</summary>
-    public void Append(in ProducerRecord record, ReadOnlySpan<WireHeader> headers, object? handler, long now)
+    /// <param name="partitionCount">See <see cref="Placement.PartitionCount"/>.</param>
+    public void Append(
+        in ProducerRecord record, ReadOnlySpan<WireHeader> headers, object? handler, long now, int partitionCount = 0)
     {
         var timestamp = record.Timestamp is { } given
             ? given.ToUnixTimeMilliseconds()
@@ -117,14 +129,15 @@ internal sealed class ProducerBatch(TimeProvider time)
             _handlers = Grow(_handlers);
         }
 
-        if (index == _enqueuedAt.Length)
+        if (index == _origins.Length)
         {
-            _enqueuedAt = Grow(_enqueuedAt);
+            _origins = Grow(_origins);
         }
 
         _builder.Append(timestamp, record.Key, record.Value, headers, record.Delivery);
         _handlers[index] = handler;
-        _enqueuedAt[index] = now;
+        _origins[index] = new(now, partitionCount);
+        PartitionCount = Math.Max(PartitionCount, partitionCount);
     }
 
     /// <summary>Compresses the records of a closed batch, unless somebody has done so or that life is over. Any thread.</summary>
@@ -143,7 +156,7 @@ internal sealed class ProducerBatch(TimeProvider time)
     /// <summary>Fixes the bytes. A batch gets its identity and sequence once, and keeps them however often it is sent.</summary>
     public void Seal(ProducerIdentity identity, int baseSequence, long number)
     {
-        (_identity, _baseSequence, Number) = (identity, baseSequence, number);
+        (_identity, BaseSequence, Number) = (identity, baseSequence, number);
         Bytes = _builder.Build(identity.Id, identity.Epoch, baseSequence);
     }
 
@@ -151,44 +164,7 @@ internal sealed class ProducerBatch(TimeProvider time)
     public void Decompress()
     {
         _builder.Decompress();
-        Bytes = _builder.Build(_identity.Id, _identity.Epoch, _baseSequence);
-    }
-
-    /// <summary>
-    /// Moves the records that break a rule to a new batch, which the caller releases. This one must then be sealed again. Null, and
-    /// nothing changes, if all records or none break it. No attempt may be under way.
-    /// </summary>
-    public ProducerBatch? TryRemove(RecordRule rule)
-    {
-        List<(BatchRecord Record, bool IsRefused)> records = [];
-        var isOpen = RecordBatchReader.TryOpen(Bytes.ToArray(), out var reader).IsValid;
-        while (isOpen && reader.TryRead(out var read))
-        {
-            records.Add((read, rule.IsBrokenBy(read, records.Count, reader.Encoded.Length)));
-        }
-
-        if (records.Count != Count || records.TrueForAll(one => one.IsRefused == records[0].IsRefused))
-        {
-            return null;
-        }
-
-        var refused = new ProducerBatch(time);
-        refused.Open(capacityBytes: 0, OpenedAt);
-        _builder.Clear();
-        for (var i = 0; i < records.Count; i++)
-        {
-            var (record, isRefused) = records[i];
-            var copy = new ProducerRecord(string.Empty, record.Value)
-            {
-                Key = record.Key,
-                Timestamp = DateTimeOffset.FromUnixTimeMilliseconds(record.Timestamp),
-                Delivery = record.Delivery,
-            };
-            (isRefused ? refused : this).Append(copy, record.Headers, _handlers[i], _enqueuedAt[i]);
-        }
-
-        _builder.Compress(reader.Header.Attributes.Compression);
-        return refused;
+        Bytes = _builder.Build(_identity.Id, _identity.Epoch, BaseSequence);
     }
 
     /// <summary>The trace of the first record that has one: a request can belong to one only.</summary>
@@ -243,8 +219,8 @@ internal sealed class ProducerBatch(TimeProvider time)
             var isDuplicate = isKnown && offset < 0;
             var own = RecordErrors.Length == Count ? RecordErrors[i] : error;
             var holder = partitions.Count > i ? new(partition.Topic, partitions[i]) : partition;
-            var report = new DeliveryReport(
-                holder, new Offset(isDuplicate ? ~offset : offset), time.GetElapsedTime(_enqueuedAt[i], now), own)
+            var latency = time.GetElapsedTime(_origins[i].EnqueuedAt, now);
+            var report = new DeliveryReport(holder, new Offset(isDuplicate ? ~offset : offset), latency, own)
             {
                 Backlog = backlog,
                 IsDuplicate = isDuplicate,
@@ -261,8 +237,11 @@ internal sealed class ProducerBatch(TimeProvider time)
             }
         }
 
-        Interlocked.Exchange(ref _settled, Over)?.TrySetResult();
+        MarkSettled();
     }
+
+    /// <summary>Completes <see cref="WhenSettled"/>. Its records have been reported, or are in other batches.</summary>
+    public void MarkSettled() => Interlocked.Exchange(ref _settled, Over)?.TrySetResult();
 
     /// <summary>Gives the memory back. Nothing may be sending it any more.</summary>
     public void Release()
@@ -275,8 +254,8 @@ internal sealed class ProducerBatch(TimeProvider time)
         }
 
         ArrayPool<object?>.Shared.Return(_handlers, clearArray: true);
-        ArrayPool<long>.Shared.Return(_enqueuedAt);
-        (_handlers, _enqueuedAt) = ([], []);
+        ArrayPool<Origin>.Shared.Return(_origins);
+        (_handlers, _origins) = ([], []);
     }
 
     private static QueueBacklog ToBacklog(ReportedBacklog told) => new(
@@ -293,4 +272,6 @@ internal sealed class ProducerBatch(TimeProvider time)
         ArrayPool<T>.Shared.Return(array, clearArray: true);
         return larger;
     }
+
+    private readonly record struct Origin(long EnqueuedAt, int PartitionCount);
 }

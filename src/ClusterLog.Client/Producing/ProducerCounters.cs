@@ -11,6 +11,12 @@ internal sealed class ProducerCounters
     private long _retries;
     private long _acknowledged;
     private long _failed;
+    private long _moves;
+
+    /// <summary>How often records have moved to other batches, after a topic has grown.</summary>
+    public long Moves => Interlocked.Read(ref _moves);
+
+    public void CountMove() => Interlocked.Increment(ref _moves);
 
     public void CountBatch(string topic, int bytes)
     {

@@ -13,8 +13,11 @@ internal sealed class TopicProducer
     private readonly MetadataCache _metadata;
     private readonly Partitioner? _partitioner;
     private readonly StickyPartition _sticky;
-    private readonly Func<TopicPartition, TopicBinding, BatchClosed, PartitionSender> _makeSender;
+    private readonly MakeSender _makeSender;
     private readonly ProducerIdentitySource _identities;
+
+    // The partition counts that this producer has seen of the bound topic, lowest first.
+    private readonly List<int> _counts = [];
     private TopicBinding _binding;
     private volatile PartitionSender[] _senders = [];
     private volatile PartitionSender[] _allSenders = [];
@@ -32,7 +35,7 @@ internal sealed class TopicProducer
         StickyPartition sticky,
         MetadataCache metadata,
         Partitioner? partitioner,
-        Func<TopicPartition, TopicBinding, BatchClosed, PartitionSender> makeSender)
+        MakeSender makeSender)
     {
         Name = topic.Name;
         _binding = new TopicBinding(Name, topic.TopicId);
@@ -43,6 +46,9 @@ internal sealed class TopicProducer
         _sticky = sticky;
         Grow([], topic.Partitions.Count);
     }
+
+    public delegate PartitionSender MakeSender(
+        TopicProducer owner, int partition, TopicBinding binding, Placement[] ancestors, BatchClosed onBatchClosed);
 
     public string Name { get; }
 
@@ -56,29 +62,61 @@ internal sealed class TopicProducer
     /// The partition that the record names, or the partitioner, or that of its key's hash, or of its message id's, or, without any of
     /// them, the sticky one.
     /// </summary>
-    public (BatchAccumulator Accumulator, int Partition, bool IsSticky) Choose(in ProducerRecord record)
+    /// <param name="earlier">The partition in whose queue the record has waited, if any.</param>
+    public Placement Choose(in ProducerRecord record, Placement? earlier = null)
     {
         FollowMetadata();
         var senders = _senders;
+        if (earlier is { } kept && kept.Sender.Topic == senders[0].Topic)
+        {
+            if (kept.PartitionCount == 0 || kept.PartitionCount == senders.Length)
+            {
+                return kept;
+            }
+
+            // Only the children of a growth to a multiple wait for it. Elsewhere it would follow later records.
+            if (senders.Length % kept.PartitionCount != 0)
+            {
+                return kept with { PartitionCount = 0 };
+            }
+        }
+
+        return Place(record, senders) ?? new(senders[_sticky.Choose(senders)], PartitionCount: 0, IsSticky: true);
+    }
+
+    /// <summary>The record's partition among these; null if any will do.</summary>
+    public Placement? Place(in ProducerRecord record, PartitionSender[] senders)
+    {
         var chosen = record.Partition ?? _partitioner?.Invoke(record, senders.Length) ?? record switch
         {
             { Key: { } key } => KeyHash.PartitionOf(key.Span, senders.Length),
             { MessageId: { } id } => KeyHash.PartitionOf(Encoding.UTF8.GetBytes(id), senders.Length),
             _ => default(int?),
         };
-        var partition = chosen ?? _sticky.Choose(senders);
+        if (chosen is not { } partition)
+        {
+            return null;
+        }
+
         return (uint)partition < (uint)senders.Length
-            ? (senders[partition].Accumulator, partition, chosen is null)
+            ? new(senders[partition], record.Partition is null ? senders.Length : 0)
             : throw new ClusterLogException(
                 ErrorCode.UnknownPartition,
                 PartitionText.NotFound(Name, partition, senders.Length));
     }
 
-    /// <summary>The current binding, which changes when the topic is created again.</summary>
-    public TopicBinding GetBinding()
+    /// <summary>
+    /// The partitions as of the next count that this producer has used; null if it knows of none. Records move one
+    /// growth at a time, so that they stay ahead of the later records of their keys, which each count has placed.
+    /// </summary>
+    public PartitionSender[]? FindSendersAfter(TopicBinding binding, int partitionCount)
     {
         FollowMetadata();
-        return _binding;
+        lock (_gate)
+        {
+            var next = _counts.Find(count => count > partitionCount);
+            return binding == _binding && next > 0 ? _senders[..next] : null;
+        }
     }
 
     private void FollowMetadata()
@@ -97,6 +135,7 @@ internal sealed class TopicProducer
                 // Sequences restart at 0, and the topic may know the current producer id: a restore brings earlier topics back.
                 _identities.Retire();
                 _binding = new TopicBinding(Name, snapshot.FindTopicId(Name));
+                _counts.Clear();
                 Grow([], count);
             }
             else if (count > _senders.Length)
@@ -110,8 +149,20 @@ internal sealed class TopicProducer
 
     private void Grow(PartitionSender[] kept, int partitionCount)
     {
+        // First, so that no ancestor gets a record by an earlier count once its children exist.
+        foreach (var sender in kept)
+        {
+            sender.Accumulator.OnTopicGrew(partitionCount);
+        }
+
+        var divisors = _counts.FindAll(count => partitionCount % count == 0);
         PartitionSender[] added = [.. Enumerable.Range(kept.Length, partitionCount - kept.Length).Select(partition => _makeSender(
-            new TopicPartition(Name, partition), _binding, isDue => _sticky.OnBatchClosed(partition, isDue, _senders)))];
+            this,
+            partition,
+            _binding,
+            [.. divisors.Select(count => new Placement(kept[partition % count], count))],
+            isDue => _sticky.OnBatchClosed(partition, isDue, _senders)))];
+        _counts.Add(partitionCount);
         _allSenders = [.. _allSenders, .. added];
         _senders = [.. kept, .. added];
     }

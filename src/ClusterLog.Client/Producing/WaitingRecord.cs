@@ -21,8 +21,8 @@ internal sealed class WaitingRecord
 
     public object? Handler { get; }
 
-    /// <summary>The topic for which its partition was chosen; null before that.</summary>
-    public TopicBinding? RoutedFor { get; set; }
+    /// <summary>The partition in whose queue it waits; null in its topic's queue.</summary>
+    public Placement? Placement { get; set; }
 
     public TaskCompletionSource Completion => _completion;
 

@@ -25,6 +25,7 @@ internal sealed class WaitingRecords(
 
     // Changed under the lock. Invariant: no queue is empty.
     private readonly ConcurrentDictionary<(string Topic, int Partition), Queue<WaitingRecord>> _queues = new();
+    private readonly ConcurrentDictionary<Placement, int> _countsByPlacement = new();
     private readonly Lock _gate = new();
     private readonly AsyncSignal _arrived = new();
     private volatile int _count;
@@ -32,6 +33,10 @@ internal sealed class WaitingRecords(
 
     /// <summary>Whether records wait in this queue, which a later record must not overtake.</summary>
     public bool Contains(string topic, int partition) => _count > 0 && _queues.ContainsKey((topic, partition));
+
+    /// <summary>Whether records from before a growth wait in the queue of an ancestor, and may belong here.</summary>
+    public bool HasOlderFor(PartitionSender sender) =>
+        _count > 0 && Array.Exists(sender.Ancestors, _countsByPlacement.ContainsKey);
 
     /// <summary>Adds a record to the end of a queue of its topic. Completes when it is in the buffer.</summary>
     public Task AddAsync(int partition, WaitingRecord waiting)
@@ -132,6 +137,11 @@ internal sealed class WaitingRecords(
                     Enqueue(assigned, waiting);
                 }
 
+                if (partition != Unassigned)
+                {
+                    Count(waiting.Placement!.Value, -1);
+                }
+
                 queue.Dequeue();
                 _count--;
                 if (queue.Count == 0)
@@ -177,12 +187,26 @@ internal sealed class WaitingRecords(
     private void Enqueue(int partition, WaitingRecord waiting)
     {
         var queue = _queues.GetOrAdd((waiting.Record.Topic, partition), static _ => []);
+        if (partition != Unassigned)
+        {
+            Count(waiting.Placement!.Value, 1);
+        }
+
         queue.Enqueue(waiting);
         _count++;
         if (queue.Count == 1)
         {
             _arrived.Set();
             wake.Set();
+        }
+    }
+
+    private void Count(Placement placement, int change)
+    {
+        var count = _countsByPlacement[placement] = _countsByPlacement.GetValueOrDefault(placement) + change;
+        if (count == 0)
+        {
+            _countsByPlacement.TryRemove(placement, out _);
         }
     }
 

@@ -38,25 +38,37 @@ internal sealed class Publishing
         var topic = await call.FindTopicAsync(name);
         await call.FollowAsync(topic);
         var unkeyed = (int)(Interlocked.Increment(ref _turn) % topic.Partitions);
-        var byPartition = Enumerable.Range(0, records.Length)
-            .GroupBy(i => records[i].Key is { } key ? BatchCalls.PartitionOf(key.Span, topic.Partitions) : unkeyed);
         var ids = new string[records.Length];
         var hasAppendTime = call.Broker.DescribeTopic(stored) is { HasAppendTime: true };
-        await Task.WhenAll(byPartition.Select(async indexes =>
-        {
-            // One after the other, so that a failure leaves no gap in the order.
-            foreach (var batch in Split(indexes, request, Math.Min(BatchBytesMax, call.Host.FrameBytesMax / 2)))
-            {
-                var partition = new TopicPartition(stored, indexes.Key);
-                var (offset, idTime) = await call.Client.ProduceBatchAsync(
-                    (partition, topic.Id), batch.ConvertAll(i => records[i]), wantsIdTime: hasAppendTime,
-                    Backpressure.Is, call.Aborted);
-                var lineage = await call.Broker.GetLineageAsync(topic.Name, call.Aborted);
-                batch.ForEach(i => ids[i] = PubSubView.IdOf(partition, offset++, idTime ?? now, lineage));
-            }
-        }));
+        await StoreAsync(Enumerable.Range(0, records.Length), topic.Partitions);
         call.Connection?.Record(ResourceUse.Producer(stored));
         return new() { MessageIds = { ids } };
+
+        Task StoreAsync(IEnumerable<int> indexes, int count) => Task.WhenAll(indexes
+            .GroupBy(i => records[i].Key is { } key ? BatchCalls.PartitionOf(key.Span, count) : unkeyed)
+            .Select(group => StoreInPartitionAsync(group, count)));
+
+        async Task StoreInPartitionAsync(IGrouping<int, int> indexes, int count)
+        {
+            var partition = new TopicPartition(stored, indexes.Key);
+            try
+            {
+                // One after the other, so that a failure leaves no gap in the order.
+                foreach (var batch in Split(indexes, request, Math.Min(BatchBytesMax, call.Host.FrameBytesMax / 2)))
+                {
+                    var (offset, idTime) = await call.Client.ProduceBatchAsync(
+                        (partition, topic.Id, count), batch.ConvertAll(i => records[i]), wantsIdTime: hasAppendTime,
+                        Backpressure.Is, call.Aborted);
+                    var lineage = await call.Broker.GetLineageAsync(topic.Name, call.Aborted);
+                    batch.ForEach(i => ids[i] = PubSubView.IdOf(partition, offset++, idTime ?? now, lineage));
+                }
+            }
+            catch (ClusterLogException error) when (error.Code == ErrorCode.StalePartitionCount)
+            {
+                var grownCount = await call.Client.FindGrownCountAsync(stored, count, call.Aborted);
+                await StoreAsync(indexes.Where(i => ids[i] is null), grownCount);
+            }
+        }
     }
 
     private static IEnumerable<List<int>> Split(IEnumerable<int> indexes, PublishRequest request, int bytesMax)

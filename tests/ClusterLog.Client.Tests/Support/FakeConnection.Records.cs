@@ -72,7 +72,9 @@ internal sealed partial class FakeConnection
         lock (_cluster.Gate)
         {
             var error = Find(request.Topic, request.Partition, out var partition);
-            return error != ErrorCode.None ? (error, -1, false) : partition.Append(request.Batch.ToArray());
+            return error != ErrorCode.None
+                ? (error, -1, false)
+                : partition.Append(request.Batch.ToArray(), request.PartitionCount);
         }
     }
 

@@ -118,13 +118,14 @@ internal sealed partial class FakeConnection : IAsyncDisposable
 
     private void Accept(uint id, ProduceManyRequest many)
     {
-        foreach (var (partition, batch) in many.Batches)
+        foreach (var one in many.Batches)
         {
-            Accept(id++, new ProduceRequest(many.Topic, partition, many.Acks, many.TimeoutMs, batch)
+            Accept(id++, new ProduceRequest(many.Topic, one.Partition, many.Acks, many.TimeoutMs, one.Batch)
             {
                 Backlog = many.Backlog,
                 TopicId = many.TopicId,
                 IsTransactional = many.IsTransactional,
+                PartitionCount = one.PartitionCount,
             });
         }
     }

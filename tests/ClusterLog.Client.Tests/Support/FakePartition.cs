@@ -24,11 +24,14 @@ internal sealed class FakePartition
     /// <summary>How often its leader has read it for a fetch.</summary>
     public int Fetches { get; set; }
 
+    /// <summary>New batches that name a lower partition count are refused.</summary>
+    public int CountMin { get; set; }
+
     public List<byte[]> Batches { get; } = [];
 
     public IEnumerable<ConsumedText> Records => Batches.SelectMany(ToTexts);
 
-    public (ErrorCode Error, long BaseOffset, bool IsDuplicate) Append(byte[] batch)
+    public (ErrorCode Error, long BaseOffset, bool IsDuplicate) Append(byte[] batch, int partitionCount = 0)
     {
         var validation = RecordBatchValidator.Validate(batch);
         if (!validation.IsValid || !RecordBatchHeader.TryRead(batch, out var header))
@@ -36,9 +39,10 @@ internal sealed class FakePartition
             return (validation.Error, -1, false);
         }
 
+        var isStale = partitionCount > 0 && partitionCount < CountMin;
         if (!header.IsIdempotent)
         {
-            return (ErrorCode.None, Store(batch, header), false);
+            return isStale ? (ErrorCode.StalePartitionCount, -1, false) : (ErrorCode.None, Store(batch, header), false);
         }
 
         if (!_producers.TryGetValue(header.ProducerId, out var producer))
@@ -65,6 +69,11 @@ internal sealed class FakePartition
         if (header.BaseSequence != producer.NextSequence)
         {
             return (ErrorCode.OutOfOrderSequence, -1, false);
+        }
+
+        if (isStale)
+        {
+            return (ErrorCode.StalePartitionCount, -1, false);
         }
 
         var baseOffset = Store(batch, header);

@@ -39,7 +39,8 @@ public sealed class RetainedRecordTests(SecureCluster secure) : PubSubTest(secur
         await using var worker = client.OpenWorker(Stored("work"));
         Assert.Single(await worker.ReceiveAsync(1, cancellationToken: Token));
         var write = Client.FrontEnds.BatchCalls.ProduceBatchAsync(
-            Cluster.Client, (new(retired.Name, 0), retired.Id), [new(retired.Name)], false, static _ => true, Token);
+            Cluster.Client, (new(retired.Name, 0), retired.Id, 0), [new(retired.Name)], false, static _ => true,
+            Token);
         Assert.Equal(ErrorCode.UnknownTopic, (await Assert.ThrowsAsync<ClusterLogException>(() => write)).Code);
     }
 
