@@ -262,6 +262,7 @@ internal sealed partial class BrokerParts
         IsForwarded = topic => RouteTopics.IsDelayed(topic) || LetterQueues.IsBuffer(Metadata.Snapshot, topic),
         IsSealed = topic => Metadata.Snapshot.Catalog.Find(QueueSeal.KeyOf(topic)) is not null,
         AskParents = (questions, pause) => Clients.Parents.AskAsync(questions, pause),
+        AskHeldKeys = (questions, pause) => Clients.Parents.AskKeysAsync(questions, pause, sorts: true),
         CatchUp = CatchUp,
         OnAssignmentReached = OnAssignmentReached,
         OnDurabilityReached = OnDurabilityReached,

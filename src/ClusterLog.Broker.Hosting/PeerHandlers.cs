@@ -36,6 +36,7 @@ internal static class PeerHandlers
             .Add(QuorumQuestion.Call, _ => QuorumQuestion.DescribeAsync(parts.Shards))
             .Add(PartitionProbe.Call, request => PartitionProbe.AnswerAsync(parts.Shards, request))
             .Add(ParentProbe.Call, clients.Parents.AnswerAsync)
+            .Add(ParentProbe.KeysCall, clients.Parents.AnswerKeysAsync)
             .Add(AncestorIds.Call, clients.AncestorIds.AnswerAsync)
             .Add(KeyProbe.Call, new KeyProbe(clients).AnswerAsync)
             .Add(CompactedKeys.Call, parts.CompactedKeys.AnswerAsync)

@@ -62,7 +62,8 @@ internal sealed record SubscriptionJson(
                 one.Dead,
                 one.Parked,
                 one.TimeLag?.TotalSeconds,
-                ParentWaitJson.From(one.Wait))),
+                ParentWaitJson.From(one.Wait),
+                one.WaitsPerKey)),
         ],
         [.. subscription.Unanswered.Select(static partition => partition.ToString())])
     {
@@ -85,7 +86,8 @@ internal sealed record SubscriptionPartitionJson(
     long Dead,
     long Parked,
     double? OldestSeconds,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ParentWaitJson? Wait)
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ParentWaitJson? Wait,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool WaitsPerKey)
 {
     /// <inheritdoc cref="SubscriptionJson.Retrying"/>
     public long Retrying => Waiting;

@@ -51,7 +51,8 @@ internal static class SubscriptionText
         foreach (var waiting in subscription.Partitions.Where(static one => one.Wait is not null))
         {
             text.Append("Partition ").Append(Partition(isPattern, new(waiting.Topic, waiting.Partition)))
-                .Append(' ').Append(TopicText.Wait(waiting.Wait!)).Append(".\n");
+                .Append(' ').Append(TopicText.Wait(waiting.Wait!))
+                .Append(waiting.WaitsPerKey ? ", but only with keys unfinished there.\n" : ".\n");
         }
 
         text.Append("Dead letters: ").Append(Letters(subscription)).Append('\n');

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ClusterLog.Client.Administration;
 using ClusterLog.Client.Managing;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Queues;
@@ -51,7 +52,7 @@ public sealed partial class Admin
             cancellationToken).ConfigureAwait(false);
         await StepPreview.RequireReadAsync(_access, places.Select(static place => place.Topic), cancellationToken)
             .ConfigureAwait(false);
-        return await Task.WhenAll(places.Select(async place =>
+        return await SeekOrder.RunAsync(places, static place => place.Partition, async place =>
         {
             var partition = new TopicPartition(place.Topic, place.Partition);
 
@@ -65,7 +66,7 @@ public sealed partial class Admin
                 },
                 cancellationToken).ConfigureAwait(false);
             return new PartitionOffset(partition, new Offset(response.Next), null);
-        })).ConfigureAwait(false);
+        }).ConfigureAwait(false);
     }
 
     /// <summary>

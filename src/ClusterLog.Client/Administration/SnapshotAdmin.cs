@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterLog.Client.Administration;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
@@ -142,9 +143,10 @@ public sealed class SnapshotAdmin
     private async Task CopyAsync(ListedSubscription source, string target, CancellationToken cancellationToken)
     {
         var topic = await _access.Metadata.GetCurrentTopicAsync(source.Topic, cancellationToken).ConfigureAwait(false);
-        await Task.WhenAll(topic.Partitions.Select(one => CopyAsync(one.Partition))).ConfigureAwait(false);
+        await SeekOrder.RunAsync(topic.Partitions, static one => one.Partition, one => CopyAsync(one.Partition))
+            .ConfigureAwait(false);
 
-        Task CopyAsync(int partition)
+        Task<SeekResponse> CopyAsync(int partition)
         {
             var request = new SeekRequest(target, topic.Name, partition, _access.BrokerTimeoutMs, 0, false)
             {

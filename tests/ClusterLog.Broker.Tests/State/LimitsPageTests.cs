@@ -6,6 +6,7 @@ using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.Services.Logs;
 using ClusterLog.Broker.Services.Queues;
 using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
@@ -62,6 +63,7 @@ public sealed class LimitsPageTests
         ["Results remembered for retries, per partition"] =
             new LimitOptions().QueueRecordsMax / Private(typeof(PendingBudget), "LeasesPerReceipt"),
         ["Sorted records waiting per subscription and partition"] = PartitionQueue.AsideMax,
+        ["Keys that a partition holds back one by one after a growth"] = HeldKeys.Max,
         ["Ranges of deleted records per partition"] = FreedOffsets.RangesMax,
         ["Ranges of markers and aborted records that counts leave out, per partition"] = EmptyOffsets.RangesMax,
         ["Ranges of hidden records per partition"] = HiddenOffsets.RangesMax,

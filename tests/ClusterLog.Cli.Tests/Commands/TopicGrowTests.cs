@@ -115,7 +115,7 @@ public sealed class TopicGrowTests : BackupTestBase
 
         var text = await RunAsync(0, ["subscription", "describe", "s"]);
 
-        Assert.Contains("Partition 1 waits for offset 1 of partition 0.", text);
+        Assert.Contains("Partition 1 waits for offset 1 of partition 0, but only with keys unfinished there.", text);
     }
 
     /// <summary>Returns the output, or the errors of a command that fails.</summary>

@@ -30,4 +30,35 @@ public sealed class GrownQueueTests(AwsCluster cluster)
                 return (sent.MessageId, sent.SequenceNumber);
             }));
     }
+
+    [Fact]
+    public async Task FifoQueue_WithAMessageInFlightFromBeforeAGrowth_HoldsBackOnlyItsGroup()
+    {
+        var sqs = cluster.Sqs[0];
+        var attributes = new Dictionary<string, string> { ["FifoQueue"] = "true", ["VisibilityTimeout"] = "3600" };
+        var url = (await sqs.CreateQueueAsync(request: new("held.fifo") { Attributes = attributes }, Token)).QueueUrl;
+        string[] held = ["a", "b", "c", "d"];
+        await SendAsync(held, "1");
+        Assert.Equal(["a1", "b1", "c1", "d1"], await DrainAsync());
+
+        await cluster.Native.Admin.GrowTopicAsync("held.fifo", 4, cancellationToken: Token);
+        await cluster.Brokers.SyncAsync();
+        await SendAsync([.. held, "e", "f", "g", "h"], "2");
+
+        Assert.Equal(["e2", "f2", "g2", "h2"], await DrainAsync());
+
+        Task SendAsync(string[] groups, string number) => Task.WhenAll(groups.Select(group => sqs.SendMessageAsync(
+            new(url, group + number) { MessageGroupId = group, MessageDeduplicationId = group + number }, Token)));
+
+        async Task<IEnumerable<string>> DrainAsync()
+        {
+            List<string> bodies = [];
+            while ((await sqs.ReceiveMessageAsync(url, Token)).Messages is [var message])
+            {
+                bodies.Add(message.Body);
+            }
+
+            return bodies.Order();
+        }
+    }
 }

@@ -24,6 +24,7 @@ internal sealed partial class BrokerLife
             .Add(SilenceVote.Call, (_, request) => Sessions.Keeper.Vote.Answer(request))
             .Add(PartitionProbe.Call, request => PartitionProbe.AnswerAsync(this, request))
             .Add(ParentProbe.Call, Services.Shared.Parents.AnswerAsync)
+            .Add(ParentProbe.KeysCall, Services.Shared.Parents.AnswerKeysAsync)
             .Add(AncestorIds.Call, Services.Shared.AncestorIds.AnswerAsync)
             .Add(CompactedKeys.Call, CompactedKeys.AnswerAsync)
             .Add(CleanQuestion.Call, horizons.AnswerAsync)

@@ -265,6 +265,7 @@ internal sealed partial class BrokerLife : IShardSet, IColdReads
         Checkpoints = _world.Settings.Checkpoints,
         FeatureLevel = () => Metadata.Snapshot.FeatureLevel,
         AskParents = (questions, pause) => Services.Shared.Parents.AskAsync(questions, pause),
+        AskHeldKeys = (questions, pause) => Services.Shared.Parents.AskKeysAsync(questions, pause, sorts: true),
         HasSessionEnded = id => Sessions.Keeper.HasEnded(id),
         Logger = loggers.Logger,
         OnStorageFailed = _broker.OnStorageFailed,

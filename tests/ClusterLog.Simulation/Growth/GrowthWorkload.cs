@@ -22,12 +22,25 @@ internal sealed class GrowthWorkload(World world, GrownTable? table = null) : IW
     public const string Topic = "t";
     public const int PartitionsMax = 4;
 
+    private const string Letters = "t.dead";
+
     private readonly SimulatedRandom _random = ClusterWorkload.RandomOf(world, 0);
     private readonly HashSet<BrokerLife> _driven = [];
     private GrowthGroup[] _groups = [];
     private string? _missing = "the topic is not created";
 
     public GrowthHistory History { get; } = new();
+
+    public long UnixNow => world.Clock.UtcNow.ToUnixTimeMilliseconds();
+
+    /// <summary>Whether a fault has moved a broker's clock, so that it is unknown which records were due.</summary>
+    public bool WasClockWrong { get; private set; }
+
+    /// <summary>Each kind meets both group protocols, which the seed's lowest bit chooses.</summary>
+    public StuckRecord Stuck => (StuckRecord)(world.Seed / 2 % 4);
+
+    /// <summary>The number of the record that is stuck. Each key has its turn.</summary>
+    public int StuckNumber => (int)(world.Seed / 8 % 8);
 
     /// <summary>The newest description that a running broker has.</summary>
     public TopicInfo? Described => world.Brokers
@@ -86,12 +99,14 @@ internal sealed class GrowthWorkload(World world, GrownTable? table = null) : IW
             GrowthGroup.TellCoordinator(life);
         }
 
+        WasClockWrong |= (broker.Clock.UtcNow - world.Clock.UtcNow).Duration() > TimeSpan.FromMilliseconds(200);
         var topic = broker.Life?.Metadata.Snapshot.Topics.GetValueOrDefault(Topic);
         History.Follow(topic?.Config.Splits);
         table?.Follow(topic);
     }
 
-    public string? MissingForLiveness(World world) => _missing ?? History.Unprocessed ?? table?.Unfinished
+    public string? MissingForLiveness(World world) =>
+        _missing ?? History.FindUnprocessed(dueBy: UnixNow + 60_000) ?? table?.Unfinished
         ?? _groups.Select(static group => group.Unprocessed).FirstOrDefault(static missing => missing is not null);
 
     private static async void Drive(BrokerLife life)
@@ -114,12 +129,16 @@ internal sealed class GrowthWorkload(World world, GrownTable? table = null) : IW
 
     private async Task CreateAsync(BrokerLife life)
     {
-        var settings = new SubscriptionSettings { IsByKey = true, FailuresMax = 0 };
+        var settings = new SubscriptionSettings
+        {
+            IsByKey = true, FailuresMax = 0, IsParking = true, DeadLetterTopic = Letters,
+        };
         var service = life.MetadataService;
         var topic = new CreateTopicCommand(Topic, 1, 3, 1, []) { Config = new() { DeduplicationMs = 3_600_000 } };
         MetadataCommand create = table is null
             ? new CreateQueueCommand(topic, new(Topic, Topic, 1, [], settings), [])
             : topic with { Config = new() { Cleanup = CleanupPolicy.Compact, TombstoneGraceMs = 0 } };
+        await service.ProposeAsync(new CreateTopicCommand(Letters, 1, 3, 2, []), default);
         await service.ProposeAsync(create, default);
         await service.ProposeAsync(GrowthGroup.OptIn(service.NextChangeId()), default);
         await service.MakeInternalTopicAsync(InternalTopics.Groups, 1, TimeSpan.FromSeconds(2), default);

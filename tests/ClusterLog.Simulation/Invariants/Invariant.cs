@@ -291,7 +291,7 @@ internal enum Invariant
 
     /// <summary>
     /// A group or a subscription with key order gets a record of a partition that a growth has added only after it has
-    /// processed every earlier record of its key, unless a producer wrote that one behind the split.
+    /// processed every earlier record of its key, unless a producer wrote that one behind the split, or it is not due.
     /// </summary>
     KeyOrderSurvivesGrowth,
 

@@ -3,6 +3,7 @@ using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Replication.Peers;
 using ClusterLog.Replication.Shards;
 
@@ -12,8 +13,12 @@ namespace ClusterLog.Broker.Controllers.Growth;
 internal sealed class ParentProbe(IShards shards, IMetadataGroup metadata, LeaderPaths paths, TimeProvider time)
 {
     public static readonly PeerCall<ParentQuestions, ParentAnswers> Call = new(113);
+    public static readonly PeerCall<HeldKeyQuestions, HeldKeyAnswers> KeysCall = new(119);
 
     private const int QuestionsPerRequest = 100;
+
+    /// <summary>A full list has 144 KiB.</summary>
+    private const int KeyListsPerResponse = 16;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
@@ -34,6 +39,28 @@ internal sealed class ParentProbe(IShards shards, IMetadataGroup metadata, Leade
         var answers = await Task.WhenAll(request.Questions.Select(AnswerAsync));
         return new(Array.ConvertAll(answers, static answer => (int)answer.State));
     }
+
+    /// <summary>Asks about subscriptions. An older broker only knows whether all records are finished.</summary>
+    /// <param name="sorts">Whether the leaders may read their logs for it, as they do for a worker.</param>
+    public async Task<HeldKeys[]> AskKeysAsync(IReadOnlyList<ParentQuestion> questions, TimeSpan pause, bool sorts)
+    {
+        if (metadata.Snapshot.FeatureLevel < FeatureLevel.ExactGrowth)
+        {
+            return Array.ConvertAll(await AskAsync(questions, pause), static answer => new HeldKeys(answer.State, []));
+        }
+
+        await Task.Delay(pause, time);
+        return await paths.For(KeysCall, AnswerKeysAsync, Timeout).AskEachAsync(
+            questions,
+            question => Find(question)?.Group ?? GroupId.Metadata,
+            led => led.Chunk(KeyListsPerResponse).Select(some => (new HeldKeyQuestions(some, sorts), some.Length)),
+            static response => response.Answers,
+            new HeldKeys(ParentState.Unknown, []),
+            CancellationToken.None);
+    }
+
+    public async Task<HeldKeyAnswers> AnswerKeysAsync(HeldKeyQuestions request) =>
+        new(await Task.WhenAll(request.Questions.Select(question => FindKeysAsync(question, request.Sorts))));
 
     /// <summary>On the shard of a leader that serves.</summary>
     private static ParentState Judge(Partition parent, ParentQuestion question)
@@ -78,12 +105,35 @@ internal sealed class ParentProbe(IShards shards, IMetadataGroup metadata, Leade
                 : ParentAnswer.Unknown);
     }
 
+    private async Task<HeldKeys> FindKeysAsync(ParentQuestion question, bool sorts)
+    {
+        var state = (await AnswerAsync(question)).State;
+        if (state is ParentState.Unknown or ParentState.Finished || Find(question) is not { Group: var group })
+        {
+            return new(state, []);
+        }
+
+        return await shards.AskAsync(group, shard =>
+            shard.Find(group) is { IsReadyToServe: true, Machine: Partition parent }
+            && parent.Address.FindSubscription(question.Subscription) is { } subscription
+                ? parent.Queues.FindHeldKeys(subscription, question.SplitOffset, sorts)
+                : new(ParentState.Unknown, []));
+    }
+
     private PartitionInfo? Find(ParentQuestion question) =>
         metadata.Snapshot.FindPartition(question.Topic, question.Parent);
 }
 
 [WireRecord]
 internal sealed partial record ParentQuestions(IReadOnlyList<ParentQuestion> Questions) : IPeerMessage<ParentQuestions>;
+
+/// <param name="Sorts">See <see cref="ParentProbe.AskKeysAsync"/>.</param>
+[WireRecord]
+internal sealed partial record HeldKeyQuestions(IReadOnlyList<ParentQuestion> Questions, bool Sorts)
+    : IPeerMessage<HeldKeyQuestions>;
+
+[WireRecord]
+internal sealed partial record HeldKeyAnswers(IReadOnlyList<HeldKeys> Answers) : IPeerMessage<HeldKeyAnswers>;
 
 /// <summary>A <see cref="ParentState"/> for each question.</summary>
 [WireRecord]

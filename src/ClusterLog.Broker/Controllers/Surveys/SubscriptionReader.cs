@@ -12,7 +12,7 @@ internal sealed class SubscriptionReader(
     IShardSet shards,
     LagReader lags,
     Func<MetadataSnapshot> metadata,
-    Func<IReadOnlyList<ParentQuestion>, Task<ParentAnswer[]>> askParents)
+    Func<IReadOnlyList<ParentQuestion>, Task<HeldKeys[]>> askParents)
 {
     // A producer can send any timestamp, but clients fail on one that is no date.
     private static readonly long TimestampMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
@@ -29,7 +29,7 @@ internal sealed class SubscriptionReader(
         var found = (await shards.AskAllAsync(shard => Look(shard, asked))).SelectMany(static shard => shard).ToArray();
         var reading = lags.ReadAsync(
             [.. found.Select(static one => new AskedOffset(one.Asked.Partition.Group, one.Queue.LowWatermark))]);
-        await Task.WhenAll(reading, RemoveEndedWaitsAsync(found));
+        await Task.WhenAll(reading, DescribeWaitsAsync(found));
         var oldest = await reading;
         var byTopic = found
             .Zip(oldest, static (one, lag) => (one.Asked, Queue: one.Queue with { OldestMs = Math.Clamp(lag.OldestAt, -1, TimestampMax) }))
@@ -60,8 +60,8 @@ internal sealed class SubscriptionReader(
         return unsorted.Sum() > 0;
     }
 
-    /// <summary>A child asks its ancestors only when a worker comes, so it may not know that they are done.</summary>
-    private async Task RemoveEndedWaitsAsync((Asked Asked, SubscriptionPartition Queue)[] found)
+    /// <summary>A child asks its ancestors only when a worker comes, so it may not know what they hold back.</summary>
+    private async Task DescribeWaitsAsync((Asked Asked, SubscriptionPartition Queue)[] found)
     {
         var waiting = Enumerable.Range(0, found.Length)
             .Where(i => found[i].Queue.Parent >= 0 && found[i].Queue.SplitOffset != ParentSplit.Pending)
@@ -75,14 +75,19 @@ internal sealed class SubscriptionReader(
         var answers = distinct.Zip(await askParents(distinct)).ToDictionary();
         foreach (var (i, questions) in waiting)
         {
-            if (questions.All(question => answers[question].State == ParentState.Finished))
+            // An ancestor that holds back all keys is named first.
+            var holder = questions.Where(question => !answers[question].IsEmpty)
+                .MinBy(question => answers[question].IsPerKey);
+            found[i].Queue = found[i].Queue with
             {
-                found[i].Queue = found[i].Queue with { Parent = -1, SplitOffset = 0 };
-            }
+                Parent = holder?.Parent ?? -1,
+                SplitOffset = holder?.SplitOffset ?? 0,
+                WaitsPerKey = holder is not null && answers[holder].IsPerKey,
+            };
         }
 
         static ParentQuestion[] QuestionsOf(Asked asked) =>
-            [.. SubscriptionGate.QuestionsOf(asked.Partition, asked.Subscription.Id)];
+            SubscriptionGate.QuestionsOf(asked.Partition, asked.Subscription.Id);
     }
 
     private static bool RequestSorting(Shard shard, Asked asked, bool appliesFilters)

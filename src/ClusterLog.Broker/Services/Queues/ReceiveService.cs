@@ -145,11 +145,8 @@ internal sealed class ReceiveService(ClientServices services)
             }
 
             var received = await AskAsync(request, body, partition, holdsSuspect, isLast ? null : waiter, consumers);
-            if (received.Code != ErrorCode.None)
-            {
-                refusal ??= new BrokerException(received.Code, received.Message) { Leader = received.Leader };
-            }
-            else if (received.Leases.Count > 0 && await TryGiveAsync(request, body, asked, received) is { } given)
+            refusal ??= partition.FindRefusal(received, overdue: -left);
+            if (received.Leases.Count > 0 && await TryGiveAsync(request, body, asked, received) is { } given)
             {
                 return (given, default);
             }
@@ -162,7 +159,7 @@ internal sealed class ReceiveService(ClientServices services)
 
             // Where retention has deleted what was leased, there may be more.
             nextDueAt = Math.Min(nextDueAt, received.Leases.Count > 0 ? 0 : received.NextDueAt);
-            isBeingSorted |= MayHaveMoreSoon(partition, received);
+            isBeingSorted |= partition.MayHaveMoreSoon(received);
         }
 
         if (awaitedUrgency < 0)
@@ -174,12 +171,6 @@ internal sealed class ReceiveService(ClientServices services)
             : isLast ? AnswerEmpty(body, isBeingSorted, overdue: -left)
             : (null, PauseUntil(nextDueAt, left, holdsSuspect));
     }
-
-    private static bool MayHaveMoreSoon(AskedPartition partition, Received received) =>
-        (received.Unsorted is { } unsorted && partition.HadBefore(unsorted))
-        || received.HasUndelivered
-        || received.LostPicks
-        || (received.Leases.Count > 0 && received.Expiry != default);
 
     private TimeSpan PauseUntil(long dueAt, TimeSpan left, bool holdsSuspect)
     {
@@ -213,6 +204,7 @@ internal sealed class ReceiveService(ClientServices services)
     {
         var (partition, subscription) = asked.Found;
         var level = services.Metadata.Snapshot.FeatureLevel;
+        asked.FirstAskedAt ??= services.Time.GetMilliseconds();
         var work = new ReceiveWork(
             partition, subscription, body.MaxRecords, body.MaxBytes, body.LeaseMsOf(subscription), waiter)
         {
@@ -221,6 +213,7 @@ internal sealed class ReceiveService(ClientServices services)
             Named = body.Named,
             Consumers = body.Named is null ? consumers : null,
             AwaitedEnd = asked.AwaitedEnd,
+            FirstAskedAt = asked.FirstAskedAt.Value,
             Isolation = body.IsolationOf(subscription, holdsSuspect),
             KeyBatches = body.KeyBatches,
             ShrinksRetries = body.ShrinksRetries && level >= FeatureLevel.KafkaTools,

@@ -24,7 +24,7 @@ internal sealed class SubscriptionService(ClientServices services)
         services.Shards,
         new LagReader(services.Shards, services.ColdFetches, () => services.Metadata.Snapshot),
         () => services.Metadata.Snapshot,
-        questions => services.Parents.AskAsync(questions, pause: TimeSpan.Zero));
+        questions => services.Parents.AskKeysAsync(questions, pause: TimeSpan.Zero, sorts: false));
 
     public async Task CreateAsync(ServiceRequest request, NewSubscription body, int timeoutMs)
     {

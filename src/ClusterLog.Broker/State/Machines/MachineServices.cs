@@ -80,6 +80,10 @@ internal sealed class MachineServices : ShardServices
     public Func<IReadOnlyList<ParentQuestion>, TimeSpan, Task<ParentAnswer[]>> AskParents { get; init; } =
         static (_, _) => throw new InvalidOperationException("This broker has no probe for parent partitions.");
 
+    /// <summary>Asks them which keys a subscription holds back, after a pause.</summary>
+    public Func<IReadOnlyList<ParentQuestion>, TimeSpan, Task<HeldKeys[]>> AskHeldKeys { get; init; } =
+        static (_, _) => throw new InvalidOperationException("This broker has no probe for parent partitions.");
+
     public override void CountElection() => Metrics.Campaigned();
 
     public override void CountLeaderChange() => Metrics.BecameLeader();

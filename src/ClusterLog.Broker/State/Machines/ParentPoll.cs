@@ -16,12 +16,15 @@ internal sealed class ParentPoll(Replica replica)
 
     /// <param name="take">Gets an answer to each question on the shard, unless the replica has stopped.</param>
     public void Ask(IReadOnlyList<ParentQuestion> questions, Action<ParentAnswer[]> take) =>
-        _asking = AskAsync(questions, take);
+        Ask(pause => replica.Host().AskParents(questions, pause), take);
 
-    private async Task AskAsync(IReadOnlyList<ParentQuestion> questions, Action<ParentAnswer[]> take)
+    /// <param name="ask">Asks after the pause that it is given.</param>
+    public void Ask<T>(Func<TimeSpan, Task<T>> ask, Action<T> take) => _asking = AskAsync(ask, take);
+
+    private async Task AskAsync<T>(Func<TimeSpan, Task<T>> ask, Action<T> take)
     {
         var pause = TimeSpan.FromMilliseconds(Math.Clamp(_nextAt - replica.NowMilliseconds, 1, PauseMs));
-        var answers = await replica.Host().AskParents(questions, pause);
+        var answers = await ask(pause);
         replica.Post(new Answers(this, () => take(answers)));
     }
 

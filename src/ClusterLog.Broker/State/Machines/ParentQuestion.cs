@@ -29,4 +29,10 @@ internal enum ParentState
     Unknown = 0,
     Unfinished = 1,
     Finished = 2,
+
+    /// <summary>Records of a subscription are left, and hold back only the <see cref="HeldKeys.Keys"/>.</summary>
+    Listed = 6,
+
+    /// <summary>Records of a subscription are left, and the leader has yet to read their keys.</summary>
+    Sorting = 7,
 }

@@ -146,8 +146,10 @@ internal sealed partial class PartitionQueues
         {
             // Who asks may have heard of other settings than those that the log is read by.
             var order = (_partition.Address.FindSubscription(subscription.Id) ?? subscription).Settings.Order;
-            backlog = _backlogs[subscription.Id] = new Backlog(order, _share.Of(Replica.Host().Backlogs))
+            var id = subscription.Id;
+            backlog = _backlogs[id] = new Backlog(order, _share.Of(Replica.Host().Backlogs))
             {
+                IsHeldElsewhere = key => _gates.TryGetValue(id, out var gate) && gate.Keys.Contains(key),
                 FindNewDueTime = offset => Table.Delays?.DueAtOf(offset),
             };
         }
@@ -256,6 +258,7 @@ internal sealed partial class PartitionQueues
 
     private void DropBacklogs()
     {
+        _gates.Clear();
         foreach (var subscription in _backlogs.Keys)
         {
             DropBacklog(subscription);
@@ -265,14 +268,14 @@ internal sealed partial class PartitionQueues
     /// <summary>A backlog knows which records its queue has passed: one that went back is read anew.</summary>
     private void ForgetSought(QueueCommand command)
     {
-        if (_backlogs.Count == 0 && _gate is null)
+        if (_backlogs.Count == 0 && _gates.Count == 0)
         {
             return;
         }
 
         foreach (var seek in command.Changes.Where(static change => change is SeekChange or PositionChange))
         {
-            _gate?.Reset();
+            _gates.Remove(seek.Subscription);
             DropBacklog(seek.Subscription);
         }
     }

@@ -21,8 +21,6 @@ internal sealed partial class PartitionQueues
 
     private readonly Dictionary<LogIndex, (SubscriptionInfo Subscription, QueueWaiters Waiters)> _waiting = [];
 
-    private SubscriptionGate? _gate;
-
     // The last two entries that have followed a batch at once.
     private (Term Term, LogIndex Index) _followed;
     private (Term Term, LogIndex Index) _followedBefore;
@@ -37,24 +35,8 @@ internal sealed partial class PartitionQueues
     /// <summary>Whether it is paused. <see cref="OnMetadataChanged"/> wakes the waiters.</summary>
     public bool IsPaused(SubscriptionInfo subscription) => _partition.Address.IsPaused(subscription);
 
-    /// <summary>Whether nothing may be leased: it is paused, or waits for the partition's parent.</summary>
-    public bool IsHeld(SubscriptionInfo subscription)
-    {
-        if (IsPaused(subscription))
-        {
-            return true;
-        }
-
-        return _partition.Address.Config.Splits is { } splits
-            && subscription.Settings.IsByKey
-            && (_gate ??= new(_partition, OnParentsAnswered)).Holds(subscription, splits);
-    }
-
-    /// <summary>The split that it waits for, or will ask about when a worker comes.</summary>
-    public ParentSplit? UnfinishedSplitOf(SubscriptionInfo subscription) =>
-        subscription.Settings.IsByKey && _gate?.HasReleased(subscription) != true
-            ? _partition.Address.Config.Splits?.ParentOf(_partition.Address.Partition)
-            : null;
+    /// <summary>Whether nothing may be leased: it is paused, or does not know which keys its ancestors hold.</summary>
+    public bool IsHeld(SubscriptionInfo subscription) => IsPaused(subscription) || IsHeldByAncestors(subscription);
 
     /// <summary>Whether a receive would get anything, unless the subscription is paused.</summary>
     public bool HasReady(SubscriptionInfo subscription, IsolationMode isolation = IsolationMode.Off)
@@ -212,18 +194,6 @@ internal sealed partial class PartitionQueues
 
         var ready = HasReady(subscription) ? Math.Min(backlog.Ready, limits.RoomForNew(queue.Runs)) : 0;
         return (ready, NextDueOf(queue, backlog, limits));
-    }
-
-    // The receivers of a subscription that is still held stay asleep, and have the gate ask again.
-    private void OnParentsAnswered()
-    {
-        foreach (var (subscription, waiters) in _waiting.Values)
-        {
-            if (subscription.Settings.IsByKey && !waiters.IsEmpty && !IsHeld(subscription))
-            {
-                waiters.WakeAll();
-            }
-        }
     }
 
     private void WakeAllReceivers()

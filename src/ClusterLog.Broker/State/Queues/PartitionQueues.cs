@@ -143,6 +143,7 @@ internal sealed partial class PartitionQueues : IPartitionFeature
     public void OnMetadataChanged()
     {
         _trends.Clear();
+        _gates.Keys.Where(IsGone).ToList().ForEach(gone => _gates.Remove(gone));
         DropChangedBacklogs();
         WakeAllReceivers();
         LookSoon();

@@ -34,7 +34,7 @@ internal sealed class QueueWaiters(GroupId group)
         if (_waiting.Count >= _countBeforePruning)
         {
             // Only when the list has doubled, as in Partition.AddWait.
-            _waiting.RemoveAll(static gone => gone.Waiter.IsDone);
+            Prune();
             _countBeforePruning = Math.Max(CountBeforePruningMin, 2 * _waiting.Count);
         }
 
@@ -95,9 +95,12 @@ internal sealed class QueueWaiters(GroupId group)
             }
         }
 
-        _waiting.RemoveAll(static woken => woken.Waiter.IsDone);
+        Prune();
         _latestTold = dueAt;
     }
+
+    /// <summary>Forgets those that were woken or have gone.</summary>
+    public void Prune() => _waiting.RemoveAll(static gone => gone.Waiter.IsDone);
 
     /// <summary>Nobody knows what comes next: all look again.</summary>
     public void WakeAll() => Wake(long.MaxValue);

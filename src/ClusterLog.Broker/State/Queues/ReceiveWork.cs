@@ -60,6 +60,9 @@ internal sealed class ReceiveWork(
     /// </summary>
     public long AwaitedEnd { get; init; } = long.MaxValue;
 
+    /// <summary>When the receive first asked this partition, on the shard's clock.</summary>
+    public long FirstAskedAt { get; init; } = long.MinValue;
+
     /// <summary>Whether it has to wait for more urgent records, or for those that fill its answer.</summary>
     public bool IsHeldBack { get; private set; }
 
@@ -221,7 +224,10 @@ internal sealed class ReceiveWork(
         SettlePicks();
         if (_leases.Count == 0 && _queues!.IsHeld(subscription))
         {
-            _answer.TryGive(new Received(ErrorCode.None, string.Empty, [], _queues.AwaitNews(this)));
+            _answer.TryGive(new Received(ErrorCode.None, string.Empty, [], _queues.AwaitNews(this))
+            {
+                AwaitsAncestors = _queues.AwaitsAncestors(subscription, FirstAskedAt),
+            });
             return;
         }
 
@@ -247,6 +253,7 @@ internal sealed class ReceiveWork(
             Unsorted = _leases.Count == 0 ? _queues!.FindUnsorted(subscription) : null,
             AwaitedEnd = IsHeldBack ? _queues.Bounds.HighWatermark : null,
             HasUndelivered = _leases.Count == 0 && (_sawUndelivered || _queues!.HasUndelivered),
+            AwaitsAncestors = _leases.Count == 0 && _queues.AwaitsAncestors(subscription, FirstAskedAt),
             LostPicks = _leases.Count == 0 && _picks is { Picks.Count: > 0 }
                 && !IsHeldBack && _queues.HasReady(subscription, Isolation),
             Expiry = _leases.Count > 0 ? _queues!.ExpiryOf(subscription, _leases) : default,

@@ -5,66 +5,63 @@ using ClusterLog.Raft;
 namespace ClusterLog.Broker.State.Queues;
 
 /// <summary>
-/// Holds back the work of a partition that a growth has added, for each subscription with <c>order=key</c>, until that
-/// has finished the earlier records of the partition's keys. Not replicated: a new leader asks again.
-/// Owned by the shard.
+/// Knows which keys the ancestors hold back in a partition that a growth has added, for one subscription with
+/// <c>order=key</c>. Not replicated: a new leader asks again. Owned by the shard.
 /// </summary>
-internal sealed class SubscriptionGate(IQueueHost partition, Action onAnswered)
+/// <param name="onAnswered">Gets the keys that are no longer held.</param>
+internal sealed class SubscriptionGate(IQueueHost partition, LogIndex subscription, Action<ulong[]> onAnswered)
 {
+    /// <summary>How long a list of keys is valid, from the question on. Delayed records add keys later.</summary>
+    public const long ValidMs = 2_000;
+
     private readonly ParentPoll _poll = new(partition.Replica);
-    private readonly HashSet<LogIndex> _wanted = [];
-    private HashSet<LogIndex> _released = [];
+    private long _validUntil = long.MinValue;
 
-    /// <summary>A child is released when the answer to all of these is <see cref="ParentState.Finished"/>.</summary>
-    public static IEnumerable<ParentQuestion> QuestionsOf(PartitionInfo child, LogIndex subscription) =>
-        from split in child.Config.Splits!.AncestorsOf(child.Partition)
-        select new ParentQuestion(child.Topic, split.Parent, split.Offset) { Subscription = subscription };
+    public HashSet<ulong> Keys { get; private set; } = [];
 
-    /// <summary>Whether nothing may be leased yet. If so, the parents are asked.</summary>
-    public bool Holds(SubscriptionInfo subscription, TopicSplits splits)
+    /// <summary>Whether the ancestors have finished all records below their splits. They are not asked again.</summary>
+    public bool IsOpen => _validUntil == long.MaxValue;
+
+    /// <summary>Whether there is no valid list, so that any key may be held.</summary>
+    public bool HoldsAll => partition.Replica.NowMilliseconds >= _validUntil;
+
+    /// <summary>When the last question that all ancestors have answered was asked, on the shard's clock.</summary>
+    public long AskedAt { get; private set; } = long.MinValue;
+
+    public static ParentQuestion[] QuestionsOf(PartitionInfo child, LogIndex subscription) =>
+    [
+        .. from split in child.Config.Splits!.AncestorsOf(child.Partition)
+           select new ParentQuestion(child.Topic, split.Parent, split.Offset) { Subscription = subscription },
+    ];
+
+    /// <summary>Asks the ancestors, if keys may have become free or the list is about to expire.</summary>
+    public void Refresh()
     {
-        if (HasReleased(subscription) || splits.ParentOf(partition.Address.Partition) is not { } split)
-        {
-            return false;
-        }
-
-        // The end of a pending split changes the metadata, which wakes the receivers.
-        if (!split.IsPending)
-        {
-            _wanted.Add(subscription.Id);
-            Ask();
-        }
-
-        return true;
-    }
-
-    /// <summary>Whether the parents have reported that it has finished.</summary>
-    public bool HasReleased(SubscriptionInfo subscription) => _released.Contains(subscription.Id);
-
-    /// <summary>A subscription may have gone back. Answers that are under way no longer count.</summary>
-    public void Reset() => _released = [];
-
-    private void Ask()
-    {
-        var address = partition.Address;
-        if (_poll.IsAsking || _wanted.Count == 0 || address.Config.Splits is null)
+        var now = partition.Replica.NowMilliseconds;
+        if (_poll.IsAsking || (Keys.Count == 0 && now + (ValidMs / 2) < _validUntil))
         {
             return;
         }
 
-        ParentQuestion[] questions = [.. _wanted.SelectMany(id => QuestionsOf(address, id))];
-        _wanted.Clear();
-        var released = _released;
-        _poll.Ask(questions, answers =>
+        var questions = QuestionsOf(partition.Address, subscription);
+        _poll.Ask(pause => partition.Replica.Host().AskHeldKeys(questions, pause), answers => Take(answers, now));
+    }
+
+    private void Take(HeldKeys[] answers, long askedAt)
+    {
+        if (!answers.Any(static answer => answer.State is ParentState.Unknown or ParentState.Sorting))
         {
-            var finished = questions.Zip(answers)
-                .GroupBy(static pair => pair.First.Subscription, static pair => pair.Second.State)
-                .Where(static states => states.All(static state => state == ParentState.Finished));
-            released.RemoveWhere(id => partition.Address.FindSubscription(id) is null);
-            released.UnionWith(finished.Select(static states => states.Key));
-            _wanted.ExceptWith(_released);
-            onAnswered();
-            Ask();
-        });
+            AskedAt = askedAt;
+        }
+
+        var before = Keys;
+        if (answers.All(static answer => answer.IsKnown))
+        {
+            Keys = [.. answers.SelectMany(static answer => answer.Keys)];
+            var isFinished = answers.All(static answer => answer.State == ParentState.Finished);
+            _validUntil = isFinished ? long.MaxValue : askedAt + ValidMs;
+        }
+
+        onAnswered([.. before.Where(key => !Keys.Contains(key))]);
     }
 }

@@ -128,6 +128,7 @@ internal static class SubscriptionCollector
             Uninspected = partition.Uninspected,
             Parked = partition.Parked,
             Wait = partition.Parent < 0 ? null : ParentWait.Of(partition.Parent, partition.SplitOffset),
+            WaitsPerKey = partition.WaitsPerKey,
             LastMinute = new SubscriptionActivity(partition.Delivered, partition.Redelivered, partition.Acked, partition.Failed)
             {
                 Produced = partition.Produced > 0 ? partition.Produced : null,

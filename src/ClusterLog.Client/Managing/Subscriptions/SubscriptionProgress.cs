@@ -51,8 +51,11 @@ public sealed record SubscriptionProgress(
     /// </summary>
     public long Parked { get; init; }
 
-    /// <summary>Why no record of a partition that a growth has added is delivered yet; otherwise null.</summary>
+    /// <summary>What holds back records of a partition that a growth has added; otherwise null.</summary>
     public ParentWait? Wait { get; init; }
+
+    /// <summary>Whether <see cref="Wait"/> holds back only the keys that are unfinished there, and not all.</summary>
+    public bool WaitsPerKey { get; init; }
 
     /// <summary>The activity in the last minute.</summary>
     public SubscriptionActivity LastMinute { get; init; } = new(0, 0, 0, 0);

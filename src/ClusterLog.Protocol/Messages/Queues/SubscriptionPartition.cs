@@ -61,17 +61,21 @@ internal sealed partial record SubscriptionPartition(
     [WireOptional]
     public long Produced { get; init; }
 
-    /// <summary>The parent of a partition that a growth has added, while it holds back this one; else -1.</summary>
+    /// <summary>After a growth, an ancestor that holds back records of this partition; else -1.</summary>
     [WireOptional]
     public int Parent { get; init; } = -1;
 
-    /// <summary>It does so until its low watermark is here; -1 while the topic is still growing.</summary>
+    /// <summary>It does so for its records below this offset; -1 while the topic is still growing.</summary>
     [WireOptional(WithPrevious = true)]
     public long SplitOffset { get; init; }
 
     /// <summary>Waiting records whose due times are yet to be read. <c>delayed</c> may be wrong by as many.</summary>
     [WireOptional]
     public long Uninspected { get; init; }
+
+    /// <summary>Whether <c>parent</c> holds back only the keys that it has not finished.</summary>
+    [WireOptional]
+    public bool WaitsPerKey { get; init; }
 
     private bool HasActivity => Delivered + Acked + Failed > 0;
 }

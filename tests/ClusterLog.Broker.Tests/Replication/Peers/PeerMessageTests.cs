@@ -12,6 +12,7 @@ using ClusterLog.Broker.Controllers.Transactions;
 using ClusterLog.Broker.Hosting.Joining;
 using ClusterLog.Broker.Services.Fetching;
 using ClusterLog.Broker.Services.Groups;
+using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
@@ -31,6 +32,9 @@ public sealed class PeerMessageTests
         AssertBytes("930805C40101", new LetterRequest(new(5), new([1])), LetterQuestion.Call.Kind);
         AssertBytes("920B920506", new ProbeRequest([new(5), new(6)]), PartitionProbe.Call.Kind);
         AssertBytes("92719193A1740105", new ParentQuestions([new("t", 1, 5)]), ParentProbe.Call.Kind);
+        AssertBytes(
+            "93779193A1740105C3", new HeldKeyQuestions([new("t", 1, 5)], Sorts: true), ParentProbe.KeysCall.Kind);
+        AssertBytes("919192069107", new HeldKeyAnswers([new(ParentState.Listed, [7])]));
         AssertBytes(
             "9772A174C410" + new string('0', 32) + "01C401020304",
             new KeyRequest("t", default, 1, [2], 3, 4),

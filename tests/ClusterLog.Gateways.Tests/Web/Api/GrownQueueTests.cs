@@ -17,6 +17,6 @@ public sealed class GrownQueueTests(SecureCluster secure)
         var renderer = new PageRenderer(secure.Cluster.Services, WebCluster.UntilAsync);
         var (html, _) = await renderer.RenderAsync("admin", secure.AdminPassword, "/queues/view?name=grown");
 
-        Assert.Contains("Waits for offset 1 of partition 0", html, StringComparison.Ordinal);
+        Assert.Contains("Waits for offset 1 of partition 0, per key", html, StringComparison.Ordinal);
     }
 }

@@ -24,7 +24,7 @@ internal sealed partial class Backlog
 
         var count = _ready[0].Count;
         _countedKeys.Clear();
-        foreach (var key in _ready[0].Keys.Take(ComparedKeysMax))
+        foreach (var (_, _, _, key) in _ready[0].Records.Take(ComparedKeysMax))
         {
             count -= key != 0 && (!_countedKeys.Add(key) || queue.Runs.IsHeld(key)) ? 1 : 0;
         }

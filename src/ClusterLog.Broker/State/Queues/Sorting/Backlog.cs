@@ -42,7 +42,7 @@ internal sealed partial class Backlog
         Order = order;
         _ready = order == QueueOrder.Key ? [new ReadyWindow(sizes.ReadyMax)] : NewPriorityWindows(sizes);
         _delayed = new DelayedWindow(sizes.DelayedMax);
-        _busy = new BusyKeys(sizes);
+        _busy = new BusyKeys(sizes, key => IsHeldElsewhere(key));
     }
 
     /// <summary>The rule by which records go.</summary>
@@ -50,6 +50,9 @@ internal sealed partial class Backlog
 
     /// <summary>The due time of the record at an offset, if it was rescheduled.</summary>
     public Func<long, long?> FindNewDueTime { get; init; } = static _ => null;
+
+    /// <summary>Whether an ancestor holds back a key. When that ends, <see cref="Free"/> must be called.</summary>
+    public Predicate<ulong> IsHeldElsewhere { get; init; } = static _ => false;
 
     /// <summary>Whether its queue no longer uses it. Read from any thread.</summary>
     public bool IsDropped

@@ -6,7 +6,7 @@ namespace ClusterLog.Broker.State.Queues.Sorting;
 /// Records that are ready but for their key, of which another one is with somebody. Of each key the first ones are here; the log is
 /// read again for the others when those are gone. Owned by its <see cref="Backlog"/>.
 /// </summary>
-internal sealed class BusyKeys(BacklogSizes sizes)
+internal sealed class BusyKeys(BacklogSizes sizes, Predicate<ulong> isHeldElsewhere)
 {
     private readonly Dictionary<ulong, ReadyWindow> _waiting = [];
     private readonly HashSet<ulong> _picked = [];
@@ -18,6 +18,14 @@ internal sealed class BusyKeys(BacklogSizes sizes)
 
     /// <summary>From where the log has to be read; null where it has not.</summary>
     public long? Unread => _unread.Count > 0 ? _unread.Min.Horizon : null;
+
+    /// <summary>Whether records may be waiting for a key.</summary>
+    public bool HasWaitingFor(ulong key) => _waiting.ContainsKey(key);
+
+    /// <summary>The keys for which records below an offset may be waiting, here or in the log.</summary>
+    public IEnumerable<ulong> KeysBelow(long end) => _waiting
+        .Where(waiting => (waiting.Value.TryPeek(out var first) ? first.Offset : waiting.Value.Horizon) < end)
+        .Select(static waiting => waiting.Key);
 
     /// <summary>A record is on its way to somebody, and its key is busy from now on.</summary>
     public void OnPicked(ulong key) => _picked.Add(key);
@@ -123,7 +131,7 @@ internal sealed class BusyKeys(BacklogSizes sizes)
         _filling.Clear();
     }
 
-    private bool IsBusy(ulong key, RunSet runs) => _picked.Contains(key) || runs.IsHeld(key);
+    private bool IsBusy(ulong key, RunSet runs) => _picked.Contains(key) || runs.IsHeld(key) || isHeldElsewhere(key);
 
     private void Change(ReadyWindow window, in SortedRecord record, Action<ReadyWindow, SortedRecord> change)
     {

@@ -30,8 +30,8 @@ internal sealed class ReadyWindow(int recordsMax, long spanMax = 0, byte priorit
     /// <summary>Whether it is time to read what lies beyond the horizon.</summary>
     public bool IsLow => _bits is null && Count < recordsMax / 4;
 
-    /// <summary>The key of each record, in no order.</summary>
-    public IEnumerable<ulong> Keys => _records.UnorderedItems.Select(static item => item.Element.Key);
+    /// <summary>The whole records, in no order.</summary>
+    public IEnumerable<SortedRecord> Records => _records.UnorderedItems.Select(static item => item.Element);
 
     /// <summary>The record with the lowest offset.</summary>
     public bool TryPeek(out SortedRecord first)
