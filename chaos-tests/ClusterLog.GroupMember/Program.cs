@@ -2,6 +2,12 @@ using System.Globalization;
 using ClusterLog.Client;
 using ClusterLog.GroupMember;
 
+if (args is ["produce" or "consume", _, ..])
+{
+    await LineClient.RunAsync(args);
+    return 0;
+}
+
 if (args.Length != 6)
 {
     Console.Error.WriteLine(
@@ -10,6 +16,7 @@ if (args.Length != 6)
         KIND  results   adds each record to files of results in the folder PATH
               diary     joins at the first line of its input, and writes down in the file PATH what happens to it
               witness   the same, but reads without the group, so that no rebalance concerns it
+        With produce or consume, it is the native client of tests/interop/growth/README.md.
         """);
     return 2;
 }

@@ -1,57 +1,100 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
-import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Produces or consumes lines KEY:VALUE. Usage: LineClient produce|consume TOPIC [NAME=VALUE]... */
+/** The line client for Apache Kafka's Java library. See README.md. */
 public class LineClient {
     public static void main(String[] args) throws Exception {
         var settings = new Properties();
-        for (int i = 2; i < args.length; i++) {
-            var pair = args[i].split("=", 2);
-            settings.put(pair[0], pair[1]);
+        settings.put("bootstrap.servers", args[1]);
+        for (var argument : args) {
+            var pair = argument.split("=", 2);
+            if (pair.length == 2) {
+                settings.put(pair[0], pair[1]);
+            }
         }
 
         if (args[0].equals("produce")) {
-            System.exit(produce(args[1], settings) == 0 ? 0 : 1);
+            produce(settings);
+        } else {
+            settings.put("group.id", args[3]);
+            settings.put("enable.auto.commit", args[4].equals("auto"));
+            settings.put("auto.offset.reset", args[5]);
+            consume(settings, List.of(args[2].split(",")), args[4]);
         }
-
-        consume(args[1], settings);
     }
 
-    /** Returns the number of records that were not delivered. */
-    static int produce(String topic, Properties settings) throws Exception {
-        var failures = new AtomicInteger();
+    static void produce(Properties settings) throws Exception {
         var input = new BufferedReader(new InputStreamReader(System.in));
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             for (String line = input.readLine(); line != null; line = input.readLine()) {
-                var parts = line.split(":", 2);
-                producer.send(new ProducerRecord<>(topic, parts[0], parts[1]), (stored, error) -> {
-                    if (error != null) {
-                        failures.incrementAndGet();
+                var parts = line.split(" ");
+                producer.send(new ProducerRecord<>(parts[0], parts[1], parts[2]), (stored, error) -> {
+                    if (error == null) {
+                        System.out.println(parts[2]);
+                    } else {
+                        System.err.println("not delivered: " + error);
                     }
                 });
             }
         }
-
-        return failures.get();
     }
 
-    static void consume(String topic, Properties settings) {
+    static void consume(Properties settings, List<String> topics, String commits) {
+        var positions = new HashMap<TopicPartition, Long>();
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            consumer.subscribe(List.of(topic));
+            consumer.subscribe(topics, new Listener(consumer, positions, commits.equals("seek")));
             while (true) {
-                for (var record : consumer.poll(Duration.ofMillis(100))) {
-                    System.out.println(record.key() + ":" + record.value());
+                var records = consumer.poll(Duration.ofMillis(100));
+                for (var record : records) {
+                    System.out.println(
+                        "record " + record.topic() + " " + record.partition() + " " + record.offset() + " "
+                        + record.value());
+                    positions.put(new TopicPartition(record.topic(), record.partition()), record.offset() + 1);
+                }
+
+                if (!records.isEmpty() && commits.equals("manual")) {
+                    try {
+                        consumer.commitSync();
+                    } catch (KafkaException error) {
+                        System.err.println("not committed: " + error);
+                    }
                 }
             }
+        }
+    }
+
+    record Listener(KafkaConsumer<?, ?> consumer, Map<TopicPartition, Long> positions, boolean seeks)
+        implements ConsumerRebalanceListener {
+        @Override
+        public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+            if (seeks) {
+                consumer.endOffsets(partitions);
+            }
+
+            for (var partition : partitions) {
+                System.out.println("assigned " + partition.topic() + " " + partition.partition());
+                if (seeks) {
+                    consumer.seek(partition, positions.getOrDefault(partition, 0L));
+                }
+            }
+        }
+
+        @Override
+        public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
         }
     }
 }
