@@ -74,6 +74,16 @@ internal sealed class OutboxTable(DbContext context)
         return changed == rows.Count;
     }
 
+    /// <summary>Moves the rows that their hash has placed to their partitions by the topic's present count.</summary>
+    public Task RepartitionAsync(MetadataTopic topic, CancellationToken cancellationToken)
+    {
+        var (topicId, count) = (topic.TopicId, topic.Partitions.Count);
+        return Rows.Where(row => row.TopicId == topicId && row.RequestedPartition == null)
+            .Where(row => row.Partition != row.PartitionHash % count)
+            .ExecuteUpdateAsync(
+                set => set.SetProperty(row => row.Partition, row => row.PartitionHash % count), cancellationToken);
+    }
+
     public Task DeleteAsync(IEnumerable<OutboxRow> rows, CancellationToken cancellationToken) =>
         Where(rows).ExecuteDeleteAsync(cancellationToken);
 

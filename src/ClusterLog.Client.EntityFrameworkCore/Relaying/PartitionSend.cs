@@ -25,6 +25,9 @@ internal sealed class PartitionSend(
 
     public SendResult Result { get; } = new();
 
+    /// <inheritdoc cref="ProduceRequest.PartitionCount"/>
+    public int PartitionCount { get; init; }
+
     private ClusterAccess Access => producer.Access;
 
     /// <exception cref="ClusterLogException">The remaining rows must be sent again, under a new epoch.</exception>
@@ -101,6 +104,7 @@ internal sealed class PartitionSend(
         var request = new ProduceRequest(partition.Topic, partition.Partition, Acks.All, Access.BrokerTimeoutMs, batch)
         {
             TopicId = rows[0].TopicId.GetValueOrDefault(),
+            PartitionCount = PartitionCount,
         };
         var response = await DirectProduce.SendAsync(Access, request, rows.Length, cancellationToken)
             .ConfigureAwait(false);

@@ -26,7 +26,8 @@ internal sealed class RelayRound(OutboxTable table, Producer producer, SendPool 
             {
                 pool.StartLookup(group.Key, [.. group], cancellationToken);
             }
-            else if (await FixPartitionsAsync(group, topic, cancellationToken).ConfigureAwait(false))
+            else if (!await FollowGrowthAsync(group, topic, cancellationToken).ConfigureAwait(false)
+                && await FixPartitionsAsync(group, topic, cancellationToken).ConfigureAwait(false))
             {
                 // An unroutable row and the later ones of its key have no partition yet.
                 routed.AddRange(group.Where(row => row.TopicId == topic.TopicId));
@@ -37,6 +38,40 @@ internal sealed class RelayRound(OutboxTable table, Producer producer, SendPool 
     }
 
     private static TopicPartition PartitionOf(OutboxRow row) => new(row.Topic, row.Partition.GetValueOrDefault());
+
+    /// <summary>
+    /// Moves the rows that were fixed before a growth, once no send by the earlier count is under way. A row that is
+    /// stored already is a duplicate in its new partition too, because message ids follow their keys.
+    /// </summary>
+    /// <returns>Whether the topic's rows must be read again before any is sent.</returns>
+    private async Task<bool> FollowGrowthAsync(
+        IEnumerable<OutboxRow> rows, MetadataTopic topic, CancellationToken cancellationToken)
+    {
+        // A partitioner may choose otherwise on a second call, and a resend would then be stored twice.
+        if (producer.Options.Partitioner is not null)
+        {
+            return false;
+        }
+
+        var count = topic.Partitions.Count;
+        var hasMoved = topic.Splits?.Growths[^1].To == count
+            && (pool.Counts.GetValueOrDefault(topic.TopicId) != count || rows.Any(IsMisplaced));
+        if (hasMoved && pool.TryDrain(topic.Name))
+        {
+            return true;
+        }
+
+        if (hasMoved)
+        {
+            await table.RepartitionAsync(topic, cancellationToken).ConfigureAwait(false);
+        }
+
+        pool.Counts[topic.TopicId] = count;
+        return hasMoved;
+
+        bool IsMisplaced(OutboxRow row) => row.TopicId == topic.TopicId && row.RequestedPartition is null
+            && row.Partition != row.PartitionHash % count;
+    }
 
     private async Task<bool> FixPartitionsAsync(
         IEnumerable<OutboxRow> rows, MetadataTopic topic, CancellationToken cancellationToken)

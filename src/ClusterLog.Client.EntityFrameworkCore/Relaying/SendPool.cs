@@ -23,11 +23,32 @@ internal sealed class SendPool(Producer producer, ILogger logger, Action onEnded
 
     public IReadOnlyCollection<TopicPartition> Busy => _running.Keys;
 
+    /// <summary>By topic id, the partition count that its sends name. Only for topics whose rows follow it.</summary>
+    public Dictionary<Guid, int> Counts { get; } = [];
+
     private ClusterAccess Access => producer.Access;
 
     public Task StartSend(
         TopicPartition partition, OutboxRow[] rows, Fence fence, CancellationToken cancellationToken) =>
         Track(partition, SendAsync(partition, rows, fence, cancellationToken));
+
+    /// <summary>Keeps a whole topic busy until its sends have ended. False if it has none.</summary>
+    public bool TryDrain(string topic)
+    {
+        Task[] sends = [.. _running.Where(send => send.Key.Topic == topic).Select(static send => send.Value)];
+        if (sends.Length > 0)
+        {
+            _ = Track(new(topic, OutboxTable.AllPartitions), DrainAsync());
+        }
+
+        return sends.Length > 0;
+
+        async Task<SendResult> DrainAsync()
+        {
+            await Task.WhenAll(sends).ConfigureAwait(false);
+            return new();
+        }
+    }
 
     /// <summary>Loads a topic's metadata, and refuses its rows if the topic is unknown or denied.</summary>
     public void StartLookup(string topic, OutboxRow[] rows, CancellationToken cancellationToken)
@@ -59,7 +80,10 @@ internal sealed class SendPool(Producer producer, ILogger logger, Action onEnded
     private async Task<SendResult> SendAsync(
         TopicPartition partition, OutboxRow[] rows, Fence fence, CancellationToken cancellationToken)
     {
-        var send = new PartitionSend(producer, partition, fence, _compacted);
+        var send = new PartitionSend(producer, partition, fence, _compacted)
+        {
+            PartitionCount = Counts.GetValueOrDefault(rows[0].TopicId.GetValueOrDefault()),
+        };
         try
         {
             await send.SendAsync(rows, cancellationToken).ConfigureAwait(false);

@@ -28,9 +28,9 @@ internal sealed class SpoolDirectory : IDisposable
             // The previous owner may have been killed between a rename and its fsync.
             DiskSync.SyncDirectory(Root);
             State = JsonSerializer.Deserialize(Read(StatePath), SpoolJson.Default.SpoolState)!;
-            if (State.Format != SpoolState.CurrentFormat)
+            if (State.Format is not (SpoolState.CurrentFormat or SpoolState.PartialRoundFormat))
             {
-                throw new IOException($"The spool '{Root}' has format {State.Format}; this version reads format {SpoolState.CurrentFormat}.");
+                throw new IOException($"The spool '{Root}' has format {State.Format}; this version reads 1 and 2.");
             }
 
             EndMin = Math.Max(BinaryPrimitives.ReadInt64LittleEndian(Read(EndPath)), State.Round?.End ?? State.Forwarded);

@@ -18,10 +18,13 @@ namespace ClusterLog.Client.Spool.Forwarding;
 internal sealed class BatchSender(
     ClusterAccess access, CompressionType compression, RejectedStore rejected, Round round, RoundPlan plan, TopicPartition partition)
 {
+    private int _settled;
+
     /// <summary>The number of nodes in the bisection tree of a batch.</summary>
     public static int EpochsFor(int records) => (2 * records) - 1;
 
-    public async Task SendAsync(ArraySegment<int> indexes, CancellationToken cancellationToken)
+    /// <returns>The records that must be partitioned again, because the topic has grown. None is stored.</returns>
+    public async Task<int[]> SendAsync(int[] indexes, CancellationToken cancellationToken)
     {
         if (!plan.Topics.TryGetValue(partition.Topic, out var route))
         {
@@ -33,8 +36,17 @@ internal sealed class BatchSender(
         }
         else
         {
-            await BisectAsync(indexes, plan.Epoch, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                await BisectAsync(indexes, plan.Epoch, cancellationToken).ConfigureAwait(false);
+            }
+            catch (ClusterLogException error) when (error.Code == ErrorCode.StalePartitionCount)
+            {
+                return indexes[_settled..];
+            }
         }
+
+        return [];
     }
 
     private async Task BisectAsync(ArraySegment<int> indexes, int epoch, CancellationToken cancellationToken)
@@ -57,6 +69,8 @@ internal sealed class BatchSender(
                 rejected.Add(round, indexes, error);
             }
         }
+
+        _settled = indexes.Offset + indexes.Count;
     }
 
     private async Task ProduceAsync(ArraySegment<int> indexes, int epoch, CompressionType codec, CancellationToken cancellationToken)
@@ -74,6 +88,7 @@ internal sealed class BatchSender(
         var request = new ProduceRequest(partition.Topic, partition.Partition, Acks.All, access.BrokerTimeoutMs, batch)
         {
             TopicId = plan.Topics[partition.Topic].Id,
+            PartitionCount = plan.Topics[partition.Topic].Partitions,
         };
         try
         {

@@ -14,7 +14,7 @@ internal sealed class Forwarder(ClusterAccess access, SpoolOptions options, Spoo
 
     private readonly RoundPlanner _planner = new(access, options, directory);
     private readonly Round _round = new();
-    private readonly ConcurrentDictionary<TopicPartition, TopicRoute?> _done = new();
+    private readonly ConcurrentDictionary<TopicPartition, (TopicRoute? Route, int[] Stale)> _done = new();
     private volatile ClusterLogException? _error;
     private long _oldestUnixMs = long.MaxValue;
     private long? _warnedAt;
@@ -61,9 +61,18 @@ internal sealed class Forwarder(ClusterAccess access, SpoolOptions options, Spoo
             var parallel = new ParallelOptions { MaxDegreeOfParallelism = RequestsInFlightMax, CancellationToken = cancellationToken };
 
             // Requests get the outer token, so that one partition's failure does not abandon the others' answers.
-            await Parallel.ForEachAsync(_round.Split(plan.Topics), parallel, (batch, _) => SendAsync(plan, batch.Key, batch.Value, cancellationToken))
+            var batches = _round.Split(plan);
+            await Parallel.ForEachAsync(batches, parallel, (batch, _) => SendAsync(plan, batch.Key, batch.Value, cancellationToken))
                 .ConfigureAwait(false);
-            return null;
+            int[] stale = [.. batches.Keys.SelectMany(partition => _done[partition].Stale).Order()];
+            if (stale.Length == 0)
+            {
+                return null;
+            }
+
+            await _planner.ReplanAsync(_round, stale, cancellationToken).ConfigureAwait(false);
+            _done.Clear();
+            return new(ErrorCode.StalePartitionCount, "A topic has grown, so some records are partitioned again.");
         }
         catch (ClusterLogException error)
         {
@@ -75,11 +84,10 @@ internal sealed class Forwarder(ClusterAccess access, SpoolOptions options, Spoo
     private async ValueTask SendAsync(RoundPlan plan, TopicPartition partition, List<int> indexes, CancellationToken cancellationToken)
     {
         var route = plan.Topics.GetValueOrDefault(partition.Topic);
-        if (!_done.TryGetValue(partition, out var doneWith) || doneWith != route)
+        if (!_done.TryGetValue(partition, out var done) || done.Route != route)
         {
             var sender = new BatchSender(access, options.Compression, rejected, _round, plan, partition);
-            await sender.SendAsync(indexes.ToArray(), cancellationToken).ConfigureAwait(false);
-            _done[partition] = route;
+            _done[partition] = (route, await sender.SendAsync([.. indexes], cancellationToken).ConfigureAwait(false));
         }
     }
 

@@ -50,11 +50,13 @@ internal sealed class Round
     }
 
     /// <summary>The record indexes of each partition. A topic without a route has all of them in partition 0.</summary>
-    public Dictionary<TopicPartition, List<int>> Split(Dictionary<string, TopicRoute> routes)
+    public Dictionary<TopicPartition, List<int>> Split(RoundPlan plan)
     {
+        var routes = plan.Topics;
         var batches = new Dictionary<TopicPartition, List<int>>();
-        foreach (var (index, record) in Records.Index())
+        foreach (var index in plan.Remaining ?? Enumerable.Range(0, Records.Count))
         {
+            var record = Records[index];
             var partition = routes.TryGetValue(record.Topic, out var route) ? PartitionOf(record, First + index, route.Partitions) : 0;
             (CollectionsMarshal.GetValueRefOrAddDefault(batches, new(record.Topic, partition), out _) ??= []).Add(index);
         }

@@ -37,10 +37,20 @@ internal sealed class RoundPlanner(ClusterAccess access, SpoolOptions options, S
 
         if (!ReferenceEquals(plan, directory.State.Round))
         {
-            directory.Save(new SpoolState(round.First, plan));
+            Save(round, plan);
         }
 
         return plan with { Topics = routes };
+    }
+
+    /// <summary>Plans the records that a growth has refused once more, under new epochs and by the new count.</summary>
+    public async Task ReplanAsync(Round round, int[] remaining, CancellationToken cancellationToken) =>
+        Save(round, await CreateAsync(round, cancellationToken).ConfigureAwait(false) with { Remaining = remaining });
+
+    private void Save(Round round, RoundPlan plan)
+    {
+        var format = plan.Remaining is null ? SpoolState.CurrentFormat : SpoolState.PartialRoundFormat;
+        directory.Save(new SpoolState(round.First, plan, format));
     }
 
     private async Task<RoundPlan> CreateAsync(Round round, CancellationToken cancellationToken)

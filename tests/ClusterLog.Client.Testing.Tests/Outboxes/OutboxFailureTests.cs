@@ -39,6 +39,38 @@ public sealed class OutboxFailureTests(OutboxCluster fixture)
     }
 
     [Fact]
+    public async Task Relay_RowsFixedBeforeAGrowth_FollowTheirKeysAndAreStoredOnce()
+    {
+        await using var shop = new Shop(fixture.Cluster);
+        await shop.CreateTopicAsync();
+        string[] Values(int round) => [.. "abcdefgh".Select(key => $"{key}{round}")];
+        await shop.CommitAsync([.. Values(1), .. Values(2)]);
+
+        // A relay has fixed all rows, stored the first half, and died before it could delete them.
+        var id = (await shop.Client.Admin.DescribeTopicAsync(shop.Topic, Token)).Id;
+        await using var context = shop.Open();
+        await context.Database.ExecuteSqlAsync($"UPDATE ClusterLogOutbox SET Partition = 0, TopicId = {id}", Token);
+        var ids = await context.Database
+            .SqlQuery<string>($"SELECT MessageId AS Value FROM ClusterLogOutbox ORDER BY Id").ToListAsync(Token);
+        await using var producer = shop.Client.CreateProducer();
+        foreach (var (value, messageId) in Values(1).Zip(ids))
+        {
+            var bytes = System.Text.Encoding.UTF8.GetBytes(value);
+            await producer.ProduceAsync(new(shop.Topic, bytes) { Key = bytes[..1], MessageId = messageId }, Token);
+        }
+
+        await shop.Client.Admin.GrowTopicAsync(shop.Topic, 4, cancellationToken: Token);
+        await shop.CommitAsync(Values(3));
+        await shop.StartRelayAsync(Options with { BatchSize = 4 });
+
+        var byKey = (await shop.DrainAsync()).GroupBy(value => value[0], value => value[1]).ToList();
+        Assert.Equal(Enumerable.Repeat("123", 8), byKey.Select(rounds => string.Concat(rounds)));
+        var partitions = (await shop.ReadAsync()).ToDictionary(Text, record => record.Partition.Partition);
+        Assert.Equal(Values(3).Select(value => partitions[value]), Values(2).Select(value => partitions[value]));
+        Assert.Contains(Values(2), value => partitions[value] != 0);
+    }
+
+    [Fact]
     public async Task Relay_UnknownTopicAndDamagedRow_BlockNoOthersAndTheTopicIsRetried()
     {
         await using var shop = new Shop(fixture.Cluster);

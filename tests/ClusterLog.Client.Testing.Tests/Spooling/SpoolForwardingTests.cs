@@ -45,6 +45,40 @@ public sealed class SpoolForwardingTests : IAsyncLifetime
         Assert.Single(Directory.GetDirectories(_fixture.PathOf("segments")));
     }
 
+    [Fact]
+    public async Task Round_PlannedBeforeAGrowth_StoresEachRecordOnceAndNoneBehindTheSplit()
+    {
+        await CreateAsync(1, "max.record.bytes", "2048");
+        var records = Enumerable.Range(0, 64).Select(i => Numbered(i, i is 9 or 40 ? 4_000 : 0) with
+        {
+            Key = BitConverter.GetBytes(i % 16),
+        });
+        await _fixture.FillAsync(records);
+
+        // The topic grows in the middle of the bisection. The second state is what a crash leaves of the next plan.
+        List<byte[]> states = [];
+        var state = _fixture.PathOf("spool.state");
+        _fixture.Options = _fixture.Options with
+        {
+            OnRejected = _ =>
+            {
+                states.Add(File.ReadAllBytes(state));
+                _client.Admin.GrowTopicAsync("t", 4, cancellationToken: Cancelled).GetAwaiter().GetResult();
+            },
+        };
+        await _fixture.DrainAsync(_cluster);
+        await File.WriteAllBytesAsync(state, states[1], Cancelled);
+        await _fixture.DrainAsync(_cluster);
+
+        ConsumeOptions whole = new() { Topic = "t", UntilEnd = true };
+        var stored = await _client.ConsumeAsync(whole, Cancelled).ToListAsync(Cancelled);
+        var byNumber = stored.ToDictionary(one => int.Parse(one.Value!.Value.Span, CultureInfo.InvariantCulture));
+        Assert.Equal(Enumerable.Range(0, 64).Except([9, 40]), byNumber.Keys.Order());
+        Assert.All(Enumerable.Range(0, 9), number => Assert.Equal(0, byNumber[number].Partition.Partition));
+        var later = byNumber.Where(one => one.Key > 9).ToLookup(one => one.Key % 16, one => one.Value.Partition);
+        Assert.Equal(4, later.Select(ofKey => Assert.Single(ofKey.Distinct())).Distinct().Count());
+    }
+
     [Theory]
     [InlineData("delete")]
     [InlineData("compact")]

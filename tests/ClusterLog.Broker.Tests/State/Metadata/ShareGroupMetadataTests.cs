@@ -26,7 +26,8 @@ public sealed class ShareGroupMetadataTests
             + "share.session.timeout.ms streams.assignment.interval.ms streams.heartbeat.interval.ms "
             + "streams.initial.rebalance.delay.ms streams.num.standby.replicas streams.session.timeout.ms";
 
-        Assert.Equal(Names.Split(' '), GroupSetting.All.Select(one => one.Name).Order(StringComparer.Ordinal));
+        var ofKafka = GroupSetting.All.Except([GroupSetting.ParentsFirst]);
+        Assert.Equal(Names.Split(' '), ofKafka.Select(one => one.Name).Order(StringComparer.Ordinal));
         Assert.All(GroupSetting.All, one => Assert.Equal(one.Default, one.Normalize(one.Default)));
     }
 
