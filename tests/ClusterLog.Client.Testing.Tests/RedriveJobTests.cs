@@ -33,6 +33,35 @@ public sealed class RedriveJobTests : IAsyncLifetime
     }
 
     [Fact(Timeout = TimeoutMs)]
+    public async Task Copies_AfterAGrowth_GoWhereTheirKeysAreNow()
+    {
+        await _client.Admin.Queues.CreateAsync("grown", cancellationToken: Token);
+        await using var producer = _client.CreateProducer();
+        await using var worker = _client.OpenWorker("grown");
+        var records = "abcdefgh"
+            .Select(key => new ProducerRecord("grown", "dead"u8.ToArray()) { Key = new[] { (byte)key } });
+        foreach (var record in records)
+        {
+            await producer.ProduceAsync(record, Token);
+            await worker.RejectAsync(await worker.ReceiveAsync(1, TimeSpan.FromMinutes(1), Token), "no", Token);
+        }
+
+        await UntilAsync(async () => (await ReadAllAsync("grown.dead")).Count == 8);
+        await _client.Admin.GrowTopicAsync("grown", 4, cancellationToken: Token);
+        await Task.WhenAll(records.Select(record => producer.ProduceAsync(record, Token)));
+
+        await _client.Admin.RedriveAsync("grown", new() { Copies = true }, Token);
+
+        var stored = (await ReadAllAsync("grown"))
+            .Where(one => one is not { Partition.Partition: 0, Offset.Value: < 8 });
+        Assert.All(stored.GroupBy(one => one.Key!.Value.Span[0], one => one.Partition), partitions =>
+            Assert.Equal((2, 1), (partitions.Count(), partitions.Distinct().Count())));
+
+        async Task<List<ConsumedRecord>> ReadAllAsync(string topic) =>
+            await _client.ConsumeAsync(new() { Topic = topic, UntilEnd = true }, Token).ToListAsync(Token);
+    }
+
+    [Fact(Timeout = TimeoutMs)]
     public async Task Job_CallerAndBrokerDie_IsResumedAndDeliversEachLetterOnce()
     {
         // The letters wait in a queue, so the dead run leaves no leases to wait for.

@@ -152,7 +152,9 @@ internal static class ConsumerGroupText
                 TopicText.Number(partition.LatestOffset?.Value),
                 isCommitted ? TopicText.Number(partition.Lag) : None,
                 !isCommitted ? None : partition.TimeLag is { } time ? HumanFormat.Duration(time) : TopicText.Unknown,
-                partition.MemberId ?? (partition.Wait is { } wait ? $"({TopicText.Wait(wait)})" : None));
+                partition.Wait is { } wait
+                    ? $"{partition.MemberId} ({TopicText.Wait(wait)})".TrimStart()
+                    : partition.MemberId ?? None);
         }
 
         return table;

@@ -3,20 +3,19 @@ using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Filters;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Redrives;
 
 /// <summary>A topic that gets copies, and the subscription that has to deliver them, as they are now.</summary>
 /// <param name="reader">Null if the caller may write to a queue but not describe its subscription.</param>
-internal sealed class CopyTarget(TopicDescription topic, SubscriptionDescription? reader)
+internal sealed class CopyTarget(TopicDescription topic, SubscriptionDescription? reader, MetadataSplits? splits)
 {
     private readonly RecordFilter? _filter = RecordFilter.Parse(
         Find(reader?.Settings, SubscriptionSetting.RoutingKeys), Find(reader?.Settings, SubscriptionSetting.Filter));
 
     public string Topic => topic.Name;
-
-    public int Partitions => topic.Partitions.Count;
 
     public bool DeletesAcked => Find(topic.Config, TopicSetting.Cleanup) == "acked";
 
@@ -32,12 +31,21 @@ internal sealed class CopyTarget(TopicDescription topic, SubscriptionDescription
             var described = await new TopicDescriber(access).DescribeAsync(topic, cancellationToken)
                 .ConfigureAwait(false);
             var reader = await FindReaderAsync(access, subscription, cancellationToken).ConfigureAwait(false);
-            return reader is null || Reads(reader, topic) ? new(described, reader) : null;
+            var known = await access.Metadata.GetCurrentTopicAsync(topic, cancellationToken).ConfigureAwait(false);
+            return reader is null || Reads(reader, topic) ? new(described, reader, known.Splits) : null;
         }
         catch (ClusterLogException error) when (error.Code is ErrorCode.UnknownTopic or ErrorCode.UnknownSubscription)
         {
             return null;
         }
+    }
+
+    /// <summary>The original's partition; null if that is gone, or a growth may have moved the key.</summary>
+    public int? PartitionFor(ReadOnlyMemory<byte>? key, int original)
+    {
+        var followsKey = key is { } bytes
+            && splits?.Growths.Any(growth => KeyHash.PartitionOf(bytes.Span, growth.Offsets.Count) == original) == true;
+        return followsKey || original >= topic.Partitions.Count ? null : original;
     }
 
     public static bool Reads(SubscriptionDescription subscription, string topic) => subscription.Topic == topic

@@ -179,9 +179,7 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
         return new ProducerRecord(target.Topic, record.Value)
         {
             Key = record.Key,
-
-            // The topic may have been created again with fewer.
-            Partition = partition < target.Partitions ? partition : null,
+            Partition = target.PartitionFor(record.Key, partition),
             Delivery = record.Delivery.OfCopy(),
             MessageId = RedriveMessageId.Hide(id),
             Headers = [.. LetterHeaders.OfOriginal(record)],

@@ -27,7 +27,7 @@ internal sealed class TopicOptions
     public bool OrderedGrowth { get; set; }
 
     [Setting("When a topic grows, how long an earlier partition must get no moved keys before its new partitions open. "
-        + "Keep it above the producers' linger.",
+        + "Keep it above the linger of Kafka producers.",
         Min = "100 ms", Max = "1 min")]
     public TimeSpan GrowthQuietTime { get; set; } = TimeSpan.FromMilliseconds(750);
 }

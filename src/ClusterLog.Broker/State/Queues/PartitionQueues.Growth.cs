@@ -1,6 +1,5 @@
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Queues;

@@ -58,7 +58,9 @@ namespace ClusterLog.Replication.Foundation.Features;
 /// 37     disputed replicas (metadata commands 232 to 235; peer question 117), and the reasons of moves that wait
 /// 38     dead letters in batches; retired queues (peer question 118); replicated exceptions and changes of delays
 ///        (queue changes 118 and 123); redrives of groups; parking without a dead-letter topic; retry policies
-/// 39     what topics and groups choose for a growth; parents refuse batches of an earlier partition count
+/// 39     the settings ordered.growth, compaction.scope, holds.redriven and consumer.parents.first; growth fences
+///        (partition command 124); members that keep key order; held keys (peer question 119); a full queue refuses a
+///        broker's batch that would exceed its limit
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
