@@ -41,7 +41,12 @@ async function consume(topics, groupId, commits, start) {
   const consumer = kafka.consumer({ groupId, ...settings });
   const admin = kafka.admin();
   const positions = new Map();
-  consumer.on(consumer.events.CRASH, ({ payload }) => console.error(`crashed: ${payload.error.message}`));
+  consumer.on(consumer.events.CRASH, ({ payload }) => {
+    console.error(`${groupId} has crashed: ${payload.error.message}`);
+    if (!payload.restart) {
+      process.exit(1);
+    }
+  });
   consumer.on(consumer.events.GROUP_JOIN, ({ payload }) => {
     for (const [topic, partitions] of Object.entries(payload.memberAssignment)) {
       if (commits === 'seek') {
@@ -69,7 +74,10 @@ async function consume(topics, groupId, commits, start) {
       const next = Number(messages.at(-1).offset) + 1;
       positions.set(`${topic} ${partition}`, next);
       if (commits === 'manual') {
-        await consumer.commitOffsets([{ topic, partition, offset: `${next}` }]);
+        // It fails in a rebalance, and the consumer would stop for good if the error left this function.
+        await consumer
+          .commitOffsets([{ topic, partition, offset: `${next}` }])
+          .catch((error) => console.error(`not committed: ${error.message}`));
       }
     },
   });
