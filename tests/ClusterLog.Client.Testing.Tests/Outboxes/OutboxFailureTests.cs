@@ -56,7 +56,8 @@ public sealed class OutboxFailureTests(OutboxCluster fixture)
         foreach (var (value, messageId) in Values(1).Zip(ids))
         {
             var bytes = System.Text.Encoding.UTF8.GetBytes(value);
-            await producer.ProduceAsync(new(shop.Topic, bytes) { Key = bytes[..1], MessageId = messageId }, Token);
+            var key = bytes.AsMemory(0, 1);
+            await producer.ProduceAsync(new(shop.Topic, bytes) { Key = key, MessageId = messageId }, Token);
         }
 
         await shop.Client.Admin.GrowTopicAsync(shop.Topic, 4, cancellationToken: Token);

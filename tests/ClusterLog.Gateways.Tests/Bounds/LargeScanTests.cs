@@ -3,7 +3,6 @@ using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Broker.Services;
 using ClusterLog.Broker.Services.Logs;
 using ClusterLog.Client;
-using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol;
 using Microsoft.Extensions.DependencyInjection;
 using static ClusterLog.Gateways.Tests.Clusters.GatewayCluster;

@@ -7,7 +7,6 @@ using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
-using ClusterLog.Raft;
 using ClusterLog.Testing;
 
 namespace ClusterLog.Broker.Tests.State.Groups;

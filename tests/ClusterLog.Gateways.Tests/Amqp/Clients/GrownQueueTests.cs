@@ -1,6 +1,5 @@
 using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Amqp.Clusters;
-using ClusterLog.Gateways.Tests.Clusters;
 using ClusterLog.Protocol.Catalog;
 
 namespace ClusterLog.Gateways.Tests.Amqp.Clients;
