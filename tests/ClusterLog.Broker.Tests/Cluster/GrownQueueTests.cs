@@ -138,6 +138,33 @@ public sealed class GrownQueueTests : IAsyncDisposable
         Assert.Equal(["a:2"], await DrainAsync());
     }
 
+    [Theory(Timeout = 120_000)]
+    [Trait("Category", "Sweep")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Receive_OfAnOvertakenDelayedRecord_WaitsUntilTheChildHasFinishedItsKey(bool isRescheduled)
+    {
+        await StartAsync();
+        var delay = isRescheduled ? Day : TimeSpan.FromSeconds(10);
+        await ProduceAsync(0, [Record("a:1") with { DeliverAfter = delay }]);
+        await ProduceAsync(0, [Record("b:1") with { DeliverAfter = delay }]);
+        await GrowAsync(2);
+        await ProduceAsync(1, "a:2");
+        var overtaking = await ReceiveAsync(1);
+        Assert.Equal("a:2", Text(overtaking[0]));
+        for (var offset = 0; isRescheduled && offset < 2; offset++)
+        {
+            var delayed = DelayedRecord.At(new("t", 0), new(offset));
+            await _client.Admin.Delays.RescheduleAsync(delayed, TimeSpan.Zero, Cancel);
+        }
+
+        Assert.Equal("b:1", Text(Assert.Single(await _worker.ReceiveAsync(2, Minute, Cancel))));
+        await ProduceAsync(1, "a:3");
+        Assert.Empty(await DrainAsync());
+        await _worker.AckAsync(overtaking, Cancel);
+        Assert.Equal(["a:1", "a:3"], await DrainAsync());
+    }
+
     [Fact(Timeout = 120_000)]
     [Trait("Category", "Sweep")]
     public async Task Receive_AfterEachLeaderHasStopped_StillHoldsOnlyThatKey()

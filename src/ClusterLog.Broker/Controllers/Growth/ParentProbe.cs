@@ -108,16 +108,24 @@ internal sealed class ParentProbe(IShards shards, IMetadataGroup metadata, Leade
     private async Task<HeldKeys> FindKeysAsync(ParentQuestion question, bool sorts)
     {
         var state = (await AnswerAsync(question)).State;
-        if (state is ParentState.Unknown or ParentState.Finished || Find(question) is not { Group: var group })
+        var isAnswered = state == ParentState.Unknown || (state == ParentState.Finished && question.Keys is null);
+        if (isAnswered || Find(question) is not { Group: var group })
         {
             return new(state, []);
         }
 
         return await shards.AskAsync(group, shard =>
-            shard.Find(group) is { IsReadyToServe: true, Machine: Partition parent }
-            && parent.Address.FindSubscription(question.Subscription) is { } subscription
-                ? parent.Queues.FindHeldKeys(subscription, question.SplitOffset, sorts)
-                : new(ParentState.Unknown, []));
+        {
+            if (shard.Find(group) is not { IsReadyToServe: true, Machine: Partition partition }
+                || partition.Address.FindSubscription(question.Subscription) is not { } subscription)
+            {
+                return new HeldKeys(ParentState.Unknown, []);
+            }
+
+            return question.Keys is { } keys
+                ? partition.Queues.FindBusyKeys(subscription, keys)
+                : partition.Queues.FindHeldKeys(subscription, question.SplitOffset, sorts);
+        });
     }
 
     private PartitionInfo? Find(ParentQuestion question) =>

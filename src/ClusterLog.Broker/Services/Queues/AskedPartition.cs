@@ -29,7 +29,7 @@ internal sealed class AskedPartition(string topic, int partition)
         (received.Unsorted is { } unsorted && HadBefore(unsorted))
         || received.HasUndelivered
         || received.LostPicks
-        || received.AwaitsAncestors
+        || received.AwaitsRelatives
         || (received.Leases.Count > 0 && received.Expiry != default);
 
     /// <summary>Why the receive fails unless another partition has records; null if it does not.</summary>
@@ -40,9 +40,9 @@ internal sealed class AskedPartition(string topic, int partition)
             return new(received.Code, received.Message) { Leader = received.Leader };
         }
 
-        // A partition whose ancestors stay silent is as unavailable as one without a leader.
-        return received.AwaitsAncestors && overdue.TotalMilliseconds >= SubscriptionGate.ValidMs
-            ? new(ErrorCode.LeaderNotAvailable, $"{Found.Partition} is waiting to hear which keys its parent holds.")
+        // A partition whose relatives stay silent is as unavailable as one without a leader.
+        return received.AwaitsRelatives && overdue.TotalMilliseconds >= SubscriptionGate.ValidMs
+            ? new(ErrorCode.LeaderNotAvailable, $"{Found.Partition} is waiting to hear from a parent or a child.")
             : null;
     }
 

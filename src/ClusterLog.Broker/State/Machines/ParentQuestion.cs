@@ -14,6 +14,10 @@ internal sealed partial record ParentQuestion(string Topic, int Parent, long Spl
     /// <summary>The group's committed offset; negative if it has none.</summary>
     [WireOptional]
     public long Committed { get; init; } = -1;
+
+    /// <summary>If set, an ancestor asks a descendant instead which of these keys it is working on.</summary>
+    [WireOptional]
+    public IReadOnlyList<ulong>? Keys { get; init; }
 }
 
 /// <summary>The answer to a <see cref="ParentQuestion"/>.</summary>

@@ -1,5 +1,6 @@
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Broker.State.Queues.Sorting;
 using ClusterLog.Raft;
 
 namespace ClusterLog.Broker.State.Queues;
@@ -11,6 +12,7 @@ internal sealed partial class PartitionQueues
     private const long DueWithinMs = SubscriptionGate.ValidMs + 1_000;
 
     private readonly Dictionary<LogIndex, SubscriptionGate> _gates = [];
+    private readonly Dictionary<LogIndex, DescendantGate> _descendantGates = [];
 
     /// <summary>The split whose records may hold back keys here; null if none can.</summary>
     public ParentSplit? UnfinishedSplitOf(SubscriptionInfo subscription) =>
@@ -20,15 +22,33 @@ internal sealed partial class PartitionQueues
             ? splits.ParentOf(_partition.Address.Partition)
             : null;
 
-    /// <summary>Whether records are held back by what the ancestors said before a time, or have yet to say.</summary>
+    /// <summary>Whether records are held back by what other partitions said before a time, or have yet to say.</summary>
     /// <param name="since">On the shard's clock.</param>
-    public bool AwaitsAncestors(SubscriptionInfo subscription, long since) =>
-        _gates.TryGetValue(subscription.Id, out var gate)
-        && gate.AskedAt <= since
-        && subscription.Settings.IsByKey
-        && !IsPaused(subscription)
-        && HasUnfinished(subscription)
-        && (gate.HoldsAll || (BacklogOf(subscription) is { } backlog && gate.Keys.Any(backlog.HasWaitingFor)));
+    public bool AwaitsRelatives(SubscriptionInfo subscription, long since)
+    {
+        if (!subscription.Settings.IsByKey || IsPaused(subscription))
+        {
+            return false;
+        }
+
+        if (_descendantGates.TryGetValue(subscription.Id, out var descendants) && descendants.AwaitsAnswer(since))
+        {
+            return true;
+        }
+
+        return _gates.TryGetValue(subscription.Id, out var gate)
+            && gate.AskedAt <= since
+            && HasUnfinished(subscription)
+            && (gate.HoldsAll || (BacklogOf(subscription) is { } backlog && gate.Keys.Any(backlog.HasWaitingFor)));
+    }
+
+    /// <summary>Those of an ancestor's keys of which a record is being worked on here.</summary>
+    public HeldKeys FindBusyKeys(SubscriptionInfo subscription, IReadOnlyList<ulong> keys)
+    {
+        var runs = QueueOf(subscription).Runs;
+        var backlog = _backlogs.GetValueOrDefault(subscription.Id);
+        return new(ParentState.Listed, [.. keys.Where(key => runs.IsHeld(key) || backlog?.IsPicked(key) == true)]);
+    }
 
     /// <summary>The keys that the unfinished records below a split offset hold back in the descendants.</summary>
     /// <param name="sorts">Whether the log may be read to find out.</param>
@@ -47,6 +67,7 @@ internal sealed partial class PartitionQueues
         backlog.HasReady(now, queue);
         if (backlog.FindKeys(end, _partition.DelaysEnd, now + DueWithinMs, queue) is { } keys)
         {
+            _descendantGates.GetValueOrDefault(subscription.Id)?.OnListed(keys);
             return keys.Count <= HeldKeys.Max ? new(ParentState.Listed, [.. keys]) : new(ParentState.Unfinished, []);
         }
 
@@ -71,7 +92,7 @@ internal sealed partial class PartitionQueues
         var id = subscription.Id;
         if (!_gates.TryGetValue(id, out var gate))
         {
-            gate = _gates[id] = new(_partition, id, freed => OnAncestorsAnswered(id, freed));
+            gate = _gates[id] = new(_partition, id, freed => OnRelativesAnswered(id, freed));
         }
 
         // The end of a pending split changes the metadata, which wakes the receivers.
@@ -83,10 +104,37 @@ internal sealed partial class PartitionQueues
         return gate.HoldsAll;
     }
 
+    private void OnDelayedDue(LogIndex subscription, SortedRecord record)
+    {
+        var address = _partition.Address;
+        if (address.Config.Splits?.IsBelowSplit(address.Partition, record.Offset) != true)
+        {
+            return;
+        }
+
+        if (!_descendantGates.TryGetValue(subscription, out var gate))
+        {
+            gate = new(_partition, subscription, freed => OnRelativesAnswered(subscription, freed));
+            _descendantGates[subscription] = gate;
+        }
+
+        gate.OnDue(record, wasRescheduled: Table.Delays?.DueAtOf(record.Offset) is not null);
+    }
+
+    private bool IsHeldElsewhere(LogIndex subscription, ulong key) =>
+        (_gates.TryGetValue(subscription, out var ancestors) && ancestors.Keys.Contains(key))
+        || (_descendantGates.TryGetValue(subscription, out var descendants) && descendants.Holds(key));
+
+    private void DropGates(LogIndex subscription)
+    {
+        _gates.Remove(subscription);
+        _descendantGates.Remove(subscription);
+    }
+
     private bool HasUnfinished(SubscriptionInfo subscription) =>
         QueueOf(subscription).LowWatermark < _partition.HighWatermark;
 
-    private void OnAncestorsAnswered(LogIndex subscription, ulong[] freed)
+    private void OnRelativesAnswered(LogIndex subscription, ulong[] freed)
     {
         if (_backlogs.TryGetValue(subscription, out var backlog) && Table.Find(subscription) is { } queue)
         {

@@ -149,7 +149,8 @@ internal sealed partial class PartitionQueues
             var id = subscription.Id;
             backlog = _backlogs[id] = new Backlog(order, _share.Of(Replica.Host().Backlogs))
             {
-                IsHeldElsewhere = key => _gates.TryGetValue(id, out var gate) && gate.Keys.Contains(key),
+                IsHeldElsewhere = key => IsHeldElsewhere(id, key),
+                OnDelayedDue = record => OnDelayedDue(id, record),
                 FindNewDueTime = offset => Table.Delays?.DueAtOf(offset),
             };
         }
@@ -259,6 +260,7 @@ internal sealed partial class PartitionQueues
     private void DropBacklogs()
     {
         _gates.Clear();
+        _descendantGates.Clear();
         foreach (var subscription in _backlogs.Keys)
         {
             DropBacklog(subscription);
@@ -275,7 +277,7 @@ internal sealed partial class PartitionQueues
 
         foreach (var seek in command.Changes.Where(static change => change is SeekChange or PositionChange))
         {
-            _gates.Remove(seek.Subscription);
+            DropGates(seek.Subscription);
             DropBacklog(seek.Subscription);
         }
     }

@@ -42,9 +42,15 @@ internal sealed partial class PartitionQueues
     public bool HasReady(SubscriptionInfo subscription, IsolationMode isolation = IsolationMode.Off)
     {
         var (queue, now, limits) = (QueueOf(subscription), UnixNow, LimitsOf(subscription) with { Isolation = isolation });
-        return BacklogOf(subscription) is { } backlog
-            ? queue.NextDue(limits) <= now || (limits.RoomForNew(queue.Runs) > 0 && backlog.HasReady(now, queue))
-            : queue.HasReady(now, Bounds.PlainEnd, limits);
+        if (BacklogOf(subscription) is not { } backlog)
+        {
+            return queue.HasReady(now, Bounds.PlainEnd, limits);
+        }
+
+        var hasReady = queue.NextDue(limits) <= now
+            || (limits.RoomForNew(queue.Runs) > 0 && backlog.HasReady(now, queue));
+        _descendantGates.GetValueOrDefault(subscription.Id)?.Refresh();
+        return hasReady;
     }
 
     /// <summary>Nothing was found: has its waiter woken for what comes.</summary>

@@ -143,7 +143,7 @@ internal sealed partial class PartitionQueues : IPartitionFeature
     public void OnMetadataChanged()
     {
         _trends.Clear();
-        _gates.Keys.Where(IsGone).ToList().ForEach(gone => _gates.Remove(gone));
+        _gates.Keys.Concat(_descendantGates.Keys).Where(IsGone).ToList().ForEach(DropGates);
         DropChangedBacklogs();
         WakeAllReceivers();
         LookSoon();

@@ -226,7 +226,7 @@ internal sealed class ReceiveWork(
         {
             _answer.TryGive(new Received(ErrorCode.None, string.Empty, [], _queues.AwaitNews(this))
             {
-                AwaitsAncestors = _queues.AwaitsAncestors(subscription, FirstAskedAt),
+                AwaitsRelatives = _queues.AwaitsRelatives(subscription, FirstAskedAt),
             });
             return;
         }
@@ -253,7 +253,7 @@ internal sealed class ReceiveWork(
             Unsorted = _leases.Count == 0 ? _queues!.FindUnsorted(subscription) : null,
             AwaitedEnd = IsHeldBack ? _queues.Bounds.HighWatermark : null,
             HasUndelivered = _leases.Count == 0 && (_sawUndelivered || _queues!.HasUndelivered),
-            AwaitsAncestors = _leases.Count == 0 && _queues.AwaitsAncestors(subscription, FirstAskedAt),
+            AwaitsRelatives = _leases.Count == 0 && _queues.AwaitsRelatives(subscription, FirstAskedAt),
             LostPicks = _leases.Count == 0 && _picks is { Picks.Count: > 0 }
                 && !IsHeldBack && _queues.HasReady(subscription, Isolation),
             Expiry = _leases.Count > 0 ? _queues!.ExpiryOf(subscription, _leases) : default,

@@ -22,8 +22,8 @@ internal sealed record Received(ErrorCode Code, string Message, IReadOnlyList<Qu
     /// <summary>Nothing was leased, but see <see cref="PartitionQueues.HasUndelivered"/>.</summary>
     public bool HasUndelivered { get; init; }
 
-    /// <inheritdoc cref="PartitionQueues.AwaitsAncestors"/>
-    public bool AwaitsAncestors { get; init; }
+    /// <inheritdoc cref="PartitionQueues.AwaitsRelatives"/>
+    public bool AwaitsRelatives { get; init; }
 
     /// <summary>The picked records were discarded before they could be leased, and others are ready.</summary>
     public bool LostPicks { get; init; }

@@ -27,9 +27,9 @@ internal static class TopicGrowCommand
             topic, partitions, force,
         };
         command.Details = "Producers and consumers keep running. Records for the new partitions wait for about a "
-            + "second. A group, or a subscription with order=key, reads a new partition once it has finished the "
-            + "earlier records of that partition's keys. The first growth of a compacted topic sets "
-            + "compaction.scope=topic, unless you have set that setting.";
+            + "second. Native consumers, and subscriptions with order=key, finish a key's earlier records first. A "
+            + "Kafka group does so if it has committed offsets, or has set consumer.parents.first. The first growth of "
+            + "a compacted topic sets compaction.scope=topic, unless you have set that setting.";
         return AccountRun.Bind(host, command, run => RunAsync(
             run, run.Parse.GetRequiredValue(topic), run.Parse.GetValue(partitions) ?? 0, run.Parse.GetValue(force)));
     }

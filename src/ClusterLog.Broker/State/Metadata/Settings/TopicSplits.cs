@@ -51,6 +51,10 @@ internal sealed partial record TopicSplits(ImmutableArray<GrowthStep> Steps)
         return found;
     }
 
+    /// <summary>Whether later records of a record's key may be in a descendant.</summary>
+    public bool IsBelowSplit(int partition, long offset) =>
+        Steps.Any(step => partition < step.From && offset < step.Offsets[partition]);
+
     /// <summary>The splits of a copy whose partitions end at these offsets, so that none lies past its parent.</summary>
     public TopicSplits LimitedTo(IReadOnlyList<long> ends) => new([.. Steps.Select(step => step with
     {

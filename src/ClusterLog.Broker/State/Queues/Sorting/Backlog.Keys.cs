@@ -8,6 +8,8 @@ internal sealed partial class Backlog
     /// <inheritdoc cref="BusyKeys.HasWaitingFor"/>
     public bool HasWaitingFor(ulong key) => _busy.HasWaitingFor(key);
 
+    public bool IsPicked(ulong key) => _busy.IsPicked(key);
+
     /// <summary>Whether the ready window has all its records below an offset, or is going to read more.</summary>
     public bool HasRoomBelow(long end, PartitionQueue queue) =>
         _ready[0].IsLow || NextAside(queue, _ready[0].Horizon) >= end;

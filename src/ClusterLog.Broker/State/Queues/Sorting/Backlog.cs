@@ -51,8 +51,11 @@ internal sealed partial class Backlog
     /// <summary>The due time of the record at an offset, if it was rescheduled.</summary>
     public Func<long, long?> FindNewDueTime { get; init; } = static _ => null;
 
-    /// <summary>Whether an ancestor holds back a key. When that ends, <see cref="Free"/> must be called.</summary>
+    /// <summary>Whether another partition holds back a key. When that ends, call <see cref="Free"/>.</summary>
     public Predicate<ulong> IsHeldElsewhere { get; init; } = static _ => false;
+
+    /// <summary>Told of a delayed record with a key that is due, before its key is checked.</summary>
+    public Action<SortedRecord> OnDelayedDue { get; init; } = static _ => { };
 
     /// <summary>Whether its queue no longer uses it. Read from any thread.</summary>
     public bool IsDropped
@@ -253,6 +256,11 @@ internal sealed partial class Backlog
             }
 
             var isHere = queue.Aside.Contains(first.Offset) && !_picked.ContainsKey(first.Offset);
+            if (isHere && first.Key != 0 && first.NotBefore > 0 && first.NotBefore <= now)
+            {
+                OnDelayedDue(first);
+            }
+
             if (isHere && first.NotBefore <= now && !_busy.Keep(first, queue.Runs))
             {
                 // Of a key whatever is due goes by its offset, so that one that may be missing is waited for.

@@ -27,6 +27,8 @@ internal sealed class BusyKeys(BacklogSizes sizes, Predicate<ulong> isHeldElsewh
         .Where(waiting => (waiting.Value.TryPeek(out var first) ? first.Offset : waiting.Value.Horizon) < end)
         .Select(static waiting => waiting.Key);
 
+    public bool IsPicked(ulong key) => _picked.Contains(key);
+
     /// <summary>A record is on its way to somebody, and its key is busy from now on.</summary>
     public void OnPicked(ulong key) => _picked.Add(key);
 
