@@ -2,9 +2,9 @@
 """No record is lost, and keys stay in order, while topics grow from 2 to 4 to 16 partitions and brokers are killed.
 
 Every client has its own topic, with a producer and groups that fall behind. With --full, each client in turn grows ten
-topics under groups of every kind, twice: with default settings and no kills, so that every fault is due to a growth,
-and with kills and the settings that it needs to survive a leader change. Order is required of native clients, and of
-Kafka's where it is guaranteed, and is reported for the others.
+topics under groups of every kind, twice: with its default settings and no failovers, so that every fault is due to a
+growth, and with kills and the settings that it needs to survive a leader change. Order is required of native clients,
+and of Kafka's where it is guaranteed, and is reported for the others.
 
 librdkafka and kafka-python need their Python packages, KafkaJS needs `npm ci` in tests/interop, and Java needs Kafka's
 jars in KAFKA_CLASSPATH.
@@ -22,6 +22,10 @@ from growth_load import PATIENCE, Load, Variant
 
 # Between the growths of one client's topics, so that each meets its producer and the kill at another stage.
 STAGGER_SECONDS = 0.5
+
+# A busy machine stalls a broker for longer than the default election timeout. After such a failover, Kafka's clients on
+# their defaults repeat and lose records with or without a growth; see FOR_LEADER_CHANGES.
+NO_FAILOVERS = ("--set", "Raft.ElectionTicks=100")
 
 
 def grow(cluster: harness.Cluster, loads: list[Load], partitions: int, variant: Variant) -> None:
@@ -56,10 +60,18 @@ def grow(cluster: harness.Cluster, loads: list[Load], partitions: int, variant: 
         wait_for("a healthy cluster", lambda: cluster.cli("cluster", "status", check=False)["isHealthy"], PATIENCE, 1)
 
 
+def read_terms(cluster: harness.Cluster, loads: list[Load]) -> dict[int, int]:
+    """The Raft term of each partition, by its group id."""
+    topics = {topic for load in loads for topic in load.topics}
+    groups = cluster.cli("cluster", "status", "--all", check=False)["groups"]
+    return {group["groupId"]: group["term"] for group in groups if group["topic"] in topics}
+
+
 def run(names: list[str], variant: Variant) -> list[str]:
     """Runs these clients side by side in a new cluster, and returns the faults."""
     with contextlib.ExitStack() as stack:
-        cluster = harness.Cluster(arguments_of=lambda broker: ("--kafka-listen", clients.kafka_address(broker)))
+        cluster = harness.Cluster(extra=() if variant.kills else NO_FAILOVERS,
+                                  arguments_of=lambda broker: ("--kafka-listen", clients.kafka_address(broker)))
         stack.enter_context(cluster)
         loads = [Load(clients.Client.prepare(name, cluster), cluster, variant) for name in names]
         for load in loads:
@@ -70,6 +82,7 @@ def run(names: list[str], variant: Variant) -> list[str]:
 
         # The slow groups fall behind, and commit. Kafka's do so every five seconds.
         loads[0].flow(seconds=7)
+        first_terms = read_terms(cluster, loads)
         grow(cluster, loads, 4, variant)
         for load in loads:
             load.start_groups(partitions=4, are_late=True)
@@ -77,6 +90,10 @@ def run(names: list[str], variant: Variant) -> list[str]:
         grow(cluster, loads, 16, variant)
         with ThreadPoolExecutor(len(loads)) as pool:
             faults = [fault for found in pool.map(lambda load: load.finish(16), loads) for fault in found]
+
+        last_terms = read_terms(cluster, loads)
+        changed = sum(last_terms[group] != term for group, term in first_terms.items())
+        say(f"{changed} of the first {len(first_terms)} partitions had a leader change")
 
     if variant.is_plain and not all(any(group.reordered for group in load.groups) for load in loads):
         faults.append("a plain resize kept the order, so this scenario cannot tell the difference")

@@ -150,6 +150,9 @@ class Load:
         while any(group.missing(stored, tail) for group in self.groups) and time.monotonic() < deadline:
             time.sleep(0.2)
         faults = self.check_producers(stored)
+        has_eager_producer = self.variant.has_all_groups and len(self.topics) > 1
+        if has_eager_producer and all(partition < partitions // 2 for _, partition in stored):
+            faults.append(f"{self.client.name} wrote nothing to the newest partitions, so the groups prove nothing")
         for group in self.groups:
             faults += self.check_group(group, stored, tail)
         return faults
