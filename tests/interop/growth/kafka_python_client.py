@@ -66,8 +66,8 @@ def consume(settings: dict[str, Any], topics: str, group: str, commits: str, sta
             if listener.new and commits == "seek":
                 partitions, listener.new = listener.new, []
                 consumer.end_offsets(partitions)
-        except (KafkaError, KeyError) as error:
-            # end_offsets raises a KeyError if a leader changes meanwhile.
+        except (KafkaError, KeyError, AttributeError) as error:
+            # Bugs in end_offsets raise the last two if a partition has no leader, or changes it meanwhile.
             print(f"failed: {error!r}", file=sys.stderr)
 
 
