@@ -1,13 +1,14 @@
 using System.Globalization;
 using ClusterLog.Queues;
 
-if (args is not ([_, "urgent" or "transactions" or "schema-validation", _]
+if (args is not ([_, "urgent" or "transactions" or "schema-validation" or "transaction-times" or "watch", _]
     or [_, "keys" or "delayed", _, _]
     or [_, "deep", _, _, _, _]))
 {
     Console.Error.WriteLine(
         "Usage: ClusterLog.Queues BROKERS (urgent RECORDS | keys CLIENTS TASK_MS | delayed RECORDS LEAD_SECONDS "
-        + "| deep RECORDS PRIORITIES DELAYED_PERCENT DELAY_SECONDS | transactions ROUNDS | schema-validation ROUNDS)");
+        + "| deep RECORDS PRIORITIES DELAYED_PERCENT DELAY_SECONDS | transactions ROUNDS | schema-validation ROUNDS "
+        + "| transaction-times COUNT | watch BROKER)");
     return 2;
 }
 
@@ -22,6 +23,18 @@ if (args[1] == "transactions")
 if (args[1] == "schema-validation")
 {
     return await ValidationRun.RunAsync(args[0].Split(','), numbers[0], time) ? 0 : 1;
+}
+
+if (args[1] == "transaction-times")
+{
+    await NetworkProbes.TimeTransactionsAsync(args[0].Split(','), numbers[0], time);
+    return 0;
+}
+
+if (args[1] == "watch")
+{
+    await NetworkProbes.WatchBacklogAsync(args[0].Split(','), numbers[0], time);
+    return 0;
 }
 
 await using var queues = new FilledQueues(args[0].Split(','), time);

@@ -63,7 +63,7 @@ BENCHMARKS = {
     "cold-start": Benchmark("cold-start", "cold-start 5 --no-baseline", {
         "ratio": "Produce throughput in a new cluster's first 5 s, relative to a warm cluster",
         "call": "`clusterlog topic list`, ms"}, steal_max=WRITING_STEAL_PERCENT_MAX),
-    "network": Benchmark("network", "network 5 --round-trips 2 20 --no-baseline", {
+    "network": Benchmark("network", "delay 5 --round-trips 2 20 --no-baseline", {
         f"{delay} ms, {name}": f"Round trip of {delay} ms, {name}"
         for delay in (2, 20) for name in ("MB/s", "plain TCP, MB/s", "ack p50 at 1,000/s, ms")}),
     "security": Benchmark("security", "security 5", {
