@@ -223,7 +223,7 @@ internal sealed partial class BrokerParts
         loggers.CreateLogger(LogCategories.Compactor))
     {
         Tenants = Health.Sync.Tenants,
-        ReadKeysAsync = (group, from, token) => CompactedKeys.AskAsync(group, from, token),
+        ReadKeysAsync = (request, token) => CompactedKeys.AskAsync(request, token),
     };
 
     private KeyIndex NewKeyIndex(ILoggerFactory loggers) => new(

@@ -109,6 +109,33 @@ public sealed class GrownKeysTests(GrowingCluster cluster) : IClassFixture<Growi
         }
     }
 
+    [Theory]
+    [Trait("Category", "Sweep")]
+    [InlineData(0)]
+    [InlineData(40)]
+    public async Task Tombstone_OfAKeyWrittenAboveTheSplit_StaysUntilThatRecordIsDeleted(int earlierKeys)
+    {
+        var name = await cluster.CreateAsync("cleanup=compact", "tombstone.grace=0");
+        var control = await cluster.CreateAsync("cleanup=compact", "tombstone.grace=0");
+        await WriteAsync(cluster, name, earlierKeys, HasMoved, "old");
+        await Task.WhenAll(cluster.GrowAsync(name, 2), cluster.GrowAsync(control, 2));
+        var key = Bytes($"k{Enumerable.Range(0, 40).First(HasMoved)}");
+        await using var late = cluster.Native.CreateProducer();
+        await late.ProduceAsync(new(name, Bytes("late")) { Key = key, Partition = 0 }, Cancelled);
+
+        // Each round of the control topic is one in which the child's tombstones would have gone too.
+        await WriteAsync(cluster, name, 40, HasMoved, value: null);
+        for (var round = 0; round < 3; round++)
+        {
+            await WriteAsync(cluster, control, 40, HasMoved, value: null);
+            await UntilAsync(async () => (await ReadAsync(cluster, control)).Length == 0);
+        }
+
+        Assert.Null(await cluster.Native.GetAsync(name, key, Cancelled));
+        await late.ProduceAsync(ProducerRecord.Deletion(name, key) with { Partition = 0 }, Cancelled);
+        await UntilAsync(async () => (await ReadAsync(cluster, name)).Length == 0);
+    }
+
     [Fact]
     [Trait("Category", "Sweep")]
     public async Task Tombstone_InAChild_StaysWhileAReplicaOfTheParentIsAway()

@@ -86,8 +86,8 @@ internal sealed partial class Compactor : IAsyncDisposable
     public Func<Task<bool>> TryCatchUpAsync { get; init; }
 
     /// <summary>See <see cref="ParentCompactor.ReadKeysAsync"/>.</summary>
-    public Func<GroupId, long, CancellationToken, Task<KeyPage>> ReadKeysAsync { get; init; } =
-        static (_, _, _) => throw new InvalidOperationException("This compactor cannot reach other partitions.");
+    public Func<KeyPageRequest, CancellationToken, Task<KeyPage>> ReadKeysAsync { get; init; } =
+        static (_, _) => throw new InvalidOperationException("This compactor cannot reach other partitions.");
 
     public void Start() => _rounds.Start();
 

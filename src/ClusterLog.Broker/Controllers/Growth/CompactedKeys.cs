@@ -29,17 +29,17 @@ internal sealed class CompactedKeys(
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The next page from the partition's leader. It does not advance if the leader did not answer.</summary>
-    public async Task<KeyPage> AskAsync(GroupId group, long from, CancellationToken cancellationToken)
+    public async Task<KeyPage> AskAsync(KeyPageRequest request, CancellationToken cancellationToken)
     {
-        var leader = paths.Leaders.LeaderOf(group).Leader;
+        var leader = paths.Leaders.LeaderOf(request.Group).Leader;
         var call = paths.For(Call, AnswerAsync, Timeout);
-        return await call.TryAskAsync(leader, new(group, from), cancellationToken) ?? new([], from);
+        return await call.TryAskAsync(leader, request, cancellationToken) ?? new([], request.From);
     }
 
     public async Task<KeyPage> AnswerAsync(KeyPageRequest request)
     {
         var from = request.From;
-        var end = clean.Of(request.Group).CleanTo;
+        var end = request.IncludesDirty ? long.MaxValue : clean.Of(request.Group).CleanTo;
         if (from >= end || !metadata.Snapshot.ByGroup.TryGetValue(request.Group, out var partition))
         {
             return new([], from);
@@ -89,7 +89,7 @@ internal sealed class CompactedKeys(
 
                 if (record.Offset >= from && record.Key is { } key)
                 {
-                    keys.Add(new(KeyDigest.Of(key.Span), record.Offset));
+                    keys.Add(new(KeyDigest.Of(key.Span), record.Offset) { IsTombstone = record.Value is null });
                 }
             }
 

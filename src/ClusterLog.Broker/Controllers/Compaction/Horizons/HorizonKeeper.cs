@@ -92,11 +92,12 @@ internal sealed class HorizonKeeper : IAsyncDisposable
         List<(int, long)> descendants = [];
         foreach (var (descendant, split) in address.Config.Splits!.DescendantsOf(address.Partition))
         {
-            if (split != ParentSplit.Pending && partition.StartOffset >= split)
+            var isTrimmed = split != ParentSplit.Pending && partition.StartOffset >= split;
+            if (isTrimmed && address.Config.CompactionScope != CompactionScope.Topic)
             {
                 descendants.Add((descendant, long.MaxValue));
             }
-            else if (cleanTo >= split)
+            else if (isTrimmed || cleanTo >= split)
             {
                 // Memory has nothing below the split either.
                 descendants.Add((descendant, applied.GetValueOrDefault(descendant)));
