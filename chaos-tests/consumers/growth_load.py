@@ -80,7 +80,8 @@ class Load:
         if kind.protocol != "classic":
             arguments.append(f"group.protocol={kind.protocol}")
         settings = [clients.SMALL_FETCHES] if kind.is_slow else []
-        if self.variant.is_plain:
+        if self.variant.is_plain or kind.commits in ("never", "seek"):
+            # No broker rebalances a group without commits, so it must notice the growth itself.
             settings.append(clients.EAGER)
         return self.client.command("consume", arguments, settings)
 

@@ -60,6 +60,25 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
     }
 
     [Fact]
+    public async Task Grow_UnderAClassicGroupWithoutCommits_DoesNotRebalanceIt()
+    {
+        var name = await cluster.CreateTopicAsync();
+        await ProduceAsync(name, 0, "first");
+        using var consumer = Subscribe(name, "range");
+        consumer.Consume(Patience);
+
+        await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
+
+        // A rebalance would begin at the next heartbeat, and read "first" again.
+        for (var heartbeats = 0; heartbeats < 10; heartbeats++)
+        {
+            await ProduceAsync(name, 0, "next");
+            Assert.Equal("next", consumer.Consume(Patience).Message.Value);
+            Assert.Null(consumer.Consume(100));
+        }
+    }
+
+    [Fact]
     public async Task NewGroup_ThatReadsParentsFirst_WaitsWithoutACommitAndSkipsNothing()
     {
         var name = await CreateGrownAsync();
@@ -98,6 +117,9 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
         await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
         await ProduceAsync(name, 1, "child");
 
+        // As when its metadata expires.
+        using var admin = new DependentAdminClientBuilder(consumer.Handle).Build();
+        admin.GetMetadata(name, Patience);
         await UntilAsync(() => consumer.Consume(50)?.Message.Value == "child");
         var group = await Admin.DescribeGroupAsync(name, Cancelled);
         Assert.All(group.Partitions, one => Assert.Null(one.CommittedOffset));

@@ -233,7 +233,7 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
             _waiting.Add(group.Name);
         }
 
-        var isMissing = tracked.RebalancesLeft > 0
+        var isMissing = tracked.RebalancesLeft > 0 && !progress.IsLeftAlone
             && progress.Children.Any(child => !withheld.Contains(child) && !progress.Owners.ContainsKey(child));
         tracked.NeedsRebalance = group is { Classic.Phase: ClassicPhase.Stable, IsPaused: false }
             && (isMissing || withheld.Any(progress.Owners.ContainsKey));

@@ -46,6 +46,12 @@ internal sealed class GroupProgress
 
     public bool HasOffsets => _known?.Partitions.Any(static one => one.Offset != GroupPartition.NoOffset) == true;
 
+    /// <summary>
+    /// Whether a growth must not rebalance the group. Without commits, its consumers would start at auto.offset.reset
+    /// again, and so skip or repeat records.
+    /// </summary>
+    public bool IsLeftAlone => Group.Classic is not null && !HasOffsets && !ReadsParentsFirst;
+
     /// <summary>The partitions that growths have added.</summary>
     public IEnumerable<int> Children =>
         Splits.Steps.SelectMany(step => Enumerable.Range(step.From, step.To - step.From));

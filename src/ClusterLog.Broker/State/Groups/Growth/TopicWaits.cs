@@ -63,7 +63,8 @@ internal sealed class TopicWaits(TimeSpan commitTimeout, Action onUnordered)
         var split = step.Offsets[parent];
         if (split == ParentSplit.Pending)
         {
-            return false;
+            // What is withheld once would take a rebalance to hand out.
+            return WaitOf(step, parent).IsReleased |= progress.IsLeftAlone;
         }
 
         var committed = progress.CommittedIn(parent);
