@@ -56,6 +56,22 @@ public sealed class RedisStreamTests(SecureCluster secure) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task NativeTopic_WithARedisGroup_GrowsOnlyByForce()
+    {
+        var (admin, token) = (secure.Admin, _user.Token);
+        await admin.CreateTopicAsync(Topic, 1, cancellationToken: token);
+        await secure.Cluster.SyncAsync();
+        await _redis.RunAsync($"XGROUP CREATE {Key} billing 0");
+        await secure.Cluster.SyncAsync();
+
+        var refusal = await Assert.ThrowsAsync<ClusterLogException>(
+            () => admin.GrowTopicAsync(Topic, 2, cancellationToken: token));
+
+        Assert.Contains("Redis consumer group", refusal.Message);
+        await admin.ForceGrowTopicAsync(Topic, 2, cancellationToken: token);
+    }
+
+    [Fact]
     public async Task Pipeline_OfWritesErrorsAndReads_AnswersInOrderAndReadsItsWrites()
     {
         var replies = await _redis.PipeAsync(

@@ -34,6 +34,7 @@ internal static class ResizeCheck
         if (!force)
         {
             reason ??= Ask(add.KeepsOrder ? ResourceOperation.GrowInOrder : ResourceOperation.AddPartitions);
+            reason ??= topic.Partitions.Length == 1 ? FindStreamGroup(snapshot, topic) : null;
 
             // Kafka's plain CreatePartitions does not protect Kafka's tools, and neither does ours.
             if (reason is null && (add.KeepsOrder || !caller.MayMoveKeys))
@@ -55,6 +56,10 @@ internal static class ResizeCheck
 
         string? Ask(ResourceOperation operation) => CatalogKinds.FindObstacle(snapshot.Catalog, topic.Name, operation);
     }
+
+    private static string? FindStreamGroup(MetadataSnapshot snapshot, TopicInfo topic) => topic.Subscriptions
+        .Select(subscription => StreamKinds.FindGroupObstacle(snapshot.Catalog, topic.Name, subscription.Name))
+        .FirstOrDefault(static reason => reason is not null);
 
     private static async Task<string?> FindKafkaToolAsync(
         ServiceRequest request, MetadataSnapshot snapshot, TopicInfo topic)

@@ -40,6 +40,16 @@ internal static class StreamKinds
             TopicClaim.None, ExportScope.None, Listing: null, Blocks: BlockResize),
     ];
 
+    /// <summary>Why a topic with one partition and this subscription should keep that count; null if it need not.</summary>
+    public static string? FindGroupObstacle(CatalogSnapshot catalog, string topic, string subscription)
+    {
+        // A Redis group is named like a queue whose virtual host is the stream's key.
+        var given = QueueNameEntry.Find(catalog, subscription) ?? QueueNames.Parse(subscription);
+        return given is not null && QueueNames.Of(given.VirtualHost) == topic
+            ? "it has a Redis consumer group, which could no longer read it. Accept this with --force."
+            : null;
+    }
+
     private static string? BlockSecondPartition(CatalogEntry entry, ResourceOperation operation) =>
         operation == ResourceOperation.AddSecondPartition
             ? "it is a Redis stream, which Redis clients could no longer read or write. Use several streams."
