@@ -75,7 +75,11 @@ internal sealed class BrokerGaugeReader(BrokerParts parts, MetricsSurvey survey,
         peer.Counters.BytesSent,
         peer.Counters.BytesReceived,
         peer.OutboundBytes,
-        peer.Counters.DroppedNotConnected + peer.Counters.DroppedOutboundFull);
+        peer.Counters.DroppedNotConnected + peer.Counters.DroppedOutboundFull)
+    {
+        IsSaturated = peer.Link.IsSaturated,
+        RoundTrip = peer.Link.RoundTrip,
+    };
 
     private static (int, int, long, long) GaugeSchemas(SchemaStore store) =>
         (store.ById.Count, store.Subjects.Count, store.SizeBytes, SchemaStoreLimits.BytesMax);

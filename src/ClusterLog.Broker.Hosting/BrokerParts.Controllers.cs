@@ -185,6 +185,7 @@ internal sealed partial class BrokerParts
             logger);
         events.Connected = Clocks.OnPeerUp;
         Health.ClockProblem = () => Clocks.Problem;
+        Health.LinkProblems = () => Mesh.Status.Select(static peer => peer.Problem).OfType<string>();
         events.Attach(
             Shards,
             Mesh,

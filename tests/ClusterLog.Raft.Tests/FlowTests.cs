@@ -293,6 +293,13 @@ public sealed class FlowTests
         single.Lead();
         single.Core.Step(new AppendResponse(
             SingleCore.Id(3), SingleCore.Id(1), single.Core.Term, new LogIndex(5), Rejected: true, new LogIndex(1), new Term(1)));
+
+        // A probe reads nothing from disk.
+        var probing = single.Core.TakeOutput();
+        Assert.Empty(probing.Loads);
+        Assert.Empty(Assert.IsType<AppendRequest>(Assert.Single(probing.Messages)).Entries);
+        single.Core.Step(new AppendResponse(
+            SingleCore.Id(3), SingleCore.Id(1), single.Core.Term, new(1), Rejected: false, LogIndex.Zero, Term.Zero));
         load = Assert.Single(single.Core.TakeOutput().Loads);
         Assert.Equal((3, 2UL), (load.Peer.Value, load.First.Value));
         return single;

@@ -1,4 +1,5 @@
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers.Flow;
 
 namespace ClusterLog.Replication.Peers;
 
@@ -6,7 +7,7 @@ namespace ClusterLog.Replication.Peers;
 /// The way from this broker's replicas to those of the others. Delivery is best effort: what is lost, late or repeated is
 /// Raft's business. Safe for use by many threads.
 /// </summary>
-internal interface IReplicaTransport
+internal interface IReplicaTransport : ILinks
 {
     /// <summary>
     /// Adds a message to what the next <see cref="Flush"/> sends. It is the transport's from now on, which may give it back
@@ -25,4 +26,12 @@ internal interface IReplicaTransport
 
     /// <summary>Whether the link to this broker is up.</summary>
     bool IsConnected(ReplicaId peer);
+
+    /// <summary>What admits entries to the link to this broker; null if nothing limits them.</summary>
+    LinkRoom? RoomOf(ReplicaId peer) => null;
+
+    bool ILinks.HasRoom(ReplicaId member, long unsentBytes, long inflightBytes) =>
+        RoomOf(member)?.Admits(unsentBytes, inflightBytes) ?? true;
+
+    bool ILinks.IsLong(ReplicaId member) => RoomOf(member)?.IsLong ?? false;
 }

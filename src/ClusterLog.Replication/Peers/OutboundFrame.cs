@@ -9,6 +9,9 @@ namespace ClusterLog.Replication.Peers;
 /// <param name="SizeBytes">What it weighs against the bound: at least what it takes on the wire.</param>
 internal readonly record struct OutboundFrame(GroupId Group, object Content, long SizeBytes)
 {
+    /// <summary>False for a part, whose whole frame counts against the bound in its place.</summary>
+    public bool IsCounted { get; init; } = true;
+
     /// <summary>The entries whose payloads it is encoded from.</summary>
     public IReadOnlyList<LogEntry> Entries => Content is AppendRequest append ? append.Entries : [];
 

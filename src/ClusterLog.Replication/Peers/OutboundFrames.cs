@@ -1,15 +1,12 @@
 namespace ClusterLog.Replication.Peers;
 
 /// <summary>
-/// Frames in the order in which they leave, and a share of the payload of each of their entries, from when a frame is added
-/// until it is let go of. Then its message is given back too. One thread at a time.
+/// Frames in the order in which they leave. It holds a share of each of their payloads until it is cleared, and then
+/// gives their messages back too. One thread at a time.
 /// </summary>
 internal sealed class OutboundFrames
 {
     private readonly List<OutboundFrame> _frames = [];
-
-    // The frames before this one have given their shares back. It only rises, so that none does so twice.
-    private int _firstHeld;
 
     public int Count => _frames.Count;
 
@@ -18,20 +15,14 @@ internal sealed class OutboundFrames
     /// <summary>Takes over a frame whose payloads are retained.</summary>
     public void Add(in OutboundFrame frame) => _frames.Add(frame);
 
-    /// <summary>Nobody needs the frames before a position any more. To repeat it does nothing.</summary>
-    public void LetGoBefore(int position)
-    {
-        while (_firstHeld < position)
-        {
-            _frames[_firstHeld++].Release();
-        }
-    }
-
     /// <summary>Lets go of all frames, written or not.</summary>
     public void Clear()
     {
-        LetGoBefore(Count);
+        foreach (var frame in _frames)
+        {
+            frame.Release();
+        }
+
         _frames.Clear();
-        _firstHeld = 0;
     }
 }

@@ -7,6 +7,7 @@ using ClusterLog.Protocol.Threads;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation.Sockets;
 using ClusterLog.Replication.Foundation.Threads;
+using ClusterLog.Replication.Peers.Flow;
 using ClusterLog.Storage.Payloads;
 using Microsoft.AspNetCore.Connections;
 
@@ -154,6 +155,11 @@ internal sealed partial class PeerConnection
             PayloadSlice.Discard(frame.First);
         }
 
+        return Dispatch(group, content, isJoined, error);
+    }
+
+    private string? Dispatch(GroupId group, object? content, bool isJoined, string? error)
+    {
         switch (content)
         {
             case PeerBundle bundle:
@@ -165,6 +171,12 @@ internal sealed partial class PeerConnection
                 return null;
             case RaftMessage message:
                 _mesh.Events.OnMessage(group, message);
+                return null;
+            case PeerPing { Mark: { } mark }:
+                TrySendControl(new PeerEcho(mark, NowMicroseconds()));
+                return null;
+            case PeerEcho echo:
+                TrySendControl(new ReceivedEcho(echo, NowMicroseconds()));
                 return null;
             case PeerPing:
                 return null;

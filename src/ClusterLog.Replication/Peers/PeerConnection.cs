@@ -1,6 +1,6 @@
 using ClusterLog.Raft;
-using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Replication.Foundation.Sockets;
+using ClusterLog.Replication.Peers.Flow;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 
@@ -21,8 +21,9 @@ internal sealed partial class PeerConnection : IDisposable
     private readonly string _name;
     private readonly bool _hasChecksums;
     private readonly PeerOutbound _outbound;
-    private readonly SnapshotSplitter _splitter;
-    private readonly FrameSplitter _large;
+    private readonly LinkSender _sender;
+    private readonly Saturation _saturation = new();
+    private readonly long _startedAt;
     private readonly PeerRequestTable _requests;
     private readonly PeerFailureDetector _detector;
     private readonly CancellationTokenSource _ending = new();
@@ -44,8 +45,8 @@ internal sealed partial class PeerConnection : IDisposable
         _hasChecksums = hello.HasChecksums && mesh.Options.HasChecksums;
         _name = $"broker {Peer}";
         _outbound = new PeerOutbound(mesh.Options.OutboundBytesMax, mesh.Options.ControlBytesMax);
-        _splitter = new SnapshotSplitter(_outbound, mesh.Options.PeerFrameBytesMax);
-        _large = new FrameSplitter(_outbound, mesh.Options.OutboundBytesMax);
+        _sender = new LinkSender(_outbound, hello.Levels.Highest, mesh.Options.PeerFrameBytesMax);
+        _startedAt = mesh.Time.GetTimestamp();
         _frameJoiner = new FrameJoiner(mesh.Payloads);
         _requests = new PeerRequestTable(mesh.Options.RequestsInFlightMax);
         _assembler = new PeerFrameAssembler(mesh.Options.PeerFrameBytesMax, mesh.Payloads, _hasChecksums);
@@ -68,7 +69,11 @@ internal sealed partial class PeerConnection : IDisposable
     public string RemoteEndPoint => _context.RemoteEndPoint?.ToString() ?? "unknown";
 
     /// <summary>The bytes that wait to be sent.</summary>
-    public long OutboundBytes => _outbound.Bytes + _large.Bytes;
+    public long OutboundBytes => Room.Bytes;
+
+    public LinkRoom Room => _outbound.Room;
+
+    public LinkQuality Quality => new(_sender.RoundTrip, _sender.BytesPerSecond, _saturation.IsSaturated);
 
     /// <summary>The time since bytes last came from the peer.</summary>
     public TimeSpan Silence => _detector.Silence;
@@ -86,6 +91,8 @@ internal sealed partial class PeerConnection : IDisposable
         var sending = Task.CompletedTask;
         try
         {
+            // Its echo comes before the answers to Raft's probes, so the window is in force when entries follow.
+            TrySendControl(PeerPing.Instance);
             _mesh.Events.OnPeerUp(Peer);
             sending = RunSendingAsync();
             await RunReceivingAsync();
@@ -100,7 +107,6 @@ internal sealed partial class PeerConnection : IDisposable
         {
             Abort("the connection has ended");
             await sending;
-            _large.Dispose();
             _frameJoiner.Abandon();
             await _ending.CancelAsync();
             await FinishAnswersAsync();
@@ -142,7 +148,7 @@ internal sealed partial class PeerConnection : IDisposable
     public void Dispose()
     {
         _detector.Dispose();
-        _large.Dispose();
+        _sender.Dispose();
         _ending.Dispose();
     }
 
@@ -150,22 +156,7 @@ internal sealed partial class PeerConnection : IDisposable
     public void Send(GroupId group, RaftMessage message)
     {
         var size = PeerFrameWriter.SizeBound(message);
-        if (IsSentInParts(group, message, size))
-        {
-            if (!TrySendInParts(OutboundFrame.Of(group, message, size)))
-            {
-                _counters.CountDroppedOutboundFull();
-            }
-        }
-        else if (size > _mesh.Options.PeerFrameBytesMax && size <= SnapshotJoiner.StateBytesMax
-            && message is InstallSnapshotRequest install && Hello.Levels.Highest >= FeatureLevel.Resilience)
-        {
-            _splitter.Add(group, install);
-
-            // Wakes the send loop, which then takes the parts one by one.
-            TrySendControl(PeerPing.Instance);
-        }
-        else if (size > _mesh.Options.PeerFrameBytesMax)
+        if (!Fits(message, size))
         {
             _counters.CountDroppedOutboundFull();
             var (name, max) = (_mesh.Options.NameOf(group), _mesh.Options.PeerFrameBytesMax);
@@ -249,13 +240,31 @@ internal sealed partial class PeerConnection : IDisposable
         {
             Abort($"nothing was received for {silence.TotalMilliseconds:F0} ms");
         }
-        else if (_outbound.Bytes == 0)
+        else
         {
             TrySendControl(PeerPing.Instance);
+            SampleSaturation();
         }
 
         // Nobody's missing Flush holds a message up for longer than one turn of the timer.
         _outbound.Flush();
+    }
+
+    private void SampleSaturation()
+    {
+        if (!_saturation.Sample(_sender.IsBlocked))
+        {
+            return;
+        }
+
+        if (_saturation.IsSaturated)
+        {
+            PeerLog.Saturated(_logger, Peer, _sender.BytesPerSecond / 1e6, _sender.RoundTrip.TotalMilliseconds);
+        }
+        else
+        {
+            PeerLog.NoLongerSaturated(_logger, Peer);
+        }
     }
 
     private void OnSuspected(TimeSpan silence)
@@ -271,11 +280,6 @@ internal sealed partial class PeerConnection : IDisposable
     private bool TrySendControl(object content)
     {
         var frame = new OutboundFrame(default, content, PeerFrameWriter.SizeBound(content));
-        if (IsSentInParts(default, content, frame.SizeBytes))
-        {
-            return TrySendInParts(frame);
-        }
-
         var added = _outbound.TryAdd(frame, isControl: true);
         _outbound.Flush();
         return added;

@@ -1,14 +1,16 @@
+using ClusterLog.Replication.Peers.Flow;
+
 namespace ClusterLog.Replication.Peers;
 
-/// <summary>Keeps an idle link from looking dead.</summary>
-internal sealed class PeerPing
+/// <summary>Keeps an idle link from looking dead. With a mark, it asks for a <see cref="PeerEcho"/>.</summary>
+internal sealed record PeerPing(LinkMark? Mark)
 {
-    public static readonly PeerPing Instance = new();
-
-    private PeerPing()
-    {
-    }
+    public static readonly PeerPing Instance = new(Mark: null);
 }
+
+/// <summary>The answer to a ping with a mark.</summary>
+/// <param name="ReceivedAt">When the ping arrived, in microseconds on the answering broker's monotonic clock.</param>
+internal sealed record PeerEcho(LinkMark Mark, long ReceivedAt);
 
 /// <summary>Leaders that the sender knows of.</summary>
 internal sealed record PeerLeaders(IReadOnlyList<LeaderAnnouncement> Leaders);

@@ -2,6 +2,7 @@ using System.Buffers;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation.Features;
+using ClusterLog.Replication.Peers.Flow;
 
 namespace ClusterLog.Replication.Peers;
 
@@ -73,7 +74,7 @@ internal static class PeerFrameReader
         PeerFrameType.Request => 3,
         PeerFrameType.Response => 4,
         PeerFrameType.Join => 12,
-        PeerFrameType.Joined => 5,
+        PeerFrameType.Joined or PeerFrameType.Echo => 5,
         PeerFrameType.FenceQuery => 4,
         PeerFrameType.SnapshotPart or PeerFrameType.FramePart => 4,
         _ => 0,
@@ -94,6 +95,9 @@ internal static class PeerFrameReader
             case PeerRefused refused when count > known:
                 known++;
                 return refused with { IsFinal = reader.ReadBoolean() };
+            case PeerPing when count >= known + 3:
+                known += 3;
+                return new PeerPing(ReadMark(ref reader));
             default:
                 return content;
         }
@@ -167,8 +171,12 @@ internal static class PeerFrameReader
         PeerFrameType.SnapshotPart => new SnapshotPart(
             reader.ReadInt32(), reader.ReadInt32(), reader.ReadBinary().First),
         PeerFrameType.FramePart => new FramePart(reader.ReadInt32(), reader.ReadInt32(), reader.ReadBinary().First),
+        PeerFrameType.Echo => new PeerEcho(ReadMark(ref reader), reader.ReadInt64()),
         _ => PeerPing.Instance,
     };
+
+    private static LinkMark ReadMark(ref WireReader reader) =>
+        new(reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64());
 
     private static List<LeaderAnnouncement> ReadLeaders(ref WireReader reader)
     {

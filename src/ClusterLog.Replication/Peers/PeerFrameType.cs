@@ -9,7 +9,7 @@ namespace ClusterLog.Replication.Peers;
 ///  0 Hello            [0, protocolVersion, clusterName, founderIds "1,2,3", brokerId, incarnation, clusterId?, directoryId?,
 ///                      levelLowest?, levelHighest?, clusterLevel?, clusterLevelSince?, hasChecksums?, proof?]
 ///  1 Refused          [1, reason, isFinal?]
-///  2 Ping             [2]
+///  2 Ping             [2, position?, inFlight?, sentAt?]            with these three, it is a mark
 ///  3 Leaders          [3, [[group, term, leader] ...]]
 ///  4 Request          [4, correlationId, body bin]
 ///  5 Response         [5, correlationId, error str|nil, body bin]
@@ -20,6 +20,7 @@ namespace ClusterLog.Replication.Peers;
 ///  9 SnapshotPart     [9, totalBytes, position, bytes bin]           the state of the next InstallSnapshot without one
 /// 10 FramePart        [10, totalBytes, position, bytes bin]          of a large frame, without length and checksums
 /// 11 Bundle           [11, messages bin]                            Raft messages, each a bin of its frame's array
+/// 12 Echo             [12, position, inFlight, sentAt, receivedAt]  the answer to a mark
 /// 16 PreVoteRequest   [16, raft.., lastIndex, lastTerm]
 /// 17 PreVoteResponse  [17, raft.., granted]
 /// 18 VoteRequest      [18, raft.., lastIndex, lastTerm, isTransfer]
@@ -51,6 +52,7 @@ internal enum PeerFrameType : byte
     SnapshotPart = 9,
     FramePart = 10,
     Bundle = 11,
+    Echo = 12,
     PreVoteRequest = 16,
     PreVoteResponse = 17,
     VoteRequest = 18,

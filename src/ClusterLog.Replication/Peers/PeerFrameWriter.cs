@@ -3,6 +3,7 @@ using ClusterLog.Protocol.Frames;
 using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
+using ClusterLog.Replication.Peers.Flow;
 
 namespace ClusterLog.Replication.Peers;
 
@@ -63,9 +64,6 @@ internal sealed class PeerFrameWriter : IDisposable
         Encode(default, new PeerBundle(new(_bundled.WrittenMemory)));
         return WriteEncoded(output);
     }
-
-    /// <summary>Drops its references to the payloads of the last frame.</summary>
-    public void Reset() => _frame.Reset();
 
     public void Dispose() => _frame.Dispose();
 
@@ -176,6 +174,15 @@ internal sealed class PeerFrameWriter : IDisposable
     {
         switch (content)
         {
+            case PeerPing { Mark: { } mark }:
+                WriteHeader(ref writer, 4, PeerFrameType.Ping);
+                WriteMark(ref writer, mark);
+                break;
+            case PeerEcho echo:
+                WriteHeader(ref writer, 5, PeerFrameType.Echo);
+                WriteMark(ref writer, echo.Mark);
+                writer.Write(echo.ReceivedAt);
+                break;
             case PeerPing:
                 WriteHeader(ref writer, 1, PeerFrameType.Ping);
                 break;
@@ -198,6 +205,16 @@ internal sealed class PeerFrameWriter : IDisposable
                 writer.Write(response.Error);
                 WriteBody(ref writer, response.Body);
                 break;
+            default:
+                WriteHandshake(ref writer, content);
+                break;
+        }
+    }
+
+    private static void WriteHandshake(ref WireWriter writer, object content)
+    {
+        switch (content)
+        {
             case PeerHello hello:
                 HandshakeFrameWriter.WriteHello(ref writer, hello);
                 break;
@@ -229,6 +246,13 @@ internal sealed class PeerFrameWriter : IDisposable
             default:
                 throw new ArgumentException($"{content.GetType().Name} has no peer frame type.", nameof(content));
         }
+    }
+
+    private static void WriteMark(ref WireWriter writer, LinkMark mark)
+    {
+        writer.Write(mark.Position);
+        writer.Write(mark.InFlight);
+        writer.Write(mark.SentAt);
     }
 
     private static void WriteLeaders(ref WireWriter writer, IReadOnlyList<LeaderAnnouncement> leaders)

@@ -43,4 +43,12 @@ internal static partial class PeerLog
     [LoggerMessage(4008, LogLevel.Information,
         "Broker {Peer} is suspected to be down: nothing received for {SilenceMs} ms")]
     public static partial void Suspected(ILogger logger, ReplicaId peer, long silenceMs);
+
+    [LoggerMessage(4009, LogLevel.Warning,
+        "The link to broker {Peer} is saturated at {MegabytesPerSecond:F1} MB/s (round trip {RoundTripMs:F1} ms); "
+        + "producers and catch-up wait for it")]
+    public static partial void Saturated(ILogger logger, ReplicaId peer, double megabytesPerSecond, double roundTripMs);
+
+    [LoggerMessage(4010, LogLevel.Information, "The link to broker {Peer} is no longer saturated")]
+    public static partial void NoLongerSaturated(ILogger logger, ReplicaId peer);
 }

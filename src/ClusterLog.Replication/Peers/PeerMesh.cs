@@ -1,6 +1,7 @@
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation.Sockets;
 using ClusterLog.Replication.Foundation.Threads;
+using ClusterLog.Replication.Peers.Flow;
 using ClusterLog.Storage.Payloads;
 using Microsoft.Extensions.Logging;
 
@@ -130,6 +131,10 @@ internal sealed partial class PeerMesh : IReplicaTransport, IPeerRequests, IPeer
 
     /// <inheritdoc/>
     public bool IsConnected(ReplicaId peer) => _links.ById.TryGetValue(peer.Value, out var link) && link.Current is not null;
+
+    /// <inheritdoc/>
+    public LinkRoom? RoomOf(ReplicaId peer) =>
+        _links.ById.TryGetValue(peer.Value, out var link) ? link.Current?.Room : null;
 
     /// <summary>The time since bytes last came from a peer; null if it is not connected.</summary>
     public TimeSpan? SilenceOf(ReplicaId peer) =>

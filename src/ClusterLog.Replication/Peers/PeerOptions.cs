@@ -42,8 +42,8 @@ internal sealed record PeerOptions
     public int PeerFrameBytesMax { get; init; } = 32 << 20;
 
     /// <summary>
-    /// The most bytes that wait for one peer, 64 MiB by default. When full, Raft messages to it are dropped and counted
-    /// (Raft sends again), and requests fail.
+    /// The most bytes that wait for one peer, 64 MiB by default. Entries wait in their logs long before that. When
+    /// full, Raft messages to it are dropped and counted (Raft sends again), and requests fail.
     /// </summary>
     public long OutboundBytesMax { get; init; } = 64L << 20;
 
@@ -59,7 +59,7 @@ internal sealed record PeerOptions
     /// </summary>
     public int RequestsInFlightMax { get; init; } = 1024;
 
-    /// <summary>How often each link is checked and, unless bytes are queued for it, pinged. 250 ms.</summary>
+    /// <summary>How often each link is checked and pinged. 250 ms.</summary>
     public TimeSpan PingInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>The shortest silence after which a peer can be suspected: half the election timeout. 500 ms.</summary>

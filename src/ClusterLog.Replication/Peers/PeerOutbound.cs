@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
 using ClusterLog.Protocol.Threads;
 using ClusterLog.Replication.Foundation.Threads;
+using ClusterLog.Replication.Peers.Flow;
 
 namespace ClusterLog.Replication.Peers;
 
 /// <summary>
-/// What waits to be sent to one peer: many threads add, one loop takes all at once. Adding never waits; it is refused
+/// What waits to be sent to one peer: many threads add, one loop takes. Adding never waits; it is refused
 /// when the bytes that wait or are being written meet the bound. Messages are kept by reference and encoded by the
 /// loop, so a shard's turn pays for an addition to a queue and the payloads are copied once.
 /// </summary>
@@ -16,22 +17,20 @@ internal sealed class PeerOutbound
 
     // Keeps Close from dropping frames between those that the loop takes. Adding takes no lock.
     private readonly Lock _lock = new();
-    private readonly long _bytesMax;
     private readonly long _controlBytesMax;
     private readonly LoopSignal _news = new();
     private readonly ConcurrentQueue<OutboundFrame> _waiting = new();
-    private long _bytes;
     private bool _hasUnflushed;
     private bool _isClosed;
 
     public PeerOutbound(long bytesMax, long controlBytesMax)
     {
-        _bytesMax = bytesMax;
+        Room = new LinkRoom(bytesMax);
         _controlBytesMax = controlBytesMax;
     }
 
-    /// <summary>The bytes that wait or are being written.</summary>
-    public long Bytes => Volatile.Read(ref _bytes);
+    /// <summary>Counts the frames until they are written.</summary>
+    public LinkRoom Room { get; }
 
     /// <summary>Whether nothing is taken or given any more.</summary>
     public bool IsClosed => Volatile.Read(ref _isClosed);
@@ -39,7 +38,7 @@ internal sealed class PeerOutbound
     /// <summary>Adds a frame; false when it is closed or there is no room, which is larger for control frames.</summary>
     public bool TryAdd(in OutboundFrame frame, bool isControl)
     {
-        if (IsClosed || !TryReserve(frame.SizeBytes, isControl ? _bytesMax + _controlBytesMax : _bytesMax))
+        if (IsClosed || !Room.TryAdd(frame.SizeBytes, isControl ? _controlBytesMax : 0))
         {
             return false;
         }
@@ -51,7 +50,7 @@ internal sealed class PeerOutbound
         catch (Exception)
         {
             // A broken invariant stops one replica. The others keep the connection's whole capacity.
-            Release(frame.SizeBytes);
+            Room.Release(Room.WeightOf(frame.SizeBytes));
             throw;
         }
 
@@ -72,7 +71,7 @@ internal sealed class PeerOutbound
     {
         if (Volatile.Read(ref _hasUnflushed) && Interlocked.Exchange(ref _hasUnflushed, false))
         {
-            if (Bytes > FollowUpBytesMax)
+            if (Room.Bytes > FollowUpBytesMax)
             {
                 _news.Give();
             }
@@ -87,7 +86,7 @@ internal sealed class PeerOutbound
     public ValueTask WaitAsync() => _news.WaitAsync();
 
     /// <summary>Moves all waiting frames to the list.</summary>
-    public void Take(OutboundFrames frames)
+    public void Take(List<OutboundFrame> frames)
     {
         lock (_lock)
         {
@@ -98,9 +97,6 @@ internal sealed class PeerOutbound
             }
         }
     }
-
-    /// <summary>Gives back the room of frames that were written.</summary>
-    public void Release(long bytes) => Interlocked.Add(ref _bytes, -bytes);
 
     /// <summary>Refuses what comes from now on, and ends the loop.</summary>
     public void Close()
@@ -114,19 +110,7 @@ internal sealed class PeerOutbound
             }
         }
 
+        Room.Close();
         _news.Give();
-    }
-
-    private bool TryReserve(long bytes, long bytesMax)
-    {
-        for (var used = Bytes; used + bytes <= bytesMax; used = Bytes)
-        {
-            if (Interlocked.CompareExchange(ref _bytes, used + bytes, used) == used)
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 }

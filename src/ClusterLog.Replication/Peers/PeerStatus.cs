@@ -1,5 +1,6 @@
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation;
+using ClusterLog.Replication.Peers.Flow;
 
 namespace ClusterLog.Replication.Peers;
 
@@ -16,4 +17,12 @@ internal sealed record PeerStatus(
     bool IsConnected,
     long OutboundBytes,
     string? LastFailure,
-    PeerCounters Counters);
+    PeerCounters Counters)
+{
+    public LinkQuality Link { get; init; }
+
+    /// <summary>The warning for the broker's status; null unless the link is saturated.</summary>
+    public string? Problem => Link.IsSaturated
+        ? FormattableString.Invariant($"the link to broker {Peer} is saturated at {Link.BytesPerSecond / 1e6:F1} MB/s")
+        : null;
+}

@@ -1,62 +1,99 @@
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers.Flow;
 using ClusterLog.Storage.Foundation;
 
 namespace ClusterLog.Replication.Shards;
 
-/// <summary>Reads from disk what a leader needs for a lagging member, and hands it to the core on its shard.</summary>
-internal static class CatchUpLoader
+/// <summary>
+/// One read that a leader needs for a lagging member. It waits for its turn on the link first, so that nothing is read
+/// before it can be sent, and then hands the result to the core on its shard.
+/// </summary>
+internal sealed class CatchUpLoader(Replica replica, RaftCore core, ReplicaId peer)
 {
-    /// <summary>Reads, off the shard, entries that have left memory, for a follower that is far behind.</summary>
-    public static void Load(Replica replica, RaftCore core, LoadRequest request)
+    /// <summary>Reserved for an entry of unknown size. A short backlog then leaves room for other groups' reads.</summary>
+    private const long EntryBytesGuess = 256 << 10;
+
+    private const int SnapshotsAtOnce = 4;
+
+    private readonly LinkRoom? _room = replica.Services.Peers.RoomOf(peer);
+    private readonly Term _term = core.Term;
+    private long _reserved;
+    private bool _isReadingCold;
+
+    private bool IsStillWanted => replica.Leads && core.Term == _term && _room?.IsClosed != true;
+
+    public void Load(LoadRequest request)
     {
-        // One that is coming in waits for its turn, to be asked about again at a later tick; a member never does.
-        var budget = replica.Configuration.IsVoter(request.Peer) ? null : replica.Services.CatchUp;
+        var count = (long)(request.Last.Value - request.First.Value) + 1;
+        InTurn(Math.Min(request.BytesMax, count * EntryBytesGuess), () => ReadEntries(request));
+    }
+
+    /// <summary>Reads the snapshot that the log begins behind, for a member that needs what was before.</summary>
+    public void LoadSnapshot() => InTurn((_room?.BulkBytesMax ?? 0) / SnapshotsAtOnce, ReadSnapshot);
+
+    private void InTurn(long bytes, Action read)
+    {
+        if (_room is null)
+        {
+            read();
+            return;
+        }
+
+        _reserved = bytes;
+        _room.Reserve(bytes, () => replica.Post(new Step(this, read)));
+    }
+
+    private void ReadEntries(LoadRequest request)
+    {
+        // An empty answer makes the core ask again at a later tick.
+        List<LogEntry> entries = [];
+        if (!IsStillWanted || request.First < replica.Log.FirstIndex
+            || replica.Log.TryRead(request.First, request.Last, request.BytesMax, entries))
+        {
+            core.Loaded(peer, request.First, entries);
+            return;
+        }
+
+        // Only a replica that is coming in is throttled.
+        var budget = replica.Configuration.IsVoter(peer) ? null : replica.Services.CatchUp;
         if (budget is not null && !budget.TryTake(request.BytesMax))
         {
-            replica.Post(new LoadedWork(replica, core, request, []));
+            core.Loaded(peer, request.First, []);
             return;
         }
 
         var view = replica.Log.ColdView();
-        replica.Services.ColdReads.Enqueue(() =>
+        ReadCold(request.First, () => view.ReadFromIndex(request.First, request.Last, request.BytesMax), read =>
         {
-            IReadOnlyList<LogEntry> entries = [];
-            try
-            {
-                entries = view.ReadFromIndex(request.First, request.Last, request.BytesMax);
-            }
-            catch (CorruptLogException damage)
-            {
-                replica.Post(new DamageWork(replica.Group, damage));
-            }
-            catch (Exception exception)
-            {
-                // The follower goes without for now: an empty answer makes the core ask again at a later tick.
-                replica.Services.Logger.LoadFailed(replica.Group, replica.Name, request.First, request.Peer, exception);
-            }
-
-            budget?.Return(request.BytesMax - entries.Sum(static entry => (long)entry.SizeBytes));
-            replica.Post(new LoadedWork(replica, core, request, entries));
+            budget?.Return(request.BytesMax - (read?.Sum(static entry => (long)entry.SizeBytes) ?? 0));
+            core.Loaded(peer, request.First, read ?? []);
         });
     }
 
-    /// <summary>Reads, off the shard, the snapshot that the log begins behind, for a member that needs what was before.</summary>
-    public static void LoadSnapshot(Replica replica, RaftCore core, ReplicaId peer)
+    private void ReadSnapshot()
     {
-        if (replica.Log.BaseCheckpoint is not { } checkpoint)
+        // Without a checkpoint, a snapshot is being installed here and is not on disk yet.
+        if (!IsStillWanted || replica.Log.BaseCheckpoint is not { } checkpoint)
         {
-            // It is being installed here and is not on disk yet.
             core.SnapshotReady(peer, null);
             return;
         }
 
         var view = replica.Log.ColdView();
+        ReadCold(checkpoint.Index, () => view.ReadCheckpoint(checkpoint), read => core.SnapshotReady(peer, read));
+    }
+
+    /// <summary>Reads off the shard, and answers on it; with null if the read has failed.</summary>
+    private void ReadCold<T>(LogIndex index, Func<T?> read, Action<T?> answer)
+        where T : class
+    {
+        _isReadingCold = true;
         replica.Services.ColdReads.Enqueue(() =>
         {
-            RaftSnapshot? snapshot = null;
+            T? result = null;
             try
             {
-                snapshot = view.ReadCheckpoint(checkpoint);
+                result = read();
             }
             catch (CorruptLogException damage)
             {
@@ -64,35 +101,32 @@ internal static class CatchUpLoader
             }
             catch (Exception exception)
             {
-                // The member goes without for now: no answer makes the core ask again at a later tick.
-                replica.Services.Logger.LoadFailed(replica.Group, replica.Name, checkpoint.Index, peer, exception);
+                replica.Services.Logger.LoadFailed(replica.Group, replica.Name, index, peer, exception);
             }
 
-            replica.Post(new SnapshotLoadedWork(replica, core, peer, snapshot));
+            replica.Post(new Step(this, () => answer(result)));
         });
     }
 
-    private sealed class LoadedWork(Replica replica, RaftCore core, LoadRequest request, IReadOnlyList<LogEntry> entries) : IShardWork
+    private void Run(Shard shard, Action step)
     {
-        public void Run(Shard shard)
+        _isReadingCold = false;
+        if (!replica.IsStopped)
         {
-            if (!replica.IsStopped)
-            {
-                shard.Touch(replica);
-                core.Loaded(request.Peer, request.First, entries);
-            }
+            shard.Touch(replica);
+            step();
+        }
+
+        if (_room is not null && !_isReadingCold)
+        {
+            shard.ReleaseAfterTurn(_room, _reserved);
         }
     }
 
-    private sealed class SnapshotLoadedWork(Replica replica, RaftCore core, ReplicaId peer, RaftSnapshot? snapshot) : IShardWork
+    private sealed class Step(CatchUpLoader loader, Action step) : IShardWork
     {
-        public void Run(Shard shard)
-        {
-            if (!replica.IsStopped)
-            {
-                shard.Touch(replica);
-                core.SnapshotReady(peer, snapshot);
-            }
-        }
+        public void Run(Shard shard) => loader.Run(shard, step);
+
+        public void Abandon() => loader._room?.Release(loader._reserved);
     }
 }

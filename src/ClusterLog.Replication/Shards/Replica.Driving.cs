@@ -160,12 +160,12 @@ internal sealed partial class Replica
         _outbox.AwaitDisk(output, submission);
         foreach (var load in output.Loads)
         {
-            CatchUpLoader.Load(this, _core, load);
+            new CatchUpLoader(this, _core, load.Peer).Load(load);
         }
 
         foreach (var peer in output.SnapshotsWanted)
         {
-            CatchUpLoader.LoadSnapshot(this, _core, peer);
+            new CatchUpLoader(this, _core, peer).LoadSnapshot();
         }
 
         if (output.StateChanged || output.ConfigurationChanged)

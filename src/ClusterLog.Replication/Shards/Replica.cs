@@ -56,6 +56,7 @@ internal sealed partial class Replica
             // Of records usually the leader is asked; of the metadata every broker.
             TellsCommitAtOnce = group == GroupId.Metadata,
             Spares = shard.Messages,
+            Links = shard.Services.Peers,
         };
         _requests = new ReplicaRequests(this, _core, readSeed);
         _outbox = new ReplicaOutbox(this, _core, _requests.Proposals, isIdentityUnwritten);

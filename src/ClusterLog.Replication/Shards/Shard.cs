@@ -1,6 +1,7 @@
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Peers.Flow;
 using ClusterLog.Storage;
 
 namespace ClusterLog.Replication.Shards;
@@ -19,6 +20,7 @@ internal sealed partial class Shard
     private readonly TailHolders _tails = new();
     private readonly ReplicaTally _tally = new();
     private readonly List<LeaderAnnouncement> _announcements = [];
+    private readonly List<(LinkRoom Room, long Bytes)> _reserved = [];
     private readonly TimeProvider _time;
     private Replica? _touched;
 
@@ -162,6 +164,9 @@ internal sealed partial class Shard
     /// <summary>Tells the peers at the end of the turn who leads a group, or that a replica has stopped.</summary>
     public void Announce(LeaderAnnouncement leader) => _announcements.Add(leader);
 
+    /// <summary>Releases a link's reserved bytes when the messages of this turn have taken their place.</summary>
+    public void ReleaseAfterTurn(LinkRoom room, long bytes) => _reserved.Add((room, bytes));
+
     /// <summary>Step 10: what all active groups want written goes to the WAL as one submission, and messages leave.</summary>
     public void EndTurn()
     {
@@ -175,6 +180,8 @@ internal sealed partial class Shard
         }
 
         _active.Clear();
+        _reserved.ForEach(static reserved => reserved.Room.Release(reserved.Bytes));
+        _reserved.Clear();
         _tails.Evict(Services.Storage, NowMilliseconds);
         Submit();
 

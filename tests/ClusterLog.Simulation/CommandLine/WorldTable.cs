@@ -47,6 +47,7 @@ internal static class WorldTable
         new("classic-groups", 11, 4, Long(static world => new ClassicGroupWorkload(world))),
         new("share-groups", 11, 6, Long(static world => new ShareGroupWorkload(world))),
         new("recovery", 11, 8, static (seed, text) => RecoveryScript.Run(seed, text).Result),
+        new(FullLinkWorkload.Name, 11, 9, FullLinkWorkload.Run),
         new(RetirementWorkload.Name, 11, 10, RetirementWorkload.Run),
     ];
 

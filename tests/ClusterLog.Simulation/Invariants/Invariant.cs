@@ -277,6 +277,15 @@ internal enum Invariant
     /// <summary>Once faults have stopped, the logs of a group become equal.</summary>
     Convergence,
 
+    /// <summary>While links are full and nothing has failed, no replica campaigns.</summary>
+    FullLinksDeposeNoLeader,
+
+    /// <summary>Beside a bulk load, a small write is acknowledged within a few round trips.</summary>
+    SmallWritesPassBulkLoads,
+
+    /// <summary>A returning broker gets each byte once, and catches up while the load is below the link's rate.</summary>
+    FollowersCatchUp,
+
     /// <summary>A group with nothing to do becomes quiet.</summary>
     Quiet,
 

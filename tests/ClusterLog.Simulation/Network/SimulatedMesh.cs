@@ -1,5 +1,6 @@
 using ClusterLog.Raft;
 using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Peers.Flow;
 using ClusterLog.Replication.Shards;
 using ClusterLog.Simulation.Brokers;
 using ClusterLog.Simulation.Worlds;
@@ -22,6 +23,7 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
     private readonly bool[] _isUp;
     private readonly BeatFrame[] _beats;
     private readonly Dictionary<int, PeerFailureDetector> _detectors = [];
+    private readonly Dictionary<int, SimulatedLink> _links = [];
     private readonly Dictionary<long, (int To, TaskCompletionSource<ReadOnlyMemory<byte>> Source)> _asked = [];
     private long _lastId;
 
@@ -70,12 +72,18 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
 
             _detectors.GetValueOrDefault(peer)?.Check();
             _world.Network.Send(_beats[peer]);
+            LinkTo(peer)?.Send(default, PeerPing.Instance);
         }
 
         _world.After(_world.Settings.BeatInterval + _random.Between(0, 50_000), this);
     }
 
     public bool IsConnected(ReplicaId peer) => peer.Value < _isUp.Length && _isUp[peer.Value];
+
+    /// <summary>Null while the peer is down, and in a world whose links have no bandwidth.</summary>
+    public SimulatedLink? LinkTo(int peer) => _links.GetValueOrDefault(peer);
+
+    public LinkRoom? RoomOf(ReplicaId peer) => LinkTo(peer.Value)?.Room;
 
     public TimeSpan? SilenceOf(ReplicaId peer) =>
         IsConnected(peer) ? TimeSpan.FromMicroseconds(_world.Now - _lastHeard[peer.Value]) : null;
@@ -87,7 +95,14 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
         {
             var carried = _world.Network.Wire?.Carry(group, message) ?? WithOwnPayloads(message);
             carried = _world.Network.Tamper(to.Value, carried);
-            _world.Network.Send(new RaftFrame(_world, _broker.Id, to.Value, group, carried));
+            if (LinkTo(to.Value) is { } link)
+            {
+                link.Send(group, carried);
+            }
+            else
+            {
+                Carry(group, carried);
+            }
         }
 
         message.GiveBack();
@@ -154,6 +169,12 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
             _isUp[frame.From] = true;
             _detectors[frame.From] = NewDetector(frame.From);
             _world.Trace.Note($"{_broker.Id} calls {frame.From} up");
+            if (_world.Settings.LinkBytesPerSecond > 0)
+            {
+                _links[frame.From] = new SimulatedLink(_world, _broker.Id, frame.From, Carry);
+                _links[frame.From].Send(default, PeerPing.Instance);
+            }
+
             _life.OnPeerUp(new ReplicaId(frame.From));
 
             // Where only this side had taken the other for gone, the connection is a new one to the other as well.
@@ -176,6 +197,8 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
         _isUp[peer] = false;
         _detectors[peer].Dispose();
         _detectors.Remove(peer);
+        _links.Remove(peer, out var link);
+        link?.Dispose();
         _world.Trace.Mix(15, (ulong)_broker.Id, (ulong)peer);
         _world.Trace.Note($"{_broker.Id} calls {peer} down");
         foreach (var id in _asked.Where(asked => asked.Value.To == peer).Select(asked => asked.Key).Order().ToArray())
@@ -218,6 +241,9 @@ internal sealed class SimulatedMesh : IReplicaTransport, IPeerRequests, ISchedul
     private static RaftMessage WithOwnPayloads(RaftMessage message) => message is AppendRequest { Entries.Count: > 0 } append
         ? append with { Entries = [.. append.Entries.Select(static entry => entry.WithOwnPayload())] }
         : message with { };
+
+    private void Carry(GroupId group, RaftMessage message) =>
+        _world.Network.Send(new RaftFrame(_world, _broker.Id, message.To.Value, group, message));
 
     private PeerFailureDetector NewDetector(int peer)
     {

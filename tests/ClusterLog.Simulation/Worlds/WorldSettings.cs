@@ -84,6 +84,7 @@ internal sealed class WorldSettings
             AgedFlushesPerSecondMax = 1,
             BusyReplicas = 1,
         };
+        LinkBytesPerSecond = random.Next(4) == 1 ? 10_000_000 : 0;
     }
 
     /// <summary>Brokers of the cluster; ids 1 to this.</summary>
@@ -118,6 +119,12 @@ internal sealed class WorldSettings
     /// <summary>The longest that a healthy network takes for a message.</summary>
     public long LatencyMax { get; init; }
 
+    /// <summary>The bandwidth of each link. With 0, links have no limit and no send queue.</summary>
+    public long LinkBytesPerSecond { get; init; }
+
+    /// <summary>The bound of a link's send queue; by default so small that groups often wait for their turn.</summary>
+    public long LinkQueueBytes { get; init; } = 128 << 10;
+
     public long BeatInterval { get; init; }
 
     /// <summary>Silence after which a broker calls a peer down.</summary>
@@ -133,6 +140,8 @@ internal sealed class WorldSettings
     public int AppendBytesMax { get; init; }
 
     public int InflightMessagesMax { get; init; }
+
+    public int InflightBytesMax { get; init; } = 64 << 10;
 
     public long UncommittedBytesMax { get; init; }
 
@@ -188,7 +197,7 @@ internal sealed class WorldSettings
         ElectionTicks = ElectionTicks,
         HeartbeatTicks = HeartbeatTicks,
         AppendBytesMax = AppendBytesMax,
-        InflightBytesMax = Math.Max(AppendBytesMax, 64 << 10),
+        InflightBytesMax = Math.Max(AppendBytesMax, InflightBytesMax),
         InflightMessagesMax = InflightMessagesMax,
         UncommittedBytesMax = UncommittedBytesMax,
     };

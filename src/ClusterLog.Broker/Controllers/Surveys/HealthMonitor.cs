@@ -82,6 +82,9 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     /// <summary>What is wrong with the brokers' clocks; null if nothing is.</summary>
     public Func<string?> ClockProblem { get; set; } = static () => null;
 
+    /// <summary>The saturated links to other brokers.</summary>
+    public Func<IEnumerable<string>> LinkProblems { get; set; } = static () => [];
+
     /// <summary>Whether leaders are about to move away from a path that has just broken.</summary>
     public Func<bool> IsDiverting { get; set; } = static () => false;
 
@@ -136,6 +139,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
             $"the only replica of {partition} was on this broker and is lost: the partition is unavailable"),
         .. _keys.Problem is { } problem ? [problem] : Array.Empty<string>(),
         .. CheckProblems(),
+        .. LinkProblems(),
         .. RecoveryWarning.Of(_metadata.Snapshot),
         .. IsSettled && Replicas.WithoutLeader > 0
             ? [$"{Replicas.WithoutLeader} of {Replicas.Groups} replicas have had no leader for "

@@ -163,4 +163,11 @@ internal readonly record struct MemoryGauge(string Name, long Bytes);
 /// <param name="BytesQueued">Bytes that wait to be sent.</param>
 /// <param name="MessagesDropped">Counter: messages not sent, since the peer was down or its queue full.</param>
 internal readonly record struct PeerGauges(
-    int Peer, bool Connected, long BytesSent, long BytesReceived, long BytesQueued, long MessagesDropped);
+    int Peer, bool Connected, long BytesSent, long BytesReceived, long BytesQueued, long MessagesDropped)
+{
+    /// <summary>Whether data has waited for the link during most of the last seconds.</summary>
+    public bool IsSaturated { get; init; }
+
+    /// <summary>Without queueing; zero while it is not known.</summary>
+    public TimeSpan RoundTrip { get; init; }
+}

@@ -212,6 +212,17 @@ internal partial class BrokerMetrics
             () => ByPeer(gauges, peer => peer.MessagesDropped),
             "{message}",
             "Messages dropped because the peer was down or its queue full, by peer.");
+        _meter.CreateObservableGauge(
+            Prefix + "peer.saturated",
+            () => ByPeer(gauges, peer => peer.IsSaturated ? 1 : 0),
+            "",
+            "1 if data has waited for the link for most of the last 5 s, else 0, by peer.");
+        _meter.CreateObservableGauge(
+            Prefix + "peer.round_trip",
+            () => gauges.Read().Peers.Select(static peer => new Measurement<double>(
+                peer.RoundTrip.TotalSeconds, new KeyValuePair<string, object?>("peer", peer.Peer))),
+            "s",
+            "Round trip of the link without queueing, by peer.");
     }
 
     private void Gauge(string name, string unit, string description, Func<long> read) =>

@@ -6,41 +6,7 @@ namespace ClusterLog.Broker.Tests.Replication.Peers;
 /// <summary>Frames that travel between brokers in parts.</summary>
 public sealed class LargeFrameTests
 {
-    private const int LargeBytes = 5 * FrameSplitter.PartBytes;
-
-    private readonly PeerOutbound _outbound = new(1 << 20, 1 << 20);
-
-    [Fact]
-    public void QueueNext_LargeAppend_QueuesLittleAtATimeAndHoldsBackOnlyItsGroupsAppends()
-    {
-        using var splitter = new FrameSplitter(_outbound, bytesMax: 8 << 20);
-        var (large, small) = (Append(1, previous: 0, LargeBytes), Append(1, previous: 1, bytes: 10));
-        Assert.True(splitter.TryAdd(large));
-        Assert.True(splitter.Takes(new(1), small.Content, small.SizeBytes));
-        Assert.False(splitter.Takes(new(2), small.Content, small.SizeBytes));
-        Assert.False(splitter.Takes(new(1), new HeartbeatRequest(new(1), new(2), new(3), new(0), 0, false), 96));
-        Assert.True(splitter.TryAdd(small));
-
-        var received = Drain(splitter);
-        Assert.Equal([(1UL, 0UL), (1UL, 1UL)], received.Select(one => (one.Group, one.Append.PreviousIndex.Value)));
-        Assert.True(received[0].Append.Entries[0].Payload.Span.SequenceEqual(large.Entries[0].Payload.Span));
-        Assert.False(splitter.Takes(new(1), small.Content, small.SizeBytes));
-    }
-
-    [Fact]
-    public void TryAdd_RepeatedProbesAndTwoGroups_SendsEachOnceInTurnsUpToTheLimit()
-    {
-        using var splitter = new FrameSplitter(_outbound, bytesMax: 3 * LargeBytes);
-        foreach (var (group, previous) in new[] { (1UL, 0UL), (1UL, 0UL), (1UL, 1UL), (2UL, 0UL) })
-        {
-            Assert.True(splitter.TryAdd(Append(group, previous, LargeBytes)));
-        }
-
-        Assert.False(splitter.TryAdd(Append(3, previous: 0, LargeBytes)));
-        Assert.Equal(
-            [(1UL, 0UL), (2UL, 0UL), (1UL, 1UL)],
-            Drain(splitter).Select(static one => (one.Group, one.Append.PreviousIndex.Value)));
-    }
+    private const int LargeBytes = 5 << 18;
 
     [Fact]
     public async Task Send_AppendAboveBothPeersFrameLimit_Arrives()
@@ -85,30 +51,5 @@ public sealed class LargeFrameTests
         var entry = new LogEntry(new(previous + 1), new(3), EntryKind.Data, 0, 1, 0, payload);
         var append = new AppendRequest(new(1), new(2), new(3), new(previous), new(3), new(0), [entry]);
         return new(new(group), append, PeerFrameWriter.SizeBound(append));
-    }
-
-    private List<(ulong Group, AppendRequest Append)> Drain(FrameSplitter splitter)
-    {
-        List<(ulong, AppendRequest)> received = [];
-        var joiner = new FrameJoiner(payloads: null);
-        while (splitter.Bytes > 0)
-        {
-            splitter.QueueNext();
-            Assert.InRange(_outbound.Bytes, 0, 2 * FrameSplitter.PartBytes);
-            var frames = new OutboundFrames();
-            _outbound.Take(frames);
-            for (var i = 0; i < frames.Count; i++)
-            {
-                _outbound.Release(frames[i].SizeBytes);
-                Assert.Null(joiner.Add((FramePart)frames[i].Content, out var whole));
-                if (!whole.IsEmpty)
-                {
-                    var read = PeerFrameReader.Read(new(whole), new(1), new(2), out var id, out _);
-                    received.Add((id.Value, Assert.IsType<AppendRequest>(read)));
-                }
-            }
-        }
-
-        return received;
     }
 }

@@ -10,26 +10,11 @@ public sealed class OutboundFramesTests
     private readonly OutboundFrames _frames = new();
 
     [Fact]
-    public void LetGoBefore_APosition_KeepsThePayloadsBehindIt()
-    {
-        PayloadSlice[] tail = [Add(), Add()];
-        Array.ForEach(tail, static slice => slice.GiveBack());
-        Assert.DoesNotContain(tail, static slice => slice.IsGone);
-
-        _frames.LetGoBefore(1);
-        Assert.Equal((true, false), (tail[0].IsGone, tail[1].IsGone));
-        _frames.Clear();
-        Assert.True(tail[1].IsGone);
-    }
-
-    [Fact]
-    public void Clear_AfterSomeWereLetGo_GivesEachShareBackOnce()
+    public void Clear_Twice_GivesEachShareBackOnce()
     {
         for (var use = 0; use < 2; use++)
         {
             PayloadSlice[] tail = [Add(), Add()];
-            _frames.LetGoBefore(1);
-            _frames.LetGoBefore(1);
             _frames.Clear();
             _frames.Clear();
 
@@ -40,13 +25,13 @@ public sealed class OutboundFramesTests
     }
 
     [Fact]
-    public void LetGoBefore_AMessageThatIsAnothersByThen_DoesNotGiveItBackAgain()
+    public void Clear_AMessageThatIsAnothersByThen_DoesNotGiveItBackAgain()
     {
         var spares = new SpareMessages();
         var append = AppendRequest.Of(spares, new(1), new(2), new(1), default, default, default, out _);
         _frames.Add(OutboundFrame.Of(new GroupId(1), append, PeerFrameWriter.SizeBound(append)));
         Assert.Null(spares.Requests.Take());
-        _frames.LetGoBefore(1);
+        _frames.Clear();
 
         Assert.Same(append, AppendRequest.Of(spares, new(1), new(3), new(1), default, default, default, out _));
         _frames.Clear();
@@ -61,7 +46,9 @@ public sealed class OutboundFramesTests
         var append = new AppendRequest(new(1), new(2), entry.Term, LogIndex.Zero, Term.Zero, LogIndex.Zero, [entry]);
         var outbound = new PeerOutbound(1 << 20, 0);
         Assert.True(outbound.TryAdd(OutboundFrame.Of(new(1), append, PeerFrameWriter.SizeBound(append)), false));
-        outbound.Take(_frames);
+        List<OutboundFrame> taken = [];
+        outbound.Take(taken);
+        _frames.Add(taken[0]);
         return share;
     }
 }

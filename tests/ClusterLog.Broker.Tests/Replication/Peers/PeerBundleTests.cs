@@ -28,7 +28,7 @@ public sealed class PeerBundleTests
     [InlineData(1, FeatureLevel.Operations)]
     [InlineData(2, FeatureLevel.Operations)]
     [InlineData(3, FeatureLevel.KafkaBatches)]
-    public async Task Send_RandomMessages_ArriveInOrderAndShareFramesOnlyWithANewPeer(int seed, int peerLevel)
+    public async Task Send_RandomMessages_ArriveWholeAndShareFramesOnlyWithANewPeer(int seed, int peerLevel)
     {
         var nodes = await MeshNode.StartClusterAsync(
             2, options => options.BrokerId == 2 ? options with { Levels = new(1, peerLevel) } : options);
@@ -46,11 +46,13 @@ public sealed class PeerBundleTests
         }
 
         sender.Mesh.Flush();
-        for (var i = 0; i < sent.Length; i++)
+        HashSet<GroupId> arrived = [];
+        while (arrived.Count < sent.Length)
         {
+            // Each has a group of its own, so they may overtake each other.
             var (group, received) = await receiver.Events.NextMessageAsync();
-            Assert.Equal((ulong)i, group.Value);
-            PeerSamples.AssertSame(sent[i], received);
+            Assert.True(arrived.Add(group));
+            PeerSamples.AssertSame(sent[group.Value], received);
         }
 
         await PeerFaultTests.EventuallyAsync(() => sender.Mesh.Counters.MessagesSent == sent.Length);

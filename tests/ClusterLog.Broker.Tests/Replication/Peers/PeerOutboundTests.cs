@@ -19,7 +19,7 @@ public sealed class PeerOutboundTests
             }
         });
 
-        var frames = new OutboundFrames();
+        List<OutboundFrame> frames = [];
         outbound.Take(frames);
         var next = new int[4];
         Assert.Equal(200_000, frames.Count);

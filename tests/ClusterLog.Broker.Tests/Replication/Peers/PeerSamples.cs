@@ -27,6 +27,8 @@ internal static class PeerSamples
             "12000000" + "9d" + "00" + "01" + "a163" + "a3312c32" + "01" + "09" + "00" + "00" + "01" + "02" + "02" + "07" + "c3"),
         (new PeerRefused("no"), "05000000" + "92" + "01" + "a26e6f"),
         (PeerPing.Instance, "02000000" + "91" + "02"),
+        (new PeerPing(new(5, 4, 3)), "05000000" + "94" + "02" + "050403"),
+        (new PeerEcho(new(5, 4, 3), 7), "06000000" + "95" + "0c" + "05040307"),
         (new PeerLeaders([new(new(1), new(2), new(3)), new(new(256), new(1), default)]),
             "0d000000" + "92" + "03" + "92" + "93010203" + "93cd01000100"),
         (new PeerLeaders([LeaderAnnouncement.Resignation(new(1), new(3), new(2))]),

@@ -1,0 +1,113 @@
+namespace ClusterLog.Replication.Peers.Flow;
+
+/// <summary>
+/// Counts the bytes that wait for one connection, and admits the entries of all Raft groups to it. Entries that find no
+/// room stay in their log, and their groups take turns. Thread safe.
+/// </summary>
+/// <param name="bytesMax">The bound of the send queue. Admission keeps well below it, so that nothing is dropped.</param>
+internal sealed class LinkRoom(long bytesMax)
+{
+    /// <summary>Beside bulk data, a group may have this part of the free reserve in flight.</summary>
+    private const int ReserveShares = 128;
+
+    private readonly Lock _lock = new();
+    private readonly Queue<(long Bytes, Action Turn)> _waiting = new();
+    private long _bytes;
+    private int _waitingCount;
+    private volatile bool _isClosed;
+    private volatile bool _isLong;
+
+    /// <summary>The bytes that wait, are being written, or are reserved for a turn.</summary>
+    public long Bytes => Volatile.Read(ref _bytes);
+
+    /// <summary>Above this, only groups with little in flight may add entries.</summary>
+    public long BulkBytesMax { get; } = Math.Max(1, bytesMax / 8);
+
+    /// <summary>Whether the connection has ended.</summary>
+    public bool IsClosed => _isClosed;
+
+    /// <inheritdoc cref="Raft.ILinks.IsLong"/>
+    public bool IsLong
+    {
+        get => _isLong;
+        set => _isLong = value;
+    }
+
+    /// <inheritdoc cref="Raft.ILinks.HasRoom"/>
+    public bool Admits(long unsentBytes, long inflightBytes)
+    {
+        var bytes = Bytes + unsentBytes;
+        return bytes < BulkBytesMax || inflightBytes <= ((bytesMax / 2) - bytes) / ReserveShares;
+    }
+
+    /// <summary>Counts a frame, unless that would exceed the bound and an extra allowance.</summary>
+    public bool TryAdd(long frameBytes, long extraBytes)
+    {
+        var weight = WeightOf(frameBytes);
+        for (var used = Bytes; used + weight <= bytesMax + extraBytes; used = Bytes)
+        {
+            if (Interlocked.CompareExchange(ref _bytes, used + weight, used) == used)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>What a frame counts as. One huge record or snapshot must not shut out the other groups.</summary>
+    public long WeightOf(long frameBytes) => Math.Min(frameBytes, Math.Max(BulkBytesMax, 4 << 10));
+
+    /// <summary>Reserves bytes in turn, and then calls back. The caller must release them.</summary>
+    /// <param name="turn">Must not block. Also called when the connection ends.</param>
+    public void Reserve(long bytes, Action turn)
+    {
+        lock (_lock)
+        {
+            _waiting.Enqueue((bytes, turn));
+
+            // A full fence: either Release sees the waiter, or GiveTurns sees the room.
+            Interlocked.Increment(ref _waitingCount);
+        }
+
+        GiveTurns();
+    }
+
+    public void Release(long bytes)
+    {
+        Interlocked.Add(ref _bytes, -bytes);
+        if (Volatile.Read(ref _waitingCount) > 0)
+        {
+            GiveTurns();
+        }
+    }
+
+    public void Close()
+    {
+        _isClosed = true;
+        GiveTurns();
+    }
+
+    private void GiveTurns()
+    {
+        while (TakeTurn() is { } turn)
+        {
+            turn();
+        }
+    }
+
+    private Action? TakeTurn()
+    {
+        lock (_lock)
+        {
+            if ((Bytes >= BulkBytesMax && !_isClosed) || !_waiting.TryDequeue(out var next))
+            {
+                return null;
+            }
+
+            Interlocked.Decrement(ref _waitingCount);
+            Interlocked.Add(ref _bytes, next.Bytes);
+            return next.Turn;
+        }
+    }
+}
