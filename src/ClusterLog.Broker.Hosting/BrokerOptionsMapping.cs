@@ -113,6 +113,7 @@ internal static class BrokerOptionsMapping
             directoryId)
         {
             Rack = options.Rack,
+            LeaderRacks = LeaderRacks.Normalize(options.Replication.LeaderRacks),
         };
     }
 

@@ -50,6 +50,10 @@ internal static partial class BrokerOptionsValidator
             options => $"\"{options.Rack}\"",
             _ => $"at most {MetadataLimits.BrokerTextLengthMax} characters",
             options => options.Rack.Length <= MetadataLimits.BrokerTextLengthMax),
+        new("Replication.LeaderRacks",
+            options => $"\"{options.Replication.LeaderRacks}\"",
+            _ => LeaderRacks.Allowed,
+            options => LeaderRacks.IsValid(LeaderRacks.Normalize(options.Replication.LeaderRacks))),
         .. AddressRules(),
         .. DirectoryRules(),
     ];

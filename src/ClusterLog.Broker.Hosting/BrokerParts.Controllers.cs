@@ -110,6 +110,7 @@ internal sealed partial class BrokerParts
         Checks = new(Options.BrokerId, Metadata, MetadataService, Shards, Mesh, Time, logger);
         Reports = new AssignmentReports(Metadata, MetadataService, Checks.Replicas, Time, logger);
         Health.IsDiverting = () => Checks.Paths.IsDiverting;
+        Health.IdleReason = () => Balancer.IdleReason;
         Moves = new MoveScheduler(
             Options.Replication,
             Metadata,

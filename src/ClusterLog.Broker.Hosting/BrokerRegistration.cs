@@ -78,13 +78,19 @@ internal sealed class BrokerRegistration(
         }
     }
 
-    /// <summary>Registers unless the metadata is up to date. The Kafka address waits for its feature level.</summary>
-    private Task AnnounceAsync(BrokerInfo self, CancellationToken cancellationToken) =>
-        metadataService.RegisterBrokerAsync(
-            metadata.Snapshot.FeatureLevel >= FeatureLevel.Kafka ? self : self with { KafkaAddress = string.Empty },
-            cancellationToken);
+    /// <summary>Registers unless the metadata is up to date. Newer fields wait for their feature levels.</summary>
+    private Task AnnounceAsync(BrokerInfo self, CancellationToken cancellationToken)
+    {
+        var level = metadata.Snapshot.FeatureLevel;
+        var storable = self with
+        {
+            KafkaAddress = level >= FeatureLevel.Kafka ? self.KafkaAddress : string.Empty,
+            LeaderRacks = level >= FeatureLevel.LeaderRacks ? self.LeaderRacks : string.Empty,
+        };
+        return metadataService.RegisterBrokerAsync(storable, cancellationToken);
+    }
 
-    /// <summary>Registers the Kafka address once every broker can store it.</summary>
+    /// <summary>Registers the Kafka address and the leader racks once every broker can store them.</summary>
     private async Task CatchUpAsync(BrokerInfo self, CancellationToken cancellationToken)
     {
         // The first attempt may have seen metadata from before the last start, with this very version and address.
@@ -92,7 +98,13 @@ internal sealed class BrokerRegistration(
         if (self.KafkaAddress.Length > 0)
         {
             await metadata.WaitForFeatureLevelAsync(FeatureLevel.Kafka, cancellationToken);
-            await metadataService.RegisterBrokerAsync(self, cancellationToken);
+            await AnnounceAsync(self, cancellationToken);
+        }
+
+        if (self.LeaderRacks.Length > 0)
+        {
+            await metadata.WaitForFeatureLevelAsync(FeatureLevel.LeaderRacks, cancellationToken);
+            await AnnounceAsync(self, cancellationToken);
         }
     }
 

@@ -131,10 +131,11 @@ internal sealed partial class ReplicaManager
         {
             manager._logger.ReplicaStarted(info.Topic, info.Partition, info.Group);
             var machine = manager.MachineOf(info);
+            var replicas = manager._leaderRacks.Order(info);
             try
             {
                 machine.Replica = new Replica(
-                    shard, info.Group, identity, info.Founders, log, machine, manager._randomOf(info.Group), info.Replicas[0]);
+                    shard, info.Group, identity, info.Founders, log, machine, manager._randomOf(info.Group), replicas[0]);
             }
             catch (CorruptLogException damage)
             {
@@ -146,7 +147,7 @@ internal sealed partial class ReplicaManager
             shard.Add(machine.Replica);
             if (isCurrent)
             {
-                machine.Replica.Assign(info.Replicas, info.AssignedAt);
+                machine.Replica.Assign(replicas, info.AssignedAt);
             }
         }
 
@@ -237,7 +238,7 @@ internal sealed partial class ReplicaManager
             if (shard.Find(info.Group) is { Machine: IPartitionMachine partition } replica)
             {
                 partition.Follow(info);
-                replica.Assign(info.Replicas, info.AssignedAt);
+                replica.Assign(manager._leaderRacks.Order(info), info.AssignedAt);
             }
             else if (manager._waiting.TryGetValue(info.Group, out var start))
             {

@@ -31,6 +31,7 @@ internal sealed partial class ReplicaManager
 
     // The last snapshot, if it left no replica waiting for current metadata. Only what has changed since needs a look.
     private MetadataSnapshot? _settled;
+    private volatile LeaderRacks _leaderRacks = new(MetadataSnapshot.Empty.Brokers);
 
     /// <param name="randomOf">Gives a group's core its source of randomness, which other groups of its shard may share.</param>
     public ReplicaManager(
@@ -58,6 +59,7 @@ internal sealed partial class ReplicaManager
 
     public void OnSnapshot(MetadataSnapshot snapshot)
     {
+        _leaderRacks = new(snapshot.Brokers);
         ForgetLost(snapshot);
         var isCurrent = IsCurrent();
         var changed = isCurrent && _settled is not null

@@ -168,6 +168,12 @@ public static partial class TopicSetting
     /// </summary>
     public const string OrderedGrowth = "ordered.growth";
 
+    /// <summary>
+    /// The racks whose brokers lead the topic's partitions whenever they can, separated by commas. <c>none</c> uses the
+    /// brokers' <c>Replication.LeaderRacks</c>, and <c>any</c> overrides that. Listed only when it is set.
+    /// </summary>
+    public const string LeaderRacks = "leader.racks";
+
     // The CLI cannot ask a broker for its help, so each name is listed here with a hint at its values.
     internal static IReadOnlyList<(string Name, string Hint)> Hints { get; } =
     [
@@ -201,6 +207,7 @@ public static partial class TopicSetting
         (RetentionAcked, "such as 1h"),
         (CompactionScope, "auto, partition or topic"),
         (OrderedGrowth, "true or false"),
+        (LeaderRacks, "such as zone-a,zone-b"),
     ];
 
     /// <summary>All setting names, in the order in which brokers list them.</summary>

@@ -81,6 +81,11 @@ internal static class StatusText
         }
 
         var state = (isController ? "controller" : "up") + draining;
+        if (broker.IdleReason.Length > 0)
+        {
+            state += $", {broker.IdleReason}";
+        }
+
         return broker.IsReady == false
             ? new Cell($"{state}, not ready: {string.Join("; ", broker.Reasons)}", Tone.Warning)
             : broker.Reasons.Count > 0 ? new Cell($"{state}: {string.Join("; ", broker.Reasons)}", Tone.Warning)

@@ -46,6 +46,7 @@ internal sealed class ElectionHandler(ClientServices services)
     private IEnumerable<(string Topic, int Partition)> ListNeeded(MetadataSnapshot? snapshot, ElectionType type) =>
         from partition in snapshot?.ByGroup.Values ?? []
         where !partition.IsInternal && IsNeeded(partition, type)
+        where type != ElectionType.Preferred || !_preferred.IsOutsideLeaderRacks(partition)
         select (partition.Topic, partition.Partition);
 
     private bool IsNeeded(PartitionInfo partition, ElectionType type)
@@ -70,6 +71,14 @@ internal sealed class ElectionHandler(ClientServices services)
             throw new KafkaErrorException(
                 KafkaError.EligibleLeadersNotAvailable,
                 $"{partition} elects a leader once a majority of its replicas is up. There are no unclean elections.");
+        }
+
+        if (_preferred.IsOutsideLeaderRacks(partition))
+        {
+            throw new KafkaErrorException(
+                KafkaError.PreferredLeaderNotAvailable,
+                $"Broker {partition.Replicas[0].Value} cannot lead {partition}: it is outside the topic's leader "
+                + "racks. Change leader.racks first.");
         }
 
         if (!_preferred.CanPreferredLead(partition))

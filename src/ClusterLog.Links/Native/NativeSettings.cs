@@ -29,7 +29,7 @@ internal static class NativeSettings
             Warn("Some of its settings are not copied, because this version lacks them. Upgrade this cluster.");
         }
 
-        config = WithStorage(config with { MirrorLink = "", IsRestoring = false }, context, Warn);
+        config = WithStorage(config with { MirrorLink = "", IsRestoring = false, LeaderRacks = "" }, context, Warn);
         config = WithRecordLimit(config, topic.RecordBytesMax, context, Warn);
         if (config.ValidatesSchemas && !context.Definition.CopiesSchemas)
         {

@@ -43,4 +43,8 @@ internal sealed partial record BrokerInfo(
     /// <summary>Where Kafka clients connect, as <c>host:port</c>; empty without that listener.</summary>
     [WireOptional]
     public string KafkaAddress { get; init; } = string.Empty;
+
+    /// <summary>The racks that its own setting prefers for the cluster's leaders, separated by commas.</summary>
+    [WireOptional]
+    public string LeaderRacks { get; init; } = string.Empty;
 }

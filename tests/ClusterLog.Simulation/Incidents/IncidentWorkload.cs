@@ -18,6 +18,7 @@ namespace ClusterLog.Simulation.Incidents;
 /// <summary>
 /// A short world in which brokers run their own checks and leader balancing under a steady load. By the seed, a path
 /// is cut, a broker moves to another client address, or replicas get other records (<see cref="DisputeScript"/>).
+/// The first two are followed by a <see cref="LeaderRackScript"/>.
 /// </summary>
 internal sealed class IncidentWorkload(World world) : IWorkload
 {
@@ -65,6 +66,12 @@ internal sealed class IncidentWorkload(World world) : IWorkload
             _ => Disputes.MoveAsync(),
         });
         await UntilAllLeadAsync();
+        if (world.Seed % 6 < 2)
+        {
+            await new LeaderRackScript(world, this, _calls).RunAsync(one, other);
+            await UntilAllLeadAsync();
+        }
+
         _step = null;
     }
 

@@ -252,6 +252,9 @@ internal enum Invariant
     /// <summary>A broker at the end of a broken path, or one that clients cannot reach, soon leads nothing.</summary>
     UnreachableBrokersLeadNothing,
 
+    /// <summary>Leaders move to the topic's leader racks, or else the cluster's, if a replica there is up.</summary>
+    LeadersKeepToTheirRacks,
+
     /// <summary>
     /// A replica that differs is reported, and rebuilt from a majority of witnesses or the chosen one.
     /// </summary>

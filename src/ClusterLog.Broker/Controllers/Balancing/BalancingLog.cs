@@ -10,4 +10,7 @@ internal static partial class BalancingLog
 
     [LoggerMessage(5901, LogLevel.Error, "Leader balancing failed and has stopped. Restart this broker.")]
     public static partial void BalancingEnded(this ILogger logger, Exception exception);
+
+    [LoggerMessage(5902, LogLevel.Information, "This broker {Reason}")]
+    public static partial void LeadsNothing(this ILogger logger, string reason);
 }

@@ -43,7 +43,9 @@ internal sealed class LeaderBalancer : IAsyncDisposable
     private View? _applied;
     private long _seenAt;
     private long _appliedAt;
+    private long _steeredAt;
     private bool _hasPutOff;
+    private volatile RackFindings _findings = RackFindings.None;
 
     // The replicas were told something else since: it may be that the brokers are the same again.
     private volatile bool _isOvertaken;
@@ -65,6 +67,13 @@ internal sealed class LeaderBalancer : IAsyncDisposable
     public Func<IEnumerable<ReplicaId>> DiskReportReceivers { get; init; } = static () => [];
 
     public required PathMonitor Paths { get; init; }
+
+    /// <summary>Why this broker leads nothing although it has no problem, or null.</summary>
+    public string? IdleReason => _findings.Idle;
+
+    /// <summary>Only the controller speaks of the whole cluster, so that a status says it once.</summary>
+    public IEnumerable<string> Warnings =>
+        new[] { _findings.Outvoted, _metadata.Leader.Value == _broker ? _findings.Unplaced : null }.OfType<string>();
 
     /// <summary>Begins to look. Once.</summary>
     public void Start()
@@ -119,6 +128,11 @@ internal sealed class LeaderBalancer : IAsyncDisposable
         {
             await ApplyAsync(isNew);
         }
+        else if (_applied is { SteersController: true } && _time.GetElapsedTime(_steeredAt) >= RetryInterval)
+        {
+            // A change of the metadata's voters resets its preferred leader.
+            await SteerControllerAsync(_applied);
+        }
     }
 
     private async Task ApplyAsync(bool isNew)
@@ -126,27 +140,43 @@ internal sealed class LeaderBalancer : IAsyncDisposable
         // In this order: who leaves from now on is in the view, or what is applied is overtaken.
         _isOvertaken = false;
         var view = ViewNow();
-        var plan = LeaderPlan.Of(view.Snapshot, view.Able);
-        var wasDiverted = _applied?.IsDiverted == true;
+        var plan = view.Plan();
+        var wasSteered = _applied?.SteersController == true;
         (_applied, _appliedAt) = (view, _time.GetTimestamp());
         var putOff = await _shards.AskAllAsync(shard => PreferWork.Prefer(shard, plan));
-        if (view.IsDiverted || wasDiverted)
+        if (view.SteersController || wasSteered)
         {
-            await _shards.AskAsync(GroupId.Metadata, shard => PreferController(shard, view));
+            await SteerControllerAsync(view);
         }
 
-        // A change of the metadata's voters resets its preferred leader, so a diversion is repeated.
-        _hasPutOff = view.IsDiverted || putOff.Any(static any => any);
+        _hasPutOff = putOff.Any(static any => any);
         if (isNew)
         {
             var ordered = plan.Counts.OrderBy(static pair => pair.Key).ToList();
             var counts = string.Join(", ", ordered.Select(static pair => $"{pair.Key}: {pair.Value}"));
             var shares = string.Join(", ", ordered.Select(static pair => $"{pair.Value} on broker {pair.Key}"));
             _logger.LeadersPlanned(counts, shares);
+            Note(RackFindings.Of(view.Snapshot, plan, _broker));
         }
     }
 
-    /// <summary>The first voter is the controller, unless a broken path would keep a broker from hearing it.</summary>
+    private void Note(RackFindings findings)
+    {
+        if (findings.Idle is { } reason && _findings.Idle is null)
+        {
+            _logger.LeadsNothing(reason);
+        }
+
+        _findings = findings;
+    }
+
+    private async Task SteerControllerAsync(View view)
+    {
+        _steeredAt = _time.GetTimestamp();
+        await _shards.AskAsync(GroupId.Metadata, shard => PreferController(shard, view));
+    }
+
+    /// <summary>The first voter is the controller, unless broken paths, racks or slow links speak against it.</summary>
     private static ReplicaId PreferController(Shard shard, View view)
     {
         if (shard.Find(GroupId.Metadata) is not { IsStopped: false } replica)
@@ -155,7 +185,7 @@ internal sealed class LeaderBalancer : IAsyncDisposable
         }
 
         var voters = replica.Configuration.Voters.ToArray();
-        var first = Array.Find(voters, voter => !view.IsDiverted || view.Able.Contains(voter.Value));
+        var first = view.SteersController ? view.Choice.OfController(voters) : voters.FirstOrDefault();
         if (!first.IsNone)
         {
             Shard.Guard(replica, first, static (told, preferred) => told.PreferLeader(preferred));
@@ -172,14 +202,10 @@ internal sealed class LeaderBalancer : IAsyncDisposable
         var reachable = broken.Count == 0 ? [] : able.Except(BrokenPath.FindUnfit(broken));
 
         // Leaders that only some can reach are better than none.
-        return reachable.IsEmpty ? new(snapshot, able, IsDiverted: false) : new(snapshot, reachable, IsDiverted: true);
+        return new(snapshot, reachable.IsEmpty ? able : reachable, Slow: [], IsDiverted: !reachable.IsEmpty);
     }
 
-    private LeaderPlan PlanNow()
-    {
-        var view = ViewNow();
-        return LeaderPlan.Of(view.Snapshot, view.Able);
-    }
+    private LeaderPlan PlanNow() => ViewNow().Plan();
 
     private bool IsAble(BrokerInfo broker) =>
         broker.State == BrokerState.Active
@@ -194,12 +220,23 @@ internal sealed class LeaderBalancer : IAsyncDisposable
         LeavingNotice.Call.TryAskAsync(_peers, peer, new(), NoticeTimeout, cancellationToken);
 
     /// <summary>What a plan follows from. Producers' ids and the like do not matter to it.</summary>
-    private sealed record View(MetadataSnapshot Snapshot, ImmutableSortedSet<int> Able, bool IsDiverted)
+    private sealed record View(
+        MetadataSnapshot Snapshot, ImmutableSortedSet<int> Able, HashSet<int> Slow, bool IsDiverted)
     {
+        public LeaderChoice Choice => new(Racks, Able, Slow);
+
+        public bool SteersController => IsDiverted || Slow.Count > 0 || Racks.Of(TopicConfig.Default).Length > 0;
+
+        private LeaderRacks Racks => field ??= new(Snapshot.Brokers);
+
+        public LeaderPlan Plan() => LeaderPlan.Of(Snapshot, Able, Slow);
+
         public bool IsSameAs(View? other) =>
             other?.IsDiverted == IsDiverted
             && ReferenceEquals(Snapshot.ByGroup, other.Snapshot.ByGroup)
-            && Able.SetEquals(other.Able);
+            && ReferenceEquals(Snapshot.Brokers, other.Snapshot.Brokers)
+            && Able.SetEquals(other.Able)
+            && Slow.SetEquals(other.Slow);
     }
 
     /// <summary>Tells a shard's replicas what is planned.</summary>
@@ -213,13 +250,13 @@ internal sealed class LeaderBalancer : IAsyncDisposable
             var hasPutOff = false;
             foreach (var replica in shard.Replicas)
             {
-                var (leader, canWait) = plan.LeaderOf(replica.Group);
+                var (leader, tolerated) = plan.LeaderOf(replica.Group);
                 if (leader.IsNone || replica.IsStopped)
                 {
                     continue;
                 }
 
-                if (canWait && !replica.IsQuiet && plan.CanLead(replica.PreferredLeader))
+                if (tolerated is not null && !replica.IsQuiet && tolerated.Contains(replica.PreferredLeader))
                 {
                     hasPutOff = true;
                     continue;

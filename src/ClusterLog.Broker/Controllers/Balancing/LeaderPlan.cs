@@ -9,6 +9,8 @@ namespace ClusterLog.Broker.Controllers.Balancing;
 /// broker that sees the same comes to the same, so nobody need be asked. A partition is led by its first choice where that
 /// can; by the one of its other brokers that leads fewest where it cannot; and where brokers then differ by more than one,
 /// partitions are passed on, from broker to broker if need be, as long as that brings them closer.
+/// All of that happens among the replicas in the partition's leader racks, and of those among the ones without slow
+/// links, as long as there are any.
 /// </summary>
 internal sealed class LeaderPlan
 {
@@ -29,11 +31,13 @@ internal sealed class LeaderPlan
 
     /// <summary>Decides for all partitions.</summary>
     /// <param name="able">The brokers that can lead.</param>
-    public static LeaderPlan Of(MetadataSnapshot snapshot, IReadOnlySet<int> able)
+    /// <param name="slow">The brokers that are far away or have thin links.</param>
+    public static LeaderPlan Of(MetadataSnapshot snapshot, IReadOnlySet<int> able, IReadOnlySet<int>? slow = null)
     {
+        var choice = new LeaderChoice(new(snapshot.Brokers), able, slow ?? new HashSet<int>());
         var seats = snapshot.ByGroup.Values
             .OrderBy(static partition => partition.Group)
-            .Select(partition => new Seat(partition, able))
+            .Select(partition => new Seat(partition, choice.Of(partition)))
             .Where(static seat => seat.Candidates.Length > 0)
             .ToArray();
         var counts = able.ToDictionary(static broker => broker, static _ => 0);
@@ -62,7 +66,7 @@ internal sealed class LeaderPlan
         plan._leaders.EnsureCapacity(seats.Length);
         foreach (var seat in seats)
         {
-            plan._leaders[seat.Group] = new PlannedLeader(seat.Leader, seat.IsLevelled && isSmall);
+            plan._leaders[seat.Group] = new PlannedLeader(seat.Leader, seat.IsLevelled && isSmall ? seat.Candidates : null);
         }
 
         return plan;
@@ -71,19 +75,16 @@ internal sealed class LeaderPlan
     /// <summary>Who is to lead a group; none where nobody can, or nothing is known of it.</summary>
     public PlannedLeader LeaderOf(GroupId group) => _leaders.GetValueOrDefault(group);
 
-    /// <summary>Whether a replica's broker was among those that can lead.</summary>
-    public bool CanLead(ReplicaId replica) => Counts.ContainsKey(replica.Value);
-
     private static bool IsSmall(Dictionary<int, int>.ValueCollection counts) =>
         counts.Count == 0 || counts.Max() - counts.Min() <= Math.Max(2, SmallShare * counts.Average());
 
     /// <summary>The lead of one partition, and who could have it.</summary>
     internal sealed class Seat
     {
-        public Seat(PartitionInfo partition, IReadOnlySet<int> able)
+        public Seat(PartitionInfo partition, ReplicaId[] candidates)
         {
             Group = partition.Group;
-            Candidates = [.. partition.Replicas.Where(replica => able.Contains(replica.Value))];
+            Candidates = candidates;
             Leader = Candidates.FirstOrDefault();
             HasFirstChoice = Candidates.Length > 0 && Leader == partition.Replicas[0];
         }
@@ -104,5 +105,9 @@ internal sealed class LeaderPlan
 
 /// <summary>Who is to lead a partition.</summary>
 /// <param name="Leader">None where nobody can.</param>
-/// <param name="CanWait">It makes a small difference: not worth a change while the partition is in use.</param>
-internal readonly record struct PlannedLeader(ReplicaId Leader, bool CanWait);
+/// <param name="Tolerated">Who may go on leading while the partition is in use; null if nobody else may.</param>
+internal readonly record struct PlannedLeader(ReplicaId Leader, ReplicaId[]? Tolerated)
+{
+    /// <summary>It makes a small difference: not worth a change while the partition is in use.</summary>
+    public bool CanWait => Tolerated is not null;
+}

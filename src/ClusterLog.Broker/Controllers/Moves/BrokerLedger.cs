@@ -12,10 +12,12 @@ internal sealed class BrokerLedger
 {
     private readonly SortedDictionary<int, Entry> _brokers = [];
     private readonly MoveConditions _conditions;
+    private readonly LeaderRacks _leaderRacks;
 
     public BrokerLedger(MetadataSnapshot snapshot, MoveConditions conditions)
     {
         _conditions = conditions;
+        _leaderRacks = new(snapshot.Brokers);
         Disks = conditions.OpenLedger(snapshot);
         var load = Placement.LoadOf(snapshot);
         foreach (var broker in snapshot.Brokers.Values)
@@ -60,14 +62,19 @@ internal sealed class BrokerLedger
     public int RacksOf(IEnumerable<int> brokers) =>
         brokers.Select(broker => RackOf(broker) is { Length: > 0 } rack ? rack : $"\0{broker}").Distinct(StringComparer.Ordinal).Count();
 
+    /// <summary>Whether any of some brokers is in a rack that a partition prefers for its leader.</summary>
+    public bool HasLeaderRack(PartitionInfo partition, IEnumerable<int> brokers) =>
+        brokers.Any(broker => _leaderRacks.Prefers(partition.Config, broker));
+
     /// <summary>
-    /// The candidate to take one more replica beside others: from a rack that has fewest of them, with the best
-    /// <see cref="BrokerRank"/> and the least load. Null if there is none.
+    /// The candidate to take one more replica beside others: from a rack that has fewest of them, in a leader rack if
+    /// none of them is, with the best <see cref="BrokerRank"/> and the least load. Null if there is none.
     /// </summary>
-    public int? Best(GroupId group, IReadOnlyCollection<int> beside, IEnumerable<int> candidates) => candidates
+    public int? Best(PartitionInfo partition, IReadOnlyList<int> beside, IEnumerable<int> candidates) => candidates
         .OrderBy(broker => Beside(broker, beside))
+        .ThenByDescending(broker => HasLeaderRack(partition, beside.Append(broker)))
         .ThenBy(broker => BrokerRank.Of(
-            _conditions.FitnessOf(broker), Disks.PressureOf(broker, Disks.MissingBytes(broker, group))))
+            _conditions.FitnessOf(broker), Disks.PressureOf(broker, Disks.MissingBytes(broker, partition.Group))))
         .ThenBy(ReplicasOf)
         .ThenBy(LeadersOf)
         .ThenBy(static broker => broker)
@@ -76,11 +83,12 @@ internal sealed class BrokerLedger
 
     /// <summary>
     /// The broker to do without: from the rack that has most of them, with the fullest disk and the highest load; not
-    /// the first.
+    /// the first, unless all others are needed to lead.
     /// </summary>
-    public int Worst(IReadOnlyList<int> brokers) => brokers
-        .Skip(1)
-        .OrderByDescending(broker => Beside(broker, brokers))
+    public int Worst(PartitionInfo partition, IReadOnlyList<int> brokers) => brokers
+        .OrderByDescending(broker => HasLeaderRack(partition, brokers.Where(other => other != broker)))
+        .ThenBy(broker => broker == brokers[0])
+        .ThenByDescending(broker => Beside(broker, brokers))
         .ThenByDescending(broker => Disks.PressureOf(broker))
         .ThenByDescending(ReplicasOf)
         .ThenByDescending(static broker => broker)

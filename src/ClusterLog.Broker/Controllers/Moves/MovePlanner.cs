@@ -213,7 +213,7 @@ internal static class MovePlanner
         var wanted = present.Where(broker => !isUnfit(broker)).ToList();
         int[] candidates =
             [.. ledger.Usable.Except(present).Where(broker => ledger.CanTake(broker, group, MovePurpose.Needed))];
-        while (wanted.Count < count && ledger.Best(group, wanted, candidates.Except(wanted)) is { } best)
+        while (wanted.Count < count && ledger.Best(partition, wanted, candidates.Except(wanted)) is { } best)
         {
             wanted.Add(best);
         }
@@ -222,7 +222,7 @@ internal static class MovePlanner
         wanted.AddRange(present.Where(isUnfit).Take(Math.Max(0, count - wanted.Count)));
         while (wanted.Count > count)
         {
-            wanted.Remove(ledger.Worst(wanted));
+            wanted.Remove(ledger.Worst(partition, wanted));
         }
 
         if (wanted.Count == 0

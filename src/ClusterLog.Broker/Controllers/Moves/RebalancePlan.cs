@@ -4,9 +4,9 @@ using ClusterLog.Raft;
 namespace ClusterLog.Broker.Controllers.Moves;
 
 /// <summary>
-/// Levels brokers: first each partition comes to be in as many racks as it can, then brokers come to hold equally many
-/// replicas, within one, as far as that costs no partition a rack and fills no disk. Pure and deterministic; each
-/// move makes it strictly more level, so it comes to an end.
+/// Levels brokers: first each partition comes to be in a leader rack and in as many racks as it can, then brokers come
+/// to hold equally many replicas, within one, as far as that costs no partition a rack and fills no disk. Pure and
+/// deterministic; each move makes it strictly more level, so it comes to an end.
 /// </summary>
 internal sealed class RebalancePlan
 {
@@ -51,6 +51,7 @@ internal sealed class RebalancePlan
             plan.RelieveDisks(snapshot);
         }
 
+        plan.ReachLeaderRacks();
         plan.SpreadOverRacks();
         while (plan.HasRoom && plan.TryLevel())
         {
@@ -96,10 +97,31 @@ internal sealed class RebalancePlan
 
                 var partition = snapshot.ByGroup[group];
                 int[] others = [.. _brokers[group].Where(broker => broker != from)];
-                if (_ledger.Best(group, others, _members.Where(broker => CanGo(partition, from, broker))) is { } to)
+                var candidates = _members.Where(broker => CanGo(partition, from, broker));
+                if (_ledger.Best(partition, others, candidates) is { } to)
                 {
                     Replace(partition, from, to, $"the disk of broker {from} is above Replication.DiskPercentMax");
                 }
+            }
+        }
+    }
+
+    private void ReachLeaderRacks()
+    {
+        foreach (var partition in _partitions.Where(MayLevel))
+        {
+            var brokers = _brokers[partition.Group];
+            if (!HasRoom || _ledger.HasLeaderRack(partition, brokers))
+            {
+                continue;
+            }
+
+            var worst = _ledger.Worst(partition, brokers);
+            var candidates = _members.Where(
+                broker => _ledger.HasLeaderRack(partition, [broker]) && CanGo(partition, worst, broker));
+            if (_ledger.Best(partition, [.. brokers.Where(broker => broker != worst)], candidates) is { } best)
+            {
+                Replace(partition, worst, best, "it has no replica in its leader racks");
             }
         }
     }
@@ -116,10 +138,10 @@ internal sealed class RebalancePlan
                     break;
                 }
 
-                var worst = _ledger.Worst(brokers);
+                var worst = _ledger.Worst(partition, brokers);
                 int[] others = [.. brokers.Where(broker => broker != worst)];
                 var candidates = _members.Where(broker => CanGo(partition, worst, broker));
-                if (_ledger.Best(partition.Group, others, candidates) is not { } best
+                if (_ledger.Best(partition, others, candidates) is not { } best
                     || _ledger.RacksOf([.. others, best]) <= _ledger.RacksOf(brokers))
                 {
                     break;
@@ -138,7 +160,7 @@ internal sealed class RebalancePlan
             for (var empty = 0; empty < full && IsUneven(byLoad[full], byLoad[empty]); empty++)
             {
                 var (from, to) = (byLoad[full], byLoad[empty]);
-                if (_partitions.Find(partition => CanGo(partition, from, to) && MayLevel(partition)) is { } partition)
+                if (_partitions.Find(partition => CanLevel(partition, from, to)) is { } partition)
                 {
                     Replace(partition, from, to, "balancing the number of replicas per broker");
                     return true;
@@ -150,6 +172,18 @@ internal sealed class RebalancePlan
     }
 
     private bool IsUneven(int full, int empty) => _ledger.ReplicasOf(full) - _ledger.ReplicasOf(empty) > 1;
+
+    private bool CanLevel(PartitionInfo partition, int from, int to)
+    {
+        if (!CanGo(partition, from, to) || !MayLevel(partition))
+        {
+            return false;
+        }
+
+        var brokers = _brokers[partition.Group];
+        return !_ledger.HasLeaderRack(partition, brokers)
+            || _ledger.HasLeaderRack(partition, brokers.Select(broker => broker == from ? to : broker));
+    }
 
     private bool CanGo(PartitionInfo partition, int from, int to)
     {

@@ -94,6 +94,9 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     /// <summary>Broken paths and diverged replicas.</summary>
     public Func<IEnumerable<string>> CheckProblems { get; set; } = static () => [];
 
+    /// <inheritdoc cref="StatusHealth.IdleReason"/>
+    public Func<string?> IdleReason { get; set; } = static () => null;
+
     /// <summary>Completes when the replicas have been looked at again.</summary>
     public Task NextLook => _nextLook.Task;
 
@@ -169,7 +172,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     }
 
     /// <summary>The same for clients.</summary>
-    public StatusHealth Describe() => new(IsReady, Reasons, Lost().Count);
+    public StatusHealth Describe() => new(IsReady, Reasons, Lost().Count) { IdleReason = IdleReason() ?? "" };
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Reasons

@@ -32,6 +32,10 @@ internal sealed class ReplicationOptions
         Min = "20", Max = "100")]
     public int DiskPercentMax { get; set; } = 85;
 
+    [Setting("Racks whose brokers lead, separated by commas, for topics without leader.racks and for the controller. "
+        + "The value that most brokers have applies.")]
+    public string LeaderRacks { get; set; } = string.Empty;
+
     [Setting("How often this broker compares its replicas with the others. 0 means never.", Min = "0 s", Max = "24 h")]
     public TimeSpan CompareInterval { get; set; } = TimeSpan.FromMinutes(1);
 

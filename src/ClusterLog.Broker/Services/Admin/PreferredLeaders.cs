@@ -18,6 +18,10 @@ internal sealed class PreferredLeaders(ClientServices services)
             && health.HealthOf(partition, broker) == ReplicaHealth.InSync;
     }
 
+    /// <inheritdoc cref="LeaderRacks.PassesOverFirst"/>
+    public bool IsOutsideLeaderRacks(PartitionInfo partition) =>
+        new LeaderRacks(services.Metadata.Snapshot.Brokers).PassesOverFirst(partition);
+
     /// <summary>Whether the first replica leads, as far as this broker knows.</summary>
     public bool IsLedByPreferred(PartitionInfo partition) =>
         services.Leaders.LeaderOf(partition.Group).Leader.Value == partition.Replicas[0].Value;

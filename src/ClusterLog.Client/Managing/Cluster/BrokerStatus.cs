@@ -41,6 +41,9 @@ public sealed record BrokerStatus(
     /// <summary>The number of partitions whose only replica was on this broker and is lost.</summary>
     public int LostPartitions { get; init; }
 
+    /// <summary>Why it leads no partition although it has no problem; otherwise empty.</summary>
+    internal string IdleReason { get; init; } = string.Empty;
+
     /// <summary>Whether it reported that it runs no scheduled backups.</summary>
     internal bool HasNoBackupSchedule { get; init; }
 

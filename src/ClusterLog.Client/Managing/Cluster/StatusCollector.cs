@@ -126,6 +126,7 @@ internal static class StatusCollector
                 Reasons = answer.Response?.Health?.Reasons ?? [],
                 LostPartitions = answer.Response?.Health?.Lost ?? 0,
                 HasNoBackupSchedule = answer.Response?.Health?.HasNoBackupSchedule ?? false,
+                IdleReason = answer.Response?.Health?.IdleReason ?? string.Empty,
                 Summary = BrokerTotals.Of(answer.Response?.Summary),
             };
         });

@@ -12,4 +12,8 @@ internal sealed partial record StatusHealth(bool IsReady, IReadOnlyList<string> 
     /// <summary>It has no <c>Backup.Location</c>, so it runs no scheduled backups.</summary>
     [WireOptional]
     public bool HasNoBackupSchedule { get; init; }
+
+    /// <summary>Why it leads no partition although it has no problem; otherwise empty.</summary>
+    [WireOptional]
+    public string IdleReason { get; init; } = string.Empty;
 }

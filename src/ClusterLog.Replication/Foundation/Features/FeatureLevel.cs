@@ -61,6 +61,7 @@ namespace ClusterLog.Replication.Foundation.Features;
 /// 39     the settings ordered.growth, compaction.scope, holds.redriven and consumer.parents.first; growth fences
 ///        (partition command 124); members that keep key order; held keys (peer question 119); a full queue refuses a
 ///        broker's batch that would exceed its limit
+/// 40     the setting leader.racks, and brokers' leader racks; leaders avoid slow links (peer questions 120 and 121)
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -195,6 +196,9 @@ internal static class FeatureLevel
     /// <summary>Enables the replicated state of exact growths: see level 39 in the table above.</summary>
     public const int ExactGrowth = 39;
 
+    /// <summary>Enables leader racks, and brokers that give up their leaderships because of slow links.</summary>
+    public const int LeaderRacks = 40;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, ExactGrowth);
+    public static FeatureLevels Spoken { get; } = new(First, LeaderRacks);
 }

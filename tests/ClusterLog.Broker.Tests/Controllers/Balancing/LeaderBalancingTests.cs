@@ -1,5 +1,7 @@
 using ClusterLog.Broker.Tests.Cluster;
+using ClusterLog.Broker.Tests.State.Metadata;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Tests.Controllers.Balancing;
@@ -25,6 +27,29 @@ public sealed class LeaderBalancingTests
             await cluster.StartBrokerAsync(id, Cancelled);
             await UntilLedAsync(cluster, [10, 10, 10]);
         }
+    }
+
+    [Fact]
+    public async Task Leaders_WithLeaderRacks_FollowTheClusterThenTheTopic()
+    {
+        await using var cluster = await TestCluster.StartAsync(3, Cancelled, options =>
+        {
+            options.Rack = $"r{options.BrokerId}";
+            options.Replication.LeaderRacks = "r3";
+        });
+        await cluster.WaitUntilLevelAsync(FeatureLevel.LeaderRacks, Cancelled);
+        await using var client = cluster.CreateClient();
+        await client.Admin.CreateTopicAsync("t", partitions: 6, cancellationToken: Cancelled);
+        await UntilLedAsync(cluster, [0, 0, 6]);
+
+        await cluster.StopBrokerAsync(3);
+        await UntilLedAsync(cluster, [3, 3]);
+        await cluster.StartBrokerAsync(3, Cancelled);
+        await UntilLedAsync(cluster, [0, 0, 6]);
+
+        var change = SettingChanges.OfTopic("leader.racks=r1,r2");
+        await cluster[1].MetadataService.AlterTopicAsync("t", change, Patience, Cancelled);
+        await UntilLedAsync(cluster, [0, 3, 3]);
     }
 
     /// <summary>Waits until the running brokers lead so many partitions each.</summary>

@@ -58,6 +58,16 @@ internal sealed class MoveScene
         return group;
     }
 
+    /// <summary>Gives each broker a rack, named by a letter of the text, and sets the cluster's leader racks.</summary>
+    public void SetRacks(string racks, string leaderRacks)
+    {
+        foreach (var broker in Snapshot.Brokers.Values)
+        {
+            var rack = $"{racks[broker.BrokerId - 1]}";
+            Apply(new RegisterBrokerCommand(broker with { Rack = rack, LeaderRacks = leaderRacks }));
+        }
+    }
+
     public void Hold(int broker, GroupId group, int size) => _held[(broker, group)] = size;
 
     public void Move(GroupId group, params int[] brokers) => Apply(new AssignReplicasCommand(group, [.. brokers]));

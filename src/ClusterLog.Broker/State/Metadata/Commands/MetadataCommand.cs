@@ -39,8 +39,12 @@ internal sealed record RegisterBrokerCommand(BrokerInfo Broker) : MetadataComman
 
     public void WriteFields(ref WireWriter writer) => Broker.WriteFields(ref writer);
 
-    public override (int Level, string What) NeededByValues() =>
-        Broker.KafkaAddress.Length > 0 ? (FeatureLevel.Kafka, "the Kafka listener") : FeatureGate.None;
+    public override (int Level, string What) NeededByValues() => Broker switch
+    {
+        { LeaderRacks.Length: > 0 } => (FeatureLevel.LeaderRacks, "Replication.LeaderRacks"),
+        { KafkaAddress.Length: > 0 } => (FeatureLevel.Kafka, "the Kafka listener"),
+        _ => FeatureGate.None,
+    };
 }
 
 /// <summary>Says what a broker is for. Doing it twice changes nothing.</summary>
@@ -95,7 +99,7 @@ internal sealed record JoinBrokerCommand(BrokerInfo Broker, long ReplacedDirecto
     public void WriteFields(ref WireWriter writer)
     {
         writer.Write(ReplacedDirectoryId);
-        (Broker with { Rack = "", KafkaAddress = "" }).WriteFields(ref writer);
+        (Broker with { Rack = "", KafkaAddress = "", LeaderRacks = "" }).WriteFields(ref writer);
         writer.Write(Broker.Rack);
     }
 }

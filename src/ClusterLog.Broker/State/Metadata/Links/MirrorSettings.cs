@@ -27,6 +27,7 @@ internal static class MirrorSettings
             RemoteStorage = mirror.RemoteStorage,
             LocalRetentionBytes = mirror.LocalRetentionBytes,
             LocalRetentionMs = mirror.LocalRetentionMs,
+            LeaderRacks = mirror.LeaderRacks,
             KafkaValues = new(source.KafkaValues.Without(LocalKafkaNames).Entries.SetItems(local)),
             WasAcked = mirror.WasAcked,
             WasCompacted = mirror.WasCompacted,
@@ -40,6 +41,6 @@ internal static class MirrorSettings
     public static string? RefuseChange(TopicConfig before, TopicConfig after) =>
         before.IsMirror && Merge(before, after) != after
             ? $"link '{before.MirrorLink}' copies its settings. Change them at the source, or promote the topic first. "
-                + "Only remote.storage, local retention and the replicas can be changed here"
+                + "Only remote.storage, local retention, leader.racks and the replicas can be changed here"
             : null;
 }

@@ -35,6 +35,7 @@ internal static class Placement
     /// <param name="rackOf">Which rack a broker is in; empty where it is in none. Nobody is, unless given.</param>
     /// <param name="fitnessOf">How suitable a broker is now. All are healthy, unless given.</param>
     /// <param name="pressureOf">How full a broker's disk is. All have room, unless given.</param>
+    /// <param name="mayLead">Whether a broker is in one of the leader racks. All are, unless given.</param>
     public static ImmutableArray<ImmutableArray<int>> Spread(
         IReadOnlyCollection<int> brokers,
         int partitions,
@@ -42,7 +43,8 @@ internal static class Placement
         IReadOnlyDictionary<int, BrokerLoad> load,
         Func<int, string>? rackOf = null,
         Func<int, BrokerFitness>? fitnessOf = null,
-        Func<int, DiskPressure>? pressureOf = null)
+        Func<int, DiskPressure>? pressureOf = null,
+        Func<int, bool>? mayLead = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(replicas, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(replicas, brokers.Count);
@@ -58,18 +60,20 @@ internal static class Placement
         var placed = ImmutableArray.CreateBuilder<ImmutableArray<int>>(partitions);
         for (var partition = 0; partition < partitions; partition++)
         {
-            placed.Add(PlaceOne(candidates, replicas));
+            placed.Add(PlaceOne(candidates, replicas, mayLead));
         }
 
         return placed.MoveToImmutable();
     }
 
-    private static ImmutableArray<int> PlaceOne(Candidate[] candidates, int replicas)
+    private static ImmutableArray<int> PlaceOne(Candidate[] candidates, int replicas, Func<int, bool>? mayLead)
     {
         // The leader comes first, so that leaders are level whatever the rest does; among brokers with equally few
         // replicas those that lead more follow, since the others' turn to lead brings them a replica anyway.
         var leader = candidates
-            .OrderBy(static candidate => candidate.Rank)
+            .OrderBy(static candidate => candidate.Rank.Writes)
+            .ThenByDescending(candidate => mayLead?.Invoke(candidate.Broker))
+            .ThenBy(static candidate => candidate.Rank)
             .ThenBy(static candidate => candidate.Leaders)
             .ThenBy(static candidate => candidate.Replicas)
             .ThenBy(static candidate => candidate.Broker)
@@ -78,10 +82,14 @@ internal static class Placement
         while (chosen.Count < replicas)
         {
             var lacksMajority = chosen.Count <= replicas / 2;
+
+            // The leader racks are down now, and need a replica to lead when they return.
+            var lacksLeader = mayLead is not null && !chosen.Exists(candidate => mayLead(candidate.Broker));
             chosen.Add(candidates
                 .Where(candidate => !chosen.Contains(candidate))
                 .OrderBy(candidate => lacksMajority ? candidate.Rank.Writes : BrokerFitness.Healthy)
                 .ThenBy(candidate => chosen.Count(candidate.IsInRackOf))
+                .ThenByDescending(candidate => lacksLeader && mayLead!(candidate.Broker))
                 .ThenBy(static candidate => candidate.Rank)
                 .ThenBy(static candidate => candidate.Replicas)
                 .ThenByDescending(static candidate => candidate.Leaders)

@@ -144,7 +144,7 @@ internal static class MetadataPreparation
                 snapshot.Version));
         }
 
-        var placement = Place(snapshot, brokers, partitions, replicas, options);
+        var placement = Place(snapshot, brokers, partitions, replicas, create.Config, options);
         return (create with { PartitionCount = partitions, ReplicaCount = replicas, Placement = placement }, null);
     }
 
@@ -161,8 +161,14 @@ internal static class MetadataPreparation
         [.. snapshot.Brokers.Values.Where(static broker => broker.State == BrokerState.Active).Select(static broker => broker.BrokerId)];
 
     private static ImmutableArray<ImmutableArray<int>> Place(
-        MetadataSnapshot snapshot, int[] brokers, int partitions, int replicas, MetadataOptions options)
+        MetadataSnapshot snapshot,
+        int[] brokers,
+        int partitions,
+        int replicas,
+        TopicConfig config,
+        MetadataOptions options)
     {
+        var racks = new LeaderRacks(snapshot.Brokers);
         var load = Placement.LoadOf(snapshot);
         var withRoom = Array.FindAll(brokers, broker => load[broker].Replicas < options.ReplicasPerBrokerMax);
         return Placement.Spread(
@@ -172,7 +178,8 @@ internal static class MetadataPreparation
             load,
             broker => snapshot.Brokers[broker].Rack,
             options.FitnessOf,
-            options.PressureOf);
+            options.PressureOf,
+            broker => racks.Prefers(config, broker));
     }
 
     private static (MetadataCommand? Command, MetadataResult? Refusal) PrepareMore(
@@ -196,9 +203,13 @@ internal static class MetadataPreparation
             return Assigned(add, problem, snapshot);
         }
 
-        return refusal is not null
-            ? Checked(add, refusal, snapshot)
-            : (add with { Placement = Place(snapshot, brokers, added, topic.ReplicaCount, options) }, null);
+        if (refusal is not null)
+        {
+            return Checked(add, refusal, snapshot);
+        }
+
+        var placement = Place(snapshot, brokers, added, topic.ReplicaCount, topic.Config, options);
+        return (add with { Placement = placement }, null);
     }
 
     private static (ErrorCode Error, string Message)? CheckReplicas(string name, int replicas, MetadataSnapshot snapshot)

@@ -159,6 +159,9 @@ internal sealed record TopicConfig
     /// <summary>Whether Kafka's CreatePartitions grows the topic in key order.</summary>
     public bool OrderedGrowth { get; init; }
 
+    /// <summary>The racks that should lead its partitions, separated by commas; empty for the cluster's.</summary>
+    public string LeaderRacks { get; init; } = "";
+
     /// <summary>Whether only a link writes to the topic.</summary>
     public bool IsMirror => MirrorLink.Length > 0;
 

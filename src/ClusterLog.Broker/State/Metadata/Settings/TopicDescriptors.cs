@@ -287,7 +287,8 @@ internal static class TopicDescriptors
         new(CopyDescriptors.Lineage, CopyDescriptors.IdleGraceEnd),
         new(GrowthDescriptors.Splits),
         new(HoldsRedriven),
-        new(GrowthDescriptors.Scope, GrowthDescriptors.Ordered));
+        new(GrowthDescriptors.Scope, GrowthDescriptors.Ordered),
+        new(LeaderRacks.Setting));
 
     private static int LevelOfRetention(long limit) => limit == 0 ? FeatureLevel.KafkaTools : FeatureLevel.First;
 }

@@ -48,11 +48,13 @@ internal sealed partial record StoredBroker(
     LogIndex DirectorySince,
     [WireOptional] BrokerState State = BrokerState.Active,
     [WireOptional(WithPrevious = true)] string Rack = "",
-    [WireOptional] string KafkaAddress = "")
+    [WireOptional] string KafkaAddress = "",
+    [WireOptional] string LeaderRacks = "")
 {
     public static StoredBroker Of(BrokerInfo broker) => new(
         broker.BrokerId, broker.ClientHost, broker.ClientPort, broker.PeerAddress, broker.HttpAddress, broker.Version,
-        broker.DirectoryId, broker.DirectorySince, broker.State, broker.Rack, broker.KafkaAddress);
+        broker.DirectoryId, broker.DirectorySince, broker.State, broker.Rack, broker.KafkaAddress,
+        broker.LeaderRacks);
 
     public BrokerInfo ToInfo() => new(Id, ClientHost, ClientPort, PeerAddress, HttpAddress, Version, DirectoryId)
     {
@@ -60,5 +62,6 @@ internal sealed partial record StoredBroker(
         State = State,
         Rack = Rack,
         KafkaAddress = KafkaAddress,
+        LeaderRacks = LeaderRacks,
     };
 }
