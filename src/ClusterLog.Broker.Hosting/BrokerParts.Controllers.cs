@@ -107,7 +107,10 @@ internal sealed partial class BrokerParts
         };
         Repairer = new ReplicaRepairer(MetadataService, Storage.DirectoryId, Time, logger) { NameOf = _names.Of };
         Durability = new DurabilityReports(Metadata, MetadataService, Time, logger);
-        Checks = new(Options.BrokerId, Metadata, MetadataService, Shards, Mesh, Time, logger);
+        Checks = new(Options.BrokerId, Metadata, MetadataService, Shards, Mesh, Time, logger)
+        {
+            Links = () => Mesh.Status,
+        };
         Reports = new AssignmentReports(Metadata, MetadataService, Checks.Replicas, Time, logger);
         Health.IsDiverting = () => Checks.Paths.IsDiverting;
         Health.IdleReason = () => Balancer.IdleReason;
@@ -128,6 +131,7 @@ internal sealed partial class BrokerParts
     private LeaderBalancer NewBalancer(ILogger logger) => new(Options.BrokerId, Metadata, Shards, Mesh, Time, logger)
     {
         Paths = Checks.Paths,
+        SlowBrokers = () => Checks.SlowLinks.Slow,
         DiskReportReceivers = () => Mesh.Status.Select(static status => status.Peer)
             .Where(peer => Mesh.LevelsOf(peer)?.Highest >= FeatureLevel.Resilience),
     };

@@ -25,6 +25,7 @@ internal sealed class ClusterChecks : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly ClientPortProbe _kafkaProbe;
     private readonly ReplicaReader _reader;
+    private readonly LinkSamples _linkSamples;
     private readonly List<Rounds> _rounds = [];
 
     public ClusterChecks(
@@ -45,6 +46,8 @@ internal sealed class ClusterChecks : IAsyncDisposable
         Probe = new(() => metadata.Snapshot, peers, (peer, token) => CanConnect(peer, token));
         _kafkaProbe = new(() => metadata.Snapshot, peers, (peer, token) => CanConnect(peer, token)) { IsKafka = true };
         Paths = new(broker, () => metadata.Snapshot, peers, () => Probe.Closed.Union(_kafkaProbe.Closed), time, logger);
+        _linkSamples = new(MeasureLinks);
+        SlowLinks = new(broker, () => metadata.Snapshot, peers, _linkSamples.Take, time, logger);
         Replicas = new(broker, () => metadata.Snapshot, service, shards, peers, logger);
         _reader = new(broker, shards, peers);
         Disputes = new(broker, metadata, service, shards, _reader, logger);
@@ -52,6 +55,10 @@ internal sealed class ClusterChecks : IAsyncDisposable
 
     /// <summary>Tries a peer's client address. The simulator has a network of its own.</summary>
     public Func<BrokerInfo, CancellationToken, Task<bool>> CanConnect { get; init; }
+
+    public Func<IEnumerable<PeerStatus>> Links { get; init; } = static () => [];
+
+    public SlowLinkMonitor SlowLinks { get; }
 
     public ClientPortProbe Probe { get; }
 
@@ -70,6 +77,9 @@ internal sealed class ClusterChecks : IAsyncDisposable
     public void Start(ReplicationOptions options)
     {
         Start(PathMonitor.Interval, Paths.RunOnceAsync);
+        SlowLinks.GivesWay = options.AvoidSlowLeaders;
+        Start(LinkSamples.Interval, _linkSamples.SampleAsync);
+        Start(SlowLinkMonitor.Interval, SlowLinks.RunOnceAsync);
         Start(options.ProbeInterval, Probe.RunOnceAsync);
         Start(options.ProbeInterval, _kafkaProbe.RunOnceAsync);
         Start(options.CompareInterval, Replicas.RunOnceAsync);
@@ -82,7 +92,8 @@ internal sealed class ClusterChecks : IAsyncDisposable
     public IEnumerable<string> DescribeProblems()
     {
         var named = Disputes.Disputed.Take(DisputesNamedMax).ToArray();
-        var problems = Paths.Warnings.Concat(named.Select(static partition => partition.Dispute!.Advise(partition)));
+        var problems = Paths.Warnings.Concat(SlowLinks.Warnings)
+            .Concat(named.Select(static partition => partition.Dispute!.Advise(partition)));
         var count = Diverged;
         return count > named.Length
             ? problems.Append($"the replicas of {HumanFormat.Count(count, "partition")} have diverged")
@@ -109,6 +120,8 @@ internal sealed class ClusterChecks : IAsyncDisposable
 
     public void AddHandlers(PeerRouter router) => router
         .Add(PathReport.Call, Paths.Answer)
+        .Add(LinkReport.Call, SlowLinks.Answer)
+        .Add(LinkProbe.Call, static (_, _) => new NoFields())
         .Add(ChecksumQuestion.Call, question => question.AnswerAsync(_shards))
         .Add(PageQuestion.Call, (_, question, token) => _reader.AnswerAsync(question, token))
         .Add(DiskUsage.Call, _ => DiskUsage.MeasureAsync(_shards));
@@ -120,6 +133,12 @@ internal sealed class ClusterChecks : IAsyncDisposable
             await rounds.DisposeAsync();
         }
     }
+
+    private IEnumerable<MeasuredLink> MeasureLinks() =>
+        from status in Links()
+        where status.IsConnected
+        let link = status.Link
+        select new MeasuredLink(status.Peer.Value, link.RoundTrip, link.BytesPerSecond, link.IsSaturated);
 
     private void Start(TimeSpan interval, Func<CancellationToken, Task> round)
     {

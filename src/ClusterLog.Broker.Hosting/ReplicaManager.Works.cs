@@ -132,10 +132,11 @@ internal sealed partial class ReplicaManager
             manager._logger.ReplicaStarted(info.Topic, info.Partition, info.Group);
             var machine = manager.MachineOf(info);
             var replicas = manager._leaderRacks.Order(info);
+            var random = manager._randomOf(info.Group);
             try
             {
                 machine.Replica = new Replica(
-                    shard, info.Group, identity, info.Founders, log, machine, manager._randomOf(info.Group), replicas[0]);
+                    shard, info.Group, identity, info.Founders, log, machine, random, replicas[0]);
             }
             catch (CorruptLogException damage)
             {

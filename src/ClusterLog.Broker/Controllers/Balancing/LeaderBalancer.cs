@@ -68,6 +68,9 @@ internal sealed class LeaderBalancer : IAsyncDisposable
 
     public required PathMonitor Paths { get; init; }
 
+    /// <summary>The brokers that are far away or have thin links.</summary>
+    public Func<HashSet<int>> SlowBrokers { get; init; } = static () => [];
+
     /// <summary>Why this broker leads nothing although it has no problem, or null.</summary>
     public string? IdleReason => _findings.Idle;
 
@@ -202,7 +205,7 @@ internal sealed class LeaderBalancer : IAsyncDisposable
         var reachable = broken.Count == 0 ? [] : able.Except(BrokenPath.FindUnfit(broken));
 
         // Leaders that only some can reach are better than none.
-        return new(snapshot, reachable.IsEmpty ? able : reachable, Slow: [], IsDiverted: !reachable.IsEmpty);
+        return new(snapshot, reachable.IsEmpty ? able : reachable, SlowBrokers(), IsDiverted: !reachable.IsEmpty);
     }
 
     private LeaderPlan PlanNow() => ViewNow().Plan();

@@ -66,7 +66,8 @@ internal sealed class LeaderPlan
         plan._leaders.EnsureCapacity(seats.Length);
         foreach (var seat in seats)
         {
-            plan._leaders[seat.Group] = new PlannedLeader(seat.Leader, seat.IsLevelled && isSmall ? seat.Candidates : null);
+            var tolerated = seat.IsLevelled && isSmall ? seat.Candidates : null;
+            plan._leaders[seat.Group] = new PlannedLeader(seat.Leader, tolerated);
         }
 
         return plan;

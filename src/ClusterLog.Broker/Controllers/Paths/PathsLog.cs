@@ -10,4 +10,10 @@ internal static partial class PathsLog
 
     [LoggerMessage(5941, LogLevel.Information, "This broker can reach broker {Broker} again")]
     public static partial void PathRestored(this ILogger logger, int broker);
+
+    [LoggerMessage(5942, LogLevel.Warning, "This broker gives up its leaderships, because {Reason}")]
+    public static partial void LinksSlow(this ILogger logger, string reason);
+
+    [LoggerMessage(5943, LogLevel.Information, "This broker leads again: its links are no longer slower than others")]
+    public static partial void LinksRecovered(this ILogger logger);
 }

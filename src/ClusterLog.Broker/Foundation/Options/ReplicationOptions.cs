@@ -36,6 +36,9 @@ internal sealed class ReplicationOptions
         + "The value that most brokers have applies.")]
     public string LeaderRacks { get; set; } = string.Empty;
 
+    [Setting("Whether this broker gives up its leaderships while it is far from the others or has thin links.")]
+    public bool AvoidSlowLeaders { get; set; } = true;
+
     [Setting("How often this broker compares its replicas with the others. 0 means never.", Min = "0 s", Max = "24 h")]
     public TimeSpan CompareInterval { get; set; } = TimeSpan.FromMinutes(1);
 

@@ -45,7 +45,9 @@ public sealed class LeaderRacksTests
         var partition = scene.Snapshot.Topics["t"].Partitions[0];
         var leaderRacks = new LeaderRacks(scene.Snapshot.Brokers);
 
-        Assert.Equal(leader, LeaderPlan.Of(scene.Snapshot, Ids("123"), Ids("3")).LeaderOf(partition.Group).Leader.Value);
+        var plan = LeaderPlan.Of(scene.Snapshot, Ids("123"), Ids("3"));
+
+        Assert.Equal(leader, plan.LeaderOf(partition.Group).Leader.Value);
         Assert.Equal(leader, leaderRacks.Order(partition)[0].Value);
         Assert.Equal(leader != 3, leaderRacks.PassesOverFirst(partition));
     }

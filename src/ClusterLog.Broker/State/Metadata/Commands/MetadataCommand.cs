@@ -39,12 +39,10 @@ internal sealed record RegisterBrokerCommand(BrokerInfo Broker) : MetadataComman
 
     public void WriteFields(ref WireWriter writer) => Broker.WriteFields(ref writer);
 
-    public override (int Level, string What) NeededByValues() => Broker switch
-    {
-        { LeaderRacks.Length: > 0 } => (FeatureLevel.LeaderRacks, "Replication.LeaderRacks"),
-        { KafkaAddress.Length: > 0 } => (FeatureLevel.Kafka, "the Kafka listener"),
-        _ => FeatureGate.None,
-    };
+    public override (int Level, string What) NeededByValues() =>
+        Broker.LeaderRacks.Length > 0 ? (FeatureLevel.LeaderRacks, "Replication.LeaderRacks")
+        : Broker.KafkaAddress.Length > 0 ? (FeatureLevel.Kafka, "the Kafka listener")
+        : FeatureGate.None;
 }
 
 /// <summary>Says what a broker is for. Doing it twice changes nothing.</summary>

@@ -27,6 +27,29 @@ internal static class Placement
         return load;
     }
 
+    /// <summary>Places a topic's new partitions on some of a snapshot's brokers.</summary>
+    public static ImmutableArray<ImmutableArray<int>> Place(
+        MetadataSnapshot snapshot,
+        int[] brokers,
+        int partitions,
+        int replicas,
+        TopicConfig config,
+        MetadataOptions options)
+    {
+        var racks = new LeaderRacks(snapshot.Brokers);
+        var load = LoadOf(snapshot);
+        var withRoom = Array.FindAll(brokers, broker => load[broker].Replicas < options.ReplicasPerBrokerMax);
+        return Spread(
+            withRoom.Length >= replicas ? withRoom : brokers,
+            partitions,
+            replicas,
+            load,
+            broker => snapshot.Brokers[broker].Rack,
+            options.FitnessOf,
+            options.PressureOf,
+            broker => racks.Prefers(config, broker));
+    }
+
     /// <summary>The brokers of each partition, preferred leader first.</summary>
     /// <param name="brokers">The brokers to choose from; distinct, in any order.</param>
     /// <param name="partitions">How many partitions to place.</param>

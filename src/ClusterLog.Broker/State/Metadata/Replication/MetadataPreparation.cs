@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Raft;
@@ -144,7 +143,7 @@ internal static class MetadataPreparation
                 snapshot.Version));
         }
 
-        var placement = Place(snapshot, brokers, partitions, replicas, create.Config, options);
+        var placement = Placement.Place(snapshot, brokers, partitions, replicas, create.Config, options);
         return (create with { PartitionCount = partitions, ReplicaCount = replicas, Placement = placement }, null);
     }
 
@@ -159,28 +158,6 @@ internal static class MetadataPreparation
     /// <summary>The brokers that new replicas are put on.</summary>
     private static int[] ActiveOf(MetadataSnapshot snapshot) =>
         [.. snapshot.Brokers.Values.Where(static broker => broker.State == BrokerState.Active).Select(static broker => broker.BrokerId)];
-
-    private static ImmutableArray<ImmutableArray<int>> Place(
-        MetadataSnapshot snapshot,
-        int[] brokers,
-        int partitions,
-        int replicas,
-        TopicConfig config,
-        MetadataOptions options)
-    {
-        var racks = new LeaderRacks(snapshot.Brokers);
-        var load = Placement.LoadOf(snapshot);
-        var withRoom = Array.FindAll(brokers, broker => load[broker].Replicas < options.ReplicasPerBrokerMax);
-        return Placement.Spread(
-            withRoom.Length >= replicas ? withRoom : brokers,
-            partitions,
-            replicas,
-            load,
-            broker => snapshot.Brokers[broker].Rack,
-            options.FitnessOf,
-            options.PressureOf,
-            broker => racks.Prefers(config, broker));
-    }
 
     private static (MetadataCommand? Command, MetadataResult? Refusal) PrepareMore(
         AddPartitionsCommand add, MetadataSnapshot snapshot, MetadataOptions options)
@@ -208,7 +185,7 @@ internal static class MetadataPreparation
             return Checked(add, refusal, snapshot);
         }
 
-        var placement = Place(snapshot, brokers, added, topic.ReplicaCount, topic.Config, options);
+        var placement = Placement.Place(snapshot, brokers, added, topic.ReplicaCount, topic.Config, options);
         return (add with { Placement = placement }, null);
     }
 
