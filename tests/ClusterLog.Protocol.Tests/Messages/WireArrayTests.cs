@@ -27,12 +27,20 @@ public class WireArrayTests
             static one => Assert.Equal(MessageJson.Of(one), Decode<ListOffsetsPartition>(Encode(one, 0))));
         HoldAppended(
             new ListOffsetsPartition("t", 1, -1),
-            plain => plain with { TopicId = id, CountFrom = 0, WithSize = true, AllowsStale = true });
+            plain => plain with
+            {
+                TopicId = id,
+                CountFrom = 0,
+                WithSize = true,
+                AllowsStale = true,
+                IncludesOpen = true,
+            });
         HoldAppended(
             new ListedOffset("t", 1, ErrorCode.None, 2, 3),
             plain => plain with { Records = 4, LocalBytes = 5, TieredBytes = 0 });
         HoldAppended(new StatusFollower(1, true, false, 2, 3), plain => plain with { IsRefilling = true });
-        HoldAppended(new StatusHealth(false, ["r"], 2), plain => plain with { HasNoBackupSchedule = true });
+        HoldAppended(
+            new StatusHealth(false, ["r"], 2), plain => plain with { HasNoBackupSchedule = true, IdleReason = "i" });
         HoldAppended(
             new MetadataTopic("t", ErrorCode.None, 3, [new(0, 1, 2, [3])]),
             plain => plain with { CreatedAt = 4, TopicId = id, RecordBytesMax = 5, MirrorLink = "l" });
