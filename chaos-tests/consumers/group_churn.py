@@ -24,7 +24,7 @@ from load import PROJECT as LOAD, Load
 GROUP, TOPIC, PARTITIONS = "churn", "steady", 12
 PROJECT = "chaos-tests/ClusterLog.GroupMember"
 MEMBER = harness.ROOT / PROJECT / "bin/Release/net10.0/ClusterLog.GroupMember.dll"
-SESSION_SECONDS = 3
+SESSION_SECONDS = 6
 PAUSE_SECONDS = SESSION_SECONDS + 2.5
 FEWEST, MOST, LAST = 1, 12, 3
 SPARE = 3

@@ -16,7 +16,7 @@ from cluster import Cluster, say, wait_for
 TOPIC, GROUP, PARTITIONS = "lines", "copy", 8
 PROJECT = "chaos-tests/ClusterLog.GroupMember"
 MEMBER = harness.ROOT / PROJECT / "bin/Release/net10.0/ClusterLog.GroupMember.dll"
-SESSION_SECONDS = 3
+SESSION_SECONDS = 6
 
 
 class Members:

@@ -35,14 +35,14 @@ public sealed record GroupConsumerOptions
     public string? Rack { get; init; }
 
     /// <summary>
-    /// How long the consumer may go without a heartbeat before its partitions are reassigned; default 45 s. By default,
-    /// brokers allow 1 s to 30 min. A consumer that gets no response from the group's coordinator for this long stops
-    /// reading its partitions.
+    /// How long the consumer may go without a heartbeat before its partitions are reassigned; default 45 s. Less
+    /// than 6 s counts as 6 s, so that the session outlasts a failover of the group's coordinator. By default, brokers
+    /// allow up to 30 min. A consumer that gets no response from the coordinator for this long loses its partitions.
     /// </summary>
     public TimeSpan SessionTimeout { get; init; } = TimeSpan.FromSeconds(45);
 
     /// <summary>
-    /// The time between heartbeats; default 5 s, capped at a third of <see cref="SessionTimeout"/>. Assignment changes
+    /// The time between heartbeats; default 5 s, capped at a sixth of <see cref="SessionTimeout"/>. Assignment changes
     /// arrive immediately regardless of this interval.
     /// </summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromSeconds(5);

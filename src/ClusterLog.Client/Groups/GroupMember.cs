@@ -15,12 +15,19 @@ internal sealed class GroupMember : IAsyncDisposable
     /// <summary>How often to ask while a partition waits for a split offset, or for another member's commit.</summary>
     private static readonly TimeSpan AwaitingInterval = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>
+    /// A member must give up its partitions when its session ends by its own clock, because it cannot tell a failover
+    /// from being cut off. So the session has to outlast two held heartbeats, an election and a lookup.
+    /// </summary>
+    private static readonly TimeSpan SessionTimeoutMin = TimeSpan.FromSeconds(6);
+
     private readonly CancellationTokenSource _stopping = new();
     private readonly ClusterAccess _access;
     private readonly GroupConsumerOptions _options;
     private readonly CoordinatorLookup _coordinator;
     private readonly GroupAssignment _assignment;
     private readonly Action<Exception> _fail;
+    private readonly TimeSpan _sessionTimeout;
     private readonly TimeSpan _heartbeatInterval;
 
     // Never used twice, so no seed could make it.
@@ -35,7 +42,12 @@ internal sealed class GroupMember : IAsyncDisposable
         Action<Exception> fail)
     {
         (_access, _options, _coordinator, _assignment, _fail) = (access, options, coordinator, assignment, fail);
-        _heartbeatInterval = options.HeartbeatInterval < options.SessionTimeout / 3 ? options.HeartbeatInterval : options.SessionTimeout / 3;
+        _sessionTimeout = options.SessionTimeout > SessionTimeoutMin ? options.SessionTimeout : SessionTimeoutMin;
+
+        // The session counts from when the last answered heartbeat was sent, which can be two intervals ago. That
+        // leaves two thirds of it for a failover.
+        var intervalMax = _sessionTimeout / 6;
+        _heartbeatInterval = options.HeartbeatInterval < intervalMax ? options.HeartbeatInterval : intervalMax;
     }
 
     public string Id => _memberId;
@@ -125,17 +137,17 @@ internal sealed class GroupMember : IAsyncDisposable
                     await _access.Backoff.DelayAsync(failures, last.RetryAfter, life.Token).ConfigureAwait(false);
                 }
 
-                await LeaveFormerAsync(life.Token).ConfigureAwait(false);
-                await _coordinator.FindAsync(life.Token).ConfigureAwait(false);
+                if (epoch == 0)
+                {
+                    await PrepareJoinAsync(life.Token).ConfigureAwait(false);
+                }
 
-                // Also if the answer is never heard.
-                _mayBeMember = true;
                 var sentAt = _access.Time.GetTimestamp();
-                var response = await BeatAsync(epoch, life.Token).ConfigureAwait(false);
+                var response = await BeatAsync(epoch, isRetry: last is not null, life.Token).ConfigureAwait(false);
 
                 // The coordinator counts from when it got the heartbeat, which is later.
-                var left = _options.SessionTimeout - _access.Time.GetElapsedTime(sentAt);
-                if (!session.TryRenew(sentAt + _access.Time.ToTimestamps(_options.SessionTimeout)))
+                var left = _sessionTimeout - _access.Time.GetElapsedTime(sentAt);
+                if (!session.TryRenew(sentAt + _access.Time.ToTimestamps(_sessionTimeout)))
                 {
                     return EndUnheard(last);
                 }
@@ -171,19 +183,20 @@ internal sealed class GroupMember : IAsyncDisposable
     private string EndUnheard(ClusterLogException? last)
     {
         _formerId = _memberId;
-        var limit = HumanFormat.ExactDuration(_options.SessionTimeout);
+        var limit = HumanFormat.ExactDuration(_sessionTimeout);
         return $"The group coordinator did not respond within {limit}. {last?.Message}";
     }
 
-    private async Task<GroupHeartbeatResponse> BeatAsync(long epoch, CancellationToken cancellationToken)
+    private async Task<GroupHeartbeatResponse> BeatAsync(long epoch, bool isRetry, CancellationToken cancellationToken)
     {
         // What is to be let go is so in a moment, and then the coordinator is to hear of it at once: so its answer is not to be held.
-        if (_assignment.IsLettingGo)
+        if (_assignment.IsLettingGo && !isRetry)
         {
             await _assignment.HasLetGo.WaitAsync(_heartbeatInterval, _access.Time, cancellationToken).ConfigureAwait(false);
         }
 
-        var wait = _assignment.IsLettingGo ? TimeSpan.Zero : _heartbeatInterval;
+        // A retry is not held either: only its answer renews the session, of which little may be left.
+        var wait = _assignment.IsLettingGo || isRetry ? TimeSpan.Zero : _heartbeatInterval;
         if (_assignment.Holds.AwaitsCoordinator && wait > AwaitingInterval)
         {
             wait = AwaitingInterval;
@@ -194,7 +207,7 @@ internal sealed class GroupMember : IAsyncDisposable
             _memberId,
             epoch,
             (int)wait.TotalMilliseconds,
-            (int)_options.SessionTimeout.TotalMilliseconds,
+            (int)_sessionTimeout.TotalMilliseconds,
             _options.InstanceId ?? string.Empty,
             _options.Rack ?? string.Empty,
             _options.Topics,
@@ -205,17 +218,23 @@ internal sealed class GroupMember : IAsyncDisposable
             KeepsOrder = true,
         };
 
-        // A third of the session for the answer to be held, a third for it to be late, a third to ask somebody else.
-        var timeout = epoch == 0 ? _access.Options.RequestTimeout : wait + (_options.SessionTimeout / 3);
-        return await _coordinator.CallOnceAsync<GroupHeartbeatRequest, GroupHeartbeatResponse>(request, timeout, cancellationToken)
-            .ConfigureAwait(false);
+        if (epoch == 0)
+        {
+            return await _coordinator.CallOnceAsync<GroupHeartbeatRequest, GroupHeartbeatResponse>(
+                request, _access.Options.RequestTimeout, cancellationToken).ConfigureAwait(false);
+        }
+
+        // The timeout leaves a third of the session to replace a connection that has broken silently.
+        var timeout = wait + (_sessionTimeout / 3);
+        return await _coordinator.CallUntilReplacedAsync<GroupHeartbeatRequest, GroupHeartbeatResponse>(
+            request, wait, timeout, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
     /// A member that was not heard may still be one for the coordinator: it is taken out before the next one joins, which would share
     /// the partitions with it otherwise. A static member is replaced by the next.
     /// </summary>
-    private async Task LeaveFormerAsync(CancellationToken cancellationToken)
+    private async Task PrepareJoinAsync(CancellationToken cancellationToken)
     {
         if (_formerId is { } former && string.IsNullOrEmpty(_options.InstanceId))
         {
@@ -224,6 +243,12 @@ internal sealed class GroupMember : IAsyncDisposable
         }
 
         _formerId = null;
+
+        // The first lookup can be slow, and must not count against the session.
+        await _coordinator.FindAsync(cancellationToken).ConfigureAwait(false);
+
+        // Also if the answer to the join is never heard.
+        _mayBeMember = true;
     }
 
     private LeaveGroupRequest ToLeave(string memberId) => new(_options.Group, memberId, _access.BrokerTimeoutMs);

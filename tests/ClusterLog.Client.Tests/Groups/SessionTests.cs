@@ -111,7 +111,7 @@ public sealed class SessionTests : GroupTest
         var lost = new TaskCompletionSource();
         await using var consumer = NewClient().JoinGroup(Options with
         {
-            SessionTimeout = TimeSpan.FromMilliseconds(1500),
+            SessionTimeout = TimeSpan.FromSeconds(6),
             OnLost = (_, _, _) =>
             {
                 lost.TrySetResult();

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using ClusterLog.Protocol.Messages;
@@ -24,6 +25,11 @@ internal sealed class FakeBroker : IAsyncDisposable
 
     /// <summary>Whether it keeps its connections open, but sends nothing on them.</summary>
     public bool IsFrozen { get; set; }
+
+    public ConcurrentQueue<GroupHeartbeatRequest> Heartbeats { get; } = [];
+
+    /// <summary>Completes when it has frozen with a heartbeat unanswered.</summary>
+    public TaskCompletionSource HasDroppedHeartbeat { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public int Port { get; private set; }
 

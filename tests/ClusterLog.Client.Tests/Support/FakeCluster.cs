@@ -94,6 +94,8 @@ internal sealed class FakeCluster : IAsyncDisposable
     /// <summary>Questions for metadata that are answered at once.</summary>
     public int MetadataRequests { get; set; }
 
+    public int CoordinatorLookups { get; set; }
+
     /// <summary>The broker that coordinates all groups; 0 for none.</summary>
     public int CoordinatorId { get; private set; } = 1;
 

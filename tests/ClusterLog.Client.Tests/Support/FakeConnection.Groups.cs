@@ -8,6 +8,8 @@ namespace ClusterLog.Client.Tests.Support;
 /// <content>Requests about consumer groups, at the broker that coordinates them all.</content>
 internal sealed partial class FakeConnection
 {
+    private volatile bool _carriesHeartbeats;
+
     private Task? DispatchGroup(ref WireReader reader, in RequestHeader header)
     {
         var id = header.CorrelationId;
@@ -36,6 +38,8 @@ internal sealed partial class FakeConnection
     {
         lock (_cluster.Gate)
         {
+            _cluster.CoordinatorLookups++;
+            _cluster.SignalChange();
             var leader = _cluster.Brokers.FirstOrDefault(broker => broker.Id == _cluster.CoordinatorId);
             return leader is null
                 ? RefuseAsync(id, ErrorCode.LeaderNotAvailable)
@@ -45,6 +49,9 @@ internal sealed partial class FakeConnection
 
     private async Task BeatAsync(uint id, GroupHeartbeatRequest request)
     {
+        _carriesHeartbeats = true;
+        _broker.Heartbeats.Enqueue(request);
+        _cluster.SignalChange();
         var timeout = Task.Delay(request.WaitMs, _closing.Token);
         while (true)
         {

@@ -166,6 +166,11 @@ internal sealed partial class FakeConnection : IAsyncDisposable
     {
         if (_broker.IsFrozen)
         {
+            if (_carriesHeartbeats)
+            {
+                _broker.HasDroppedHeartbeat.TrySetResult();
+            }
+
             return;
         }
 

@@ -163,7 +163,7 @@ internal sealed partial class GroupCoordinator
         var now = Replica.NowMilliseconds;
         foreach (var group in _table.Groups.Values)
         {
-            _sessions.Follow(group.Name, group, now);
+            _sessions.Inherit(group, now);
             Classic.Follow(group.Name, group);
         }
 

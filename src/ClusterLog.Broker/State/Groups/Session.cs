@@ -1,3 +1,4 @@
+using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.State.Groups;
@@ -5,6 +6,18 @@ namespace ClusterLog.Broker.State.Groups;
 /// <summary>What the leader of a coordinator knows of a member beside the log: when it was heard, and who waits. Owned by the shard.</summary>
 internal sealed class Session(string group, Member member)
 {
+    /// <summary>
+    /// A deposed leader that is cut off renews sessions until it steps down, up to two election timeouts later. Its
+    /// members consume for a session from then on.
+    /// </summary>
+    private const int DeposedLeaderMilliseconds = 2_000;
+
+    /// <summary>
+    /// Kafka's default session. A client that gets its session from the broker, as with KIP-848, may wait for a frozen
+    /// broker until its request timeout, 30 s by default, however short that session is.
+    /// </summary>
+    private const int KafkaFailoverMilliseconds = 45_000;
+
     public string Group { get; } = group;
 
     public Member Member { get; } = member;
@@ -41,6 +54,20 @@ internal sealed class Session(string group, Member member)
 
     /// <summary>The member lives: it has a whole session from now on.</summary>
     public void Renew(long nowMilliseconds) => (EndsAt, IsMissed) = (nowMilliseconds + Member.Info.SessionMs, false);
+
+    /// <summary>The member joined under an earlier leader, and needs time to find this one.</summary>
+    public void Inherit(long nowMilliseconds)
+    {
+        var sessionMs = Member.Info.SessionMs;
+
+        // A classic client gives up after its session. librdkafka then joins with a new id, which waits for this one.
+        if (Member.Info.Kafka is not (null or ClassicMember))
+        {
+            sessionMs = Math.Max(sessionMs, KafkaFailoverMilliseconds);
+        }
+
+        EndsAt = nowMilliseconds + sessionMs + DeposedLeaderMilliseconds;
+    }
 
     public void Hold(HeldHeartbeat? heartbeat)
     {

@@ -69,6 +69,16 @@ internal sealed class SessionTable
         }
     }
 
+    /// <summary>This replica begins to lead: the members of a group get their first sessions here.</summary>
+    public void Inherit(ConsumerGroup group, long nowMilliseconds)
+    {
+        Follow(group.Name, group, nowMilliseconds);
+        foreach (var member in group.Members.Values)
+        {
+            Find(group.Name, member.Info.Id)!.Inherit(nowMilliseconds);
+        }
+    }
+
     /// <summary>The members whose sessions have ended, by group. They are named again if they stay.</summary>
     public IEnumerable<IGrouping<string, string>> TakeEnded(long nowMilliseconds)
     {
@@ -88,7 +98,8 @@ internal sealed class SessionTable
 
             if (session.EndsAt > nowMilliseconds)
             {
-                LookLater(session, session.EndsAt);
+                // A heartbeat can bring the end of an inherited session forward.
+                LookLater(session, Math.Min(session.EndsAt, nowMilliseconds + session.Member.Info.SessionMs));
             }
             else if (!session.IsMissed)
             {

@@ -70,7 +70,12 @@ public sealed class GroupConsumerTests
         await using var client = cluster.CreateClient();
         await client.Admin.CreateTopicAsync("orders", 2, cancellationToken: Cancelled);
         await ProduceAsync(client, 200, partitions: 2);
-        var options = new GroupConsumerOptions { Group = "billing", Topics = ["orders"], SessionTimeout = TimeSpan.FromSeconds(2) };
+        var options = new GroupConsumerOptions
+        {
+            Group = "billing",
+            Topics = ["orders"],
+            SessionTimeout = TimeSpan.FromSeconds(6),
+        };
         var lost = new TaskCompletionSource();
         await using var first = client.JoinGroup(options with
         {
