@@ -1,5 +1,6 @@
 using ClusterLog.Amqp.Messages;
 using ClusterLog.Amqp.Model;
+using ClusterLog.Amqp.Publishing;
 using ClusterLog.Amqp.Wire;
 using ClusterLog.Client.Connections;
 using ClusterLog.Protocol.Tracking;
@@ -69,6 +70,15 @@ internal sealed class ConnectionState : IDisposable
 
     /// <summary>Started after the latest socket read, so it covers all of that read's messages. For the reader only.</summary>
     public Task<bool>? MetadataSync { get; set; }
+
+    /// <summary>
+    /// Whether messages may be written before their <see cref="MetadataSync"/> ends. Set by a reader that calls
+    /// <see cref="VerifyRoutesAsync"/> at the end of each read.
+    /// </summary>
+    public Func<bool> MayRouteEarly { get; set; } = static () => false;
+
+    /// <summary>The messages whose confirms wait for the reader. One channel has them at a time.</summary>
+    public EarlyRoutes? Unverified { get; set; }
 
     /// <summary>Completes when the connection's latest queue.delete has been answered, or has failed.</summary>
     public Task QueueDeletion { get; set; } = Task.CompletedTask;
@@ -200,12 +210,22 @@ internal sealed class ConnectionState : IDisposable
         }
     }
 
+    /// <summary>The reader calls it before it waits for anything that a confirm releases. It does not fail.</summary>
+    public ValueTask VerifyRoutesAsync() => Unverified?.VerifyAsync() ?? default;
+
     public async ValueTask WaitToPublishAsync()
     {
         while (Volatile.Read(ref _publishingBytes) > (Budget.IsTight ? 0 : Options.PublishBytesMax))
         {
             BeforePause?.Invoke();
-            await _published.WaitAsync(Closing);
+            if (Unverified is not null)
+            {
+                await VerifyRoutesAsync();
+            }
+            else
+            {
+                await _published.WaitAsync(Closing);
+            }
         }
     }
 

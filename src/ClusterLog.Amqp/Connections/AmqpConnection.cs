@@ -43,6 +43,7 @@ internal sealed class AmqpConnection(
         var writing = state.Outbox.RunAsync(transport.Output, state.Charge, state.Time, giveUp.Token);
         state.WakeReader = transport.Input.CancelPendingRead;
         state.BeforePause = () => _channels?.Flush();
+        state.MayRouteEarly = () => gateway.Broker.HasRecentCatalog;
         AmqpException? reason = null;
         try
         {
@@ -163,12 +164,12 @@ internal sealed class AmqpConnection(
         }
         finally
         {
+            _channels?.Flush();
+            await state.VerifyRoutesAsync();
             if (canAdvance)
             {
                 transport.Input.AdvanceTo(buffer.Start, examined);
             }
-
-            _channels?.Flush();
         }
     }
 

@@ -31,6 +31,11 @@ internal sealed class ChannelTable(ConnectionState connection, VirtualHost host,
     public async ValueTask HandleAsync(Frame frame, Method method, FieldReader reader)
     {
         var number = frame.Channel;
+        if (connection.Unverified is { } early && (early.Channel != number || method != Method.BasicPublish))
+        {
+            await connection.VerifyRoutesAsync();
+        }
+
         var isKnown = _channels.TryGetValue(number, out var channel);
         if (method == Method.ChannelOpen && !isKnown && number <= channelsMax)
         {
@@ -68,6 +73,7 @@ internal sealed class ChannelTable(ConnectionState connection, VirtualHost host,
             catch (Exception error) when ((error is ClusterLogException known ? AmqpException.From(known) : error) is AmqpException { ClosesConnection: false } reason)
             {
                 _channels[number] = null;
+                await connection.VerifyRoutesAsync();
                 await CloseAsync(channel);
                 SendClose(number, host.Explain(reason, error), method);
             }

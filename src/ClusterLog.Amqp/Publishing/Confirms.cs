@@ -14,8 +14,8 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
     private static readonly ClusterLogException RoutedViolation =
         new(ErrorCode.SchemaViolation, "no queue stored the message: it fails a bound queue's schema validation");
 
-    private readonly Queue<Pending> _pending = [];
-    private Pending? _last;
+    private readonly Queue<PendingPublish> _pending = [];
+    private PendingPublish? _last;
     private TaskCompletionSource? _drained;
     private Action? _writeAcks;
     private long _published;
@@ -37,13 +37,13 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
     /// <summary>Why the channel must close: a message was too large, or a tenant's limit or a mirror refused it.</summary>
     public AmqpException? CloseReason { get; private set; }
 
-    /// <summary>Returns the callback for the copies' reports.</summary>
+    /// <summary>Tracks a publish. Each of its copies is to be reported to the result.</summary>
     /// <param name="isLarge">Whether a size limit closes the channel even if the publish could be nacked.</param>
     /// <param name="isByName">Whether the publish gets a confirm or commit, yet was routed without a metadata sync.</param>
     /// <param name="exchange">Null for the default exchange.</param>
     /// <param name="refusal">Fails the publish if no queue stores it.</param>
     /// <param name="returnable">The message, if it is to be returned when it fails schema validation.</param>
-    public Action<DeliveryReport> Add(
+    public PendingPublish Add(
         int copies,
         int bytes,
         bool isLarge,
@@ -56,7 +56,8 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
     {
         lock (connection.Gate)
         {
-            var pending = new Pending(this, IsEnabled ? ++_published : 0, bytes, mayOverflow, copies > 0, isByName)
+            var pending = new PendingPublish(
+                this, IsEnabled ? ++_published : 0, bytes, mayOverflow, copies > 0, isByName)
             {
                 IsLarge = isLarge,
                 Exchange = exchange,
@@ -69,7 +70,16 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
             connection.AddPublishing(bytes);
             _pending.Enqueue(_last = pending);
             Advance();
-            return pending.OnDelivery;
+            return pending;
+        }
+    }
+
+    /// <summary>Makes a publish that has no outcome yet wait for further copies.</summary>
+    public void AddCopies(PendingPublish pending, int copies)
+    {
+        lock (connection.Gate)
+        {
+            pending.Copies += copies;
         }
     }
 
@@ -119,7 +129,7 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
         }
     }
 
-    private void OnDelivery(Pending pending, in DeliveryReport report)
+    public void OnDelivery(PendingPublish pending, in DeliveryReport report)
     {
         var isGone = writer.IsQueueGone(report);
         if (isGone && pending.IsByName)
@@ -143,10 +153,10 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
         }
     }
 
-    private async Task RecheckAsync(Pending pending, DeliveryReport report) =>
+    private async Task RecheckAsync(PendingPublish pending, DeliveryReport report) =>
         EndCopy(pending, await writer.IsQueueStillGoneAsync(report) ? null : report.Error);
 
-    private async Task RecheckRoutedAsync(Pending pending, DeliveryReport report) =>
+    private async Task RecheckRoutedAsync(PendingPublish pending, DeliveryReport report) =>
         EndRoutedCopy(pending, report, await writer.WasQueueDeletedAsync(report, pending.RoutedAt));
 
     /// <summary>
@@ -154,7 +164,7 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
     /// the message, does that only if no other queue stores it, so that one subscriber cannot fail the others. The same
     /// holds for a queue whose tenant is full, unless the exchange is that tenant's too.
     /// </summary>
-    private void EndRoutedCopy(Pending pending, in DeliveryReport report, bool isGone)
+    private void EndRoutedCopy(PendingPublish pending, in DeliveryReport report, bool isGone)
     {
         var reason = isGone ? DropReason.Missing : CopyRefusals.ReasonOf(report.Error!.Code);
         writer.ReportDropped(pending.Exchange!, report.Topic, reason);
@@ -175,7 +185,7 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
         EndCopy(pending, fails ? report.Error : null);
     }
 
-    private void EndCopy(Pending pending, ClusterLogException? error, bool isStored = false)
+    public void EndCopy(PendingPublish pending, ClusterLogException? error, bool isStored = false)
     {
         lock (connection.Gate)
         {
@@ -207,7 +217,7 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
         }
     }
 
-    private void Report(Pending done)
+    private void Report(PendingPublish done)
     {
         done.Error ??= done.IsStored ? null : done.Refusal;
         Failure = done.Error ?? Failure;
@@ -260,40 +270,5 @@ internal sealed class Confirms(ConnectionState connection, int channel, QueueWri
             connection.Outbox.Begin(channel, Method.BasicAck).LongLong(_committed).Bit(_committed > _confirmed + 1).End();
             _confirmed = _committed;
         }
-    }
-
-    private sealed record Pending(Confirms Owner, long Sequence, int Bytes, bool MayOverflow, bool IsRouted, bool IsByName)
-    {
-        public bool IsLarge { get; init; }
-
-        public bool IsAbandoned { get; set; }
-
-        public Message? Returnable { get; init; }
-
-        public Action? OnDone { get; set; }
-
-        public string? Exchange { get; init; }
-
-        public long RoutedAt { get; init; }
-
-        public int Copies { get; set; }
-
-        public ClusterLogException? Error { get; set; }
-
-        /// <summary>Why a bound queue did not get its copy, where that matters only if no other queue does.</summary>
-        public ClusterLogException? Refusal { get; set; }
-
-        /// <summary>Whether any queue has stored a copy.</summary>
-        public bool IsStored { get; set; }
-
-        /// <summary>
-        /// Whether RabbitMQ would drop it too: it has no queue, its queue was deleted, or it is in or behind a batch
-        /// that overflowed. Also if it is invalid, and so was returned.
-        /// </summary>
-        public bool IsDroppable => !IsRouted || Error?.Code is ErrorCode.TopicRecreated or ErrorCode.SchemaViolation
-            || (Error == Refusal && Error?.Code is not (ErrorCode.TopicRestoring or ErrorCode.AccessDenied))
-            || (MayOverflow && Error?.Code is ErrorCode.QueueFull or ErrorCode.OutOfOrderSequence or ErrorCode.UnknownProducer);
-
-        public void OnDelivery(DeliveryReport report) => Owner.OnDelivery(this, report);
     }
 }

@@ -105,6 +105,7 @@ internal sealed class ContentAssembler(ConnectionState connection)
     private async Task ReserveAsync(int headerBytes)
     {
         connection.BeforePause?.Invoke();
+        await connection.VerifyRoutesAsync();
         await connection.WaitForMemoryAsync();
         if (IsLarge)
         {

@@ -10,6 +10,7 @@ namespace ClusterLog.Amqp.Publishing;
 internal sealed class Publisher(ConnectionState connection, int channel, VirtualHost host, QueueWriter writer)
 {
     private readonly Router _router = new(host);
+    private readonly EarlyRoutes _early = new(connection, channel, host, writer);
 
     public Confirms Confirms { get; } = new(connection, channel, writer);
 
@@ -69,9 +70,16 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         // Outdated bindings would confirm a message that misses some of its queues.
         var isReported = Confirms.IsEnabled || isTransactional;
         var named = isReported ? _router.RouteByName(message) : null;
-        var canRoute = !isReported || named is not null
+        var early = Confirms.IsEnabled ? _early.TryRoute(publication, _router) : null;
+        if (early is null)
+        {
+            // It must not overtake a copy that an earlier message still lacks.
+            await connection.VerifyRoutesAsync();
+        }
+
+        var canRoute = !isReported || named is not null || early is not null
             || await (connection.MetadataSync ??= host.Broker.TrySyncAsync()).WaitAsync(connection.Closing);
-        var queues = named ?? (canRoute ? _router.Route(message) : []);
+        var queues = named ?? early ?? (canRoute ? _router.Route(message) : []);
         var isUnbound = queues.Count == 0;
         canRoute = canRoute && await _router.TryHoldDelayedAsync(message, connection.Closing);
         var exchange = message.Exchange.Length > 0 ? message.Exchange : null;
@@ -81,7 +89,7 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         {
             _router.AuthorizeByName(writer.Access);
         }
-        else if (canRoute)
+        else if (canRoute && early is null)
         {
             refusal = _router.RemoveUnauthorized(message, writer.Access);
         }
@@ -91,22 +99,40 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
         WasRouted = queues.Count > 0;
         if (canRoute && isUnbound && publication.IsMandatory)
         {
-            lock (connection.Gate)
-            {
-                connection.Return(channel, message, ReplyCode.NoRoute, "NO_ROUTE");
-            }
+            ReturnUnroutable(message);
         }
 
         var bytes = Math.Min((long)publication.Bytes * Math.Max(1, queues.Count), connection.Options.PublishBytesMax);
         var mayOverflow = exchange is not null || queues.Exists(static queue => queue.Definition.RejectsPublish);
         refusal ??= publication.IsMandatory && !isUnbound && Confirms.IsEnabled ? Confirms.QueuesDeleted : null;
-        var onDelivery = Confirms.Add(
-            queues.Count, (int)bytes, isLarge: publication.Large is not null, mayOverflow, isByName: named is not null,
+
+        // The verification of an early route counts as a copy, so the confirm waits for it.
+        var copies = early is null ? queues.Count : queues.Count + 1;
+        var pending = Confirms.Add(
+            copies, (int)bytes, isLarge: publication.Large is not null, mayOverflow, isByName: named is not null,
             exchange, canRoute ? null : Router.UnknownRoute(), refusal,
             returnable: publication.IsMandatory || !isReported ? KeepIfValidated(publication, queues) : null);
+        if (early is not null)
+        {
+            _early.Add(message, pending);
+        }
+
+        await WriteAsync(message, queues, pending);
+    }
+
+    private void ReturnUnroutable(Message message)
+    {
+        lock (connection.Gate)
+        {
+            connection.Return(channel, message, ReplyCode.NoRoute, "NO_ROUTE");
+        }
+    }
+
+    private async ValueTask WriteAsync(Message message, List<Queue> queues, PendingPublish pending)
+    {
         try
         {
-            await writer.WriteAsync(message, queues, onDelivery, connection.Closing);
+            await writer.WriteAsync(message, queues, pending.OnDelivery, connection.Closing);
         }
         catch (Exception error) when (error is ClusterLogException or AmqpException)
         {
@@ -114,7 +140,7 @@ internal sealed class Publisher(ConnectionState connection, int channel, Virtual
             Confirms.CloseAtLast();
             for (var i = 0; i < queues.Count; i++)
             {
-                onDelivery(default);
+                pending.OnDelivery(default);
             }
 
             throw;

@@ -116,9 +116,23 @@ internal sealed class Router(VirtualHost host)
     }
 
     /// <summary>The route of a message that names one known queue, to which no new queue or binding can add. Null for any other.</summary>
-    public List<Queue>? RouteByName(Message message) => message.Exchange.Length == 0
-        && (message.Headers is not { } headers || (headers.Find("CC").Type == '\0' && headers.Find("BCC").Type == '\0'))
-        && Route(message) is [_] queues ? queues : null;
+    public List<Queue>? RouteByName(Message message) =>
+        message.Exchange.Length == 0 && HasOneKey(message) && Route(message) is [_] queues ? queues : null;
+
+    /// <summary>
+    /// The route of a message if a newer binding can only add queues to it, and nothing but copies follows from it: no
+    /// return, refusal or delay. Null for any other. The message stays as it is, so it can be routed again.
+    /// </summary>
+    public List<Queue>? RouteEarly(Message message, PublishAccess access)
+    {
+        if (!HasOneKey(message) || MessageDelay.Of(message) > 0)
+        {
+            return null;
+        }
+
+        var queues = Route(message);
+        return queues.Count > 0 && !_exchanges.HasChosen && FindUnauthorized(message, access) is null ? queues : null;
+    }
 
     /// <summary>Checks the CC and BCC headers at once, because a transaction routes only when it commits.</summary>
     public static void ValidateKeys(Message message)
@@ -201,6 +215,9 @@ internal sealed class Router(VirtualHost host)
             && host.Broker.Allows(host.Lease.Caller, AclResourceType.Topic, queue.Topic, AclOperation.Write);
         return !mayWrite && !host.Names.ShowsQueue(host.ResourceOf(name));
     }
+
+    private static bool HasOneKey(Message message) =>
+        message.Headers is not { } headers || (headers.Find("CC").Type == '\0' && headers.Find("BCC").Type == '\0');
 
     private void ReadKeys(Message message)
     {

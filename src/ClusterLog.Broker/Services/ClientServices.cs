@@ -142,7 +142,8 @@ internal sealed class ClientServices
     /// <summary>Null without tiered storage.</summary>
     public OrphanCollector? Collector { get; init; }
 
-    public MetadataBarrier MetadataBarrier => field ??= new(Shards, Time);
+    public MetadataBarrier MetadataBarrier =>
+        field ??= new(Shards, new FollowerRead(Metadata, Peers, Shards, Time).TryCatchUpAsync, Time);
 
     public required ColdFetches ColdFetches { get; init; }
 

@@ -61,6 +61,12 @@ internal interface ILocalBroker
     /// <summary>Why <see cref="Clock"/> is too uncertain for delays and expiry times; null if it is not.</summary>
     string? DeadlineRefusal { get; }
 
+    /// <summary>
+    /// Whether it can be expected to have every catalog update that has been answered. That rests on timeouts, so only
+    /// <see cref="TrySyncAsync()"/> proves it.
+    /// </summary>
+    bool HasRecentCatalog { get; }
+
     /// <summary>False if the peer connection to a broker is down, or its client address does not answer.</summary>
     bool CanReach(int brokerId);
 

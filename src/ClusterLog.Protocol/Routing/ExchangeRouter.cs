@@ -16,6 +16,12 @@ internal sealed class ExchangeRouter
     /// <summary>The delayed-message exchanges at which the last message has to wait, or that were reached.</summary>
     public List<string> Delaying { get; } = [];
 
+    /// <summary>
+    /// Whether the last message passed an exchange that picks one binding or has an alternate exchange. A change of its
+    /// bindings can replace one destination with another.
+    /// </summary>
+    public bool HasChosen { get; private set; }
+
     /// <param name="follows">
     /// If given, messages pass only the bindings and alternate exchanges whose entries it accepts, and never the
     /// default exchange.
@@ -81,6 +87,7 @@ internal sealed class ExchangeRouter
         _queues.Clear();
         _seen.Clear();
         Delaying.Clear();
+        HasChosen = false;
         _firstDelayed = int.MaxValue;
         Visit(exchange, isExchange: true);
     }
@@ -121,6 +128,7 @@ internal sealed class ExchangeRouter
     private bool Follow(
         Exchange exchange, List<string> keys, IRoutedMessage? message, Func<CatalogEntry, bool>? follows)
     {
+        HasChosen |= exchange.PicksOne || exchange.Definition.AlternateExchange is not null;
         var isMatched = false;
         for (var i = 0; i < keys.Count && (i == 0 || !exchange.PicksOne); i++)
         {

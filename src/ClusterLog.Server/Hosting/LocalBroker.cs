@@ -20,7 +20,6 @@ using ClusterLog.Protocol.Links;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Security;
 using ClusterLog.Protocol.Transports;
-using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Foundation.Features;
 
@@ -38,7 +37,7 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
     public bool IsServing => Services.Metadata.HasCaughtUp && !Services.IsStopping;
 
     public IReadOnlyList<int> LiveBrokers =>
-        [.. Services.Metadata.Snapshot.Brokers.Keys.Where(id => id == Services.Options.BrokerId || Services.Peers.IsConnected(new ReplicaId(id)))];
+        [.. Services.Metadata.Snapshot.Brokers.Keys.Where(id => id == Services.Options.BrokerId || Services.Peers.IsConnected(new(id)))];
 
     public long Version => (long)Services.Metadata.Snapshot.Version.Value;
 
@@ -63,6 +62,9 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
     public TimeProvider Clock => Services.Clock;
 
     public string? DeadlineRefusal => Services.Clock.DeadlineRefusal;
+
+    public bool HasRecentCatalog =>
+        Services.CatalogPeers.IsAwaited(Services.Options.BrokerId, Services.MetadataBarrier.Age);
 
     private ClientServices Services => broker.Services;
 

@@ -24,6 +24,14 @@ internal sealed class CatalogPeers(IMetadataGroup metadata, IPeerRequests peers,
     /// <summary>Waits until the other brokers have applied a version. One that does not answer in time is left to catch up.</summary>
     public Task SyncAsync(LogIndex version, CancellationToken cancellationToken) => AskAllAsync(version, wantsActivity: false, "", cancellationToken);
 
+    /// <summary>
+    /// Whether no other broker's <see cref="SyncAsync"/> can have left this one behind: all are connected, and a change
+    /// that it lacks is too young for their wait to have timed out.
+    /// </summary>
+    /// <param name="age">The time since this broker's metadata was last known to be current.</param>
+    public bool IsAwaited(int brokerId, TimeSpan age) => age < AnswerTimeout * 2 / 3
+        && metadata.Snapshot.Brokers.Keys.All(broker => broker == brokerId || peers.IsConnected(new(broker)));
+
     /// <summary>Starts the first elections of a topic that all brokers know, which would otherwise wait for two ticks.</summary>
     public Task ElectAsync(string newTopic, CancellationToken cancellationToken) =>
         Task.WhenAll(CampaignAsync(newTopic), AskAllAsync(LogIndex.Zero, wantsActivity: false, newTopic, cancellationToken));

@@ -1,3 +1,7 @@
+using ClusterLog.Broker.Controllers.Surveys;
+using ClusterLog.Broker.Hosting;
+using ClusterLog.Broker.Hosting.Http;
+using ClusterLog.Broker.Services;
 using ClusterLog.Gateways.Sessions;
 using ClusterLog.Gateways.Tests.Amqp.Clusters;
 using ClusterLog.Gateways.Tests.Clusters;
@@ -63,6 +67,39 @@ public sealed class StaleRouteTests
             await GatewayCluster.UntilAsync(() => Task.FromResult(broker.TrySyncAsync() is { IsCompleted: true, Result: false }));
         }
     }
+
+    [Fact]
+    public async Task FollowerRead_SeesEveryCommittedChange_AndProvesNothingWithoutTheController()
+    {
+        await using var cluster = await GatewayCluster.StartAsync(3);
+        var controller = cluster.Brokers.First(static broker => broker.Metadata.IsLeader);
+        var follower = cluster.Brokers.First(static broker => !broker.Metadata.IsLeader);
+        var services = ServicesOf(cluster, follower);
+        var read = new FollowerRead(services.Metadata, services.Peers, services.Shards, TimeProvider.System);
+
+        await cluster.Client.Admin.CreateTopicAsync("t", 1);
+        var committed = controller.Metadata.Snapshot.Version;
+        await GatewayCluster.UntilAsync(read.TryCatchUpAsync);
+        Assert.True(follower.Metadata.Snapshot.Version >= committed);
+
+        await Task.WhenAll(cluster.Brokers.Except([follower]).Select(static broker => broker.DisposeAsync().AsTask()));
+        Assert.False(await read.TryCatchUpAsync());
+    }
+
+    [Fact]
+    public async Task IsAwaited_AfterTheWaitOfAnUpdateOrWithoutAPeer_IsFalse()
+    {
+        await using var cluster = await GatewayCluster.StartAsync(2);
+        var peers = ServicesOf(cluster, cluster.Brokers[0]).CatalogPeers;
+        await GatewayCluster.UntilAsync(() => Task.FromResult(peers.IsAwaited(1, TimeSpan.FromSeconds(1))));
+        Assert.False(peers.IsAwaited(1, TimeSpan.FromSeconds(2)));
+
+        await cluster.Brokers[1].DisposeAsync();
+        await GatewayCluster.UntilAsync(() => Task.FromResult(!peers.IsAwaited(1, TimeSpan.Zero)));
+    }
+
+    private static ClientServices ServicesOf(GatewayCluster cluster, BrokerHost broker) =>
+        cluster.Services[broker.Options.BrokerId - 1].GetRequiredService<GatewayAccess>().Services;
 
     private static Task<IConnection> ConnectAsync(GatewayCluster cluster, int broker) =>
         new ConnectionFactory { HostName = GatewayCluster.Host, Port = cluster.AmqpPort(broker), ContinuationTimeout = 2 * Rabbit.Patience }.CreateConnectionAsync();

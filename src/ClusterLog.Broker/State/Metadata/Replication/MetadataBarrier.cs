@@ -6,7 +6,8 @@ using ClusterLog.Replication.Shards;
 namespace ClusterLog.Broker.State.Metadata;
 
 /// <summary>Linearizable reads of the local metadata. One Raft read runs at a time, and those who arrive meanwhile share the next. Thread safe.</summary>
-internal sealed class MetadataBarrier(IShards shards, TimeProvider time)
+/// <param name="tryShortcut">Proves the same faster where it can. If it returns false, a Raft read follows.</param>
+internal sealed class MetadataBarrier(IShards shards, Func<Task<bool>> tryShortcut, TimeProvider time)
 {
     private const int AttemptMilliseconds = 1_000;
 
@@ -18,6 +19,19 @@ internal sealed class MetadataBarrier(IShards shards, TimeProvider time)
     private Task _last = Task.CompletedTask;
     private Task<bool>? _next;
     private long? _readingSince;
+    private long? _currentAt;
+
+    /// <summary>The time since the last confirmed read began. This broker has all that was committed before.</summary>
+    public TimeSpan Age
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _currentAt is { } at ? time.GetElapsedTime(at) : TimeSpan.MaxValue;
+            }
+        }
+    }
 
     /// <summary>True once this broker has applied all that was committed before the call; false if no majority confirms that in time.</summary>
     public Task<bool> TryPassAsync() => TryPassAsync(Timeout);
@@ -55,7 +69,6 @@ internal sealed class MetadataBarrier(IShards shards, TimeProvider time)
         }
     }
 
-    /// <summary>Retries until a read is confirmed or the broker stops.</summary>
     private async Task<bool> ReadAfterAsync(Task previous)
     {
         await previous.ConfigureAwait(
@@ -65,15 +78,27 @@ internal sealed class MetadataBarrier(IShards shards, TimeProvider time)
             (_next, _readingSince) = (null, time.GetTimestamp());
         }
 
+        if (!await tryShortcut() && !await ReadAsync())
+        {
+            return false;
+        }
+
+        lock (_gate)
+        {
+            _currentAt = _readingSince;
+            _readingSince = null;
+        }
+
+        return true;
+    }
+
+    /// <summary>Retries until a read is confirmed or the broker stops.</summary>
+    private async Task<bool> ReadAsync()
+    {
         while (new Read { DeadlineMilliseconds = time.GetMilliseconds() + AttemptMilliseconds } is var read && shards.Post(GroupId.Metadata, read))
         {
             if (await read.IsConfirmed)
             {
-                lock (_gate)
-                {
-                    _readingSince = null;
-                }
-
                 return true;
             }
 
