@@ -70,6 +70,7 @@ internal static class BrokerCommand
             .. cluster.HasPubSub ? [$"PubSub.Listen={place.PubSub}"] : Array.Empty<string>(),
             .. cluster.HasGateways ? [$"Amqp.Listen={place.Amqp}", $"Aws.Listen={place.Aws}"] : Array.Empty<string>(),
             .. cluster.HasLargeMessages ? LargeSizes : cluster.IsReal ? [] : SmallSizes,
+            .. cluster.LogsElections ? ["Log.Level=debug"] : Array.Empty<string>(),
             .. cluster.AutoBalances ? Balancing : [],
             .. cluster.Security.BrokerSettings,
             .. !cluster.IsReal && HoldsWal(place, cluster.Seed) ? ["Storage.WalSync=Fdatasync"] : Array.Empty<string>(),

@@ -105,16 +105,20 @@ internal sealed class Cluster : IAsyncDisposable
     public async Task LogInAsync(CancellationToken cancellationToken)
     {
         await _client.DisposeAsync();
-        _client = new ClusterLogClient(Security.LogIn(ClientOptions(), ClusterSecurity.Admin));
+        UsesTls = true;
+        _client = NewClient();
         using var plaintext = _http;
         _http = new HttpClient(new SocketsHttpHandler { SslOptions = Security.Trust() }) { Timeout = plaintext.Timeout };
-        UsesTls = true;
         await Security.CreateUserAsync(Admin.Security, _time, cancellationToken);
 
         // Never reached, but every write of the workload is measured and checked against them.
         var limits = new TenantUpdate { StoredBytes = 1L << 40, Partitions = 10_000, Definitions = 100_000 };
         await Admin.Tenants.CreateAsync("chaos", limits, cancellationToken: cancellationToken);
     }
+
+    /// <summary>A client like <see cref="Client"/> with connections of its own, which the caller disposes.</summary>
+    public ClusterLogClient NewClient() =>
+        new(UsesTls ? Security.LogIn(ClientOptions(), ClusterSecurity.Admin) : ClientOptions());
 
     /// <summary>Starts a new broker that joins by the founders.</summary>
     public Task JoinAsync(int id) => AddAsync(id, "Join=" + string.Join(',', Founders.Select(each => PlaceOf(each).PeerDoor)));

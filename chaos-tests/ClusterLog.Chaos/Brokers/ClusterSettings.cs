@@ -13,6 +13,9 @@ internal sealed record ClusterSettings(int Brokers, int PortBase, string Folder,
     /// <summary>Runs the real server with default settings; disk faults then have no effect.</summary>
     public bool IsReal { get; init; }
 
+    /// <summary>Brokers log at debug level, which <see cref="ElectionLog"/> needs.</summary>
+    public bool LogsElections { get; init; }
+
     public bool AutoBalances { get; init; }
 
     public bool HasPubSub { get; init; }

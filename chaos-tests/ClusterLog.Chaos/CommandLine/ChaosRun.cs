@@ -1,4 +1,5 @@
 using ClusterLog.Chaos.Brokers;
+using ClusterLog.Chaos.Nemeses;
 using ClusterLog.Chaos.Runs;
 using ClusterLog.Chaos.Scenarios;
 using ClusterLog.Chaos.Schedules;
@@ -156,6 +157,7 @@ internal sealed class ChaosRun
             HasKafka = _settings.HasKafka,
             HasGateways = _settings.HasKinesis || _settings.HasGateways || _settings.HasLargeMessages,
             HasLargeMessages = _settings.HasLargeMessages,
+            LogsElections = schedule.Faults.Any(static fault => fault.Nemesis == NemesisTable.NarrowLinks),
             IsReal = _settings.Scenario is { IsTimed: true },
         };
 

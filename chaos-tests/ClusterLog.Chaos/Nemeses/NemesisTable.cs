@@ -3,6 +3,8 @@ namespace ClusterLog.Chaos.Nemeses;
 /// <summary>All nemeses. A new one is a method that strikes, and a line here.</summary>
 internal static class NemesisTable
 {
+    public const string NarrowLinks = "narrow-links";
+
     public static IReadOnlyList<Nemesis> All { get; } =
     [
         new("kill", "One broker is killed with -9, and with it goes what it had not synced.",
@@ -32,7 +34,9 @@ internal static class NemesisTable
             Toll.Passing, 2_000, 10_000, LinkFaults.SlowAsync),
         new("lossy-links", "Packets are lost, which TCP makes into waits, and connections are reset.",
             Toll.Passing, 2_000, 10_000, LinkFaults.LoseAsync),
-        new("narrow-links", "One broker has little bandwidth.",
+        new(NarrowLinks, "A bulk load fills the links between brokers. Leaders must stay, and small writes go on.",
+            Toll.Exclusive, 8_000, 12_000, FullLinks.StrikeAsync),
+        new("throttle", "One broker has very little bandwidth, also to its clients.",
             Toll.Passing, 2_000, 10_000, LinkFaults.ThrottleAsync),
         new("lost-answers", "Connections break between request and answer, so that clients ask for the same twice.",
             Toll.Passing, 2_000, 10_000, LinkFaults.LoseAnswersAsync),

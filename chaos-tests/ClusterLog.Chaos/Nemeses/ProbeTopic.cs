@@ -8,27 +8,29 @@ namespace ClusterLog.Chaos.Nemeses;
 /// </summary>
 internal sealed class ProbeTopic
 {
-    private const int Partitions = 3;
+    public const int Partitions = 3;
+
     private const int InitialRecords = 96;
     private const int RecordBytes = 64 << 10;
 
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(20);
 
     private readonly Strike _strike;
-    private readonly string _name;
 
-    private ProbeTopic(Strike strike) => (_strike, _name) = (strike, $"chaos.probe.{strike.Random.Next()}");
+    private ProbeTopic(Strike strike) => (_strike, Name) = (strike, $"chaos.probe.{strike.Random.Next()}");
+
+    public string Name { get; }
 
     private Admin Admin => _strike.Cluster.Admin;
 
-    public static async Task<ProbeTopic> CreateAsync(Strike strike)
+    public static async Task<ProbeTopic> CreateAsync(Strike strike, int records = InitialRecords)
     {
         var topic = new ProbeTopic(strike);
         var replicas = strike.Cluster.Founders.Count;
         await topic.CheckAsync("could not be created before the fault", async () =>
         {
-            await topic.Admin.CreateTopicAsync(topic._name, Partitions, replicas, cancellationToken: strike.Cancelled);
-            await topic.ProduceAsync(InitialRecords);
+            await topic.Admin.CreateTopicAsync(topic.Name, Partitions, replicas, cancellationToken: strike.Cancelled);
+            await topic.ProduceAsync(records);
         });
         return topic;
     }
@@ -38,7 +40,7 @@ internal sealed class ProbeTopic
         CheckAsync($"took no writes {situation}", () => ProduceAsync(Partitions));
 
     public Task DeleteAsync(string situation) =>
-        CheckAsync($"could not be deleted {situation}", () => Admin.DeleteTopicAsync(_name, _strike.Cancelled));
+        CheckAsync($"could not be deleted {situation}", () => Admin.DeleteTopicAsync(Name, _strike.Cancelled));
 
     /// <summary>The Raft group of each partition, by its id.</summary>
     public async Task<Dictionary<long, GroupStatus>> DescribeAsync()
@@ -47,7 +49,7 @@ internal sealed class ProbeTopic
         await CheckAsync(
             "could not be described",
             async () => groups = (await Admin.GetClusterStatusAsync(_strike.Cancelled)).Groups);
-        return groups.Where(group => group.Topic == _name).ToDictionary(static group => group.GroupId);
+        return groups.Where(group => group.Topic == Name).ToDictionary(static group => group.GroupId);
     }
 
     private async Task ProduceAsync(int records)
@@ -56,7 +58,7 @@ internal sealed class ProbeTopic
         var value = new byte[RecordBytes];
         _strike.Random.NextBytes(value);
         await Task.WhenAll(Enumerable.Range(0, records).Select(number => producer.ProduceAsync(
-            new ProducerRecord(_name, value) { Partition = number % Partitions }, _strike.Cancelled)));
+            new ProducerRecord(Name, value) { Partition = number % Partitions }, _strike.Cancelled)));
     }
 
     private async Task CheckAsync(string failure, Func<Task> attempt)
@@ -67,7 +69,7 @@ internal sealed class ProbeTopic
         }
         catch (ClusterLogException error)
         {
-            throw new FaultCheckException($"topic {_name} {failure}: {error.Message}", error);
+            throw new FaultCheckException($"topic {Name} {failure}: {error.Message}", error);
         }
     }
 }

@@ -34,6 +34,9 @@ internal sealed class Strike
 
     public CancellationToken Cancelled { get; }
 
+    /// <summary>Adds a line to the run's output.</summary>
+    public Action<string> Say { get; init; } = static _ => { };
+
     public TimeSpan Elapsed => _time.GetElapsedTime(_started);
 
     /// <summary>The time is up.</summary>

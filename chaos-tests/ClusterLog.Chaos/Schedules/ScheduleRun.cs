@@ -58,7 +58,10 @@ internal sealed class ScheduleRun(
 
         try
         {
-            await nemesis.StrikeAsync(new Strike(cluster, planned, time, Begin, cancellationToken));
+            await nemesis.StrikeAsync(new Strike(cluster, planned, time, Begin, cancellationToken)
+            {
+                Say = text => say($"  {nemesis.Name}: {text}"),
+            });
             return null;
         }
         catch (FaultCheckException failure)
