@@ -9,7 +9,8 @@ from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
 from cluster import wait_for
-from linked_cluster import PEER, RECORD_BYTES, Figures, LinkedCluster, running
+from confluent_kafka.admin import AdminClient, NewTopic
+from linked_cluster import KAFKA, PEER, RECORD_BYTES, Figures, LinkedCluster, running
 from namespaces import address
 
 TOPIC, PARTITIONS = "backlog", 6
@@ -20,6 +21,9 @@ LIVE_SHARE = 0.75
 BACKLOG_SECONDS, LIVE_BACKLOG_SECONDS = 10, 3
 BACKLOG_BYTES_MAX = 500e6
 SECONDS_MAX = 60
+
+# Under a live load, a follower is always a little behind.
+LEVEL_SECONDS = 1
 
 # More than heartbeats and metadata amount to.
 STARTED_BYTES = 256 << 10
@@ -56,16 +60,13 @@ NEW_REPLICA = Absence([LEADER, 2], unassigned)
 
 @contextlib.contextmanager
 def placed_topic(cluster: LinkedCluster, brokers: list[int]) -> Iterator[None]:
-    def is_placed() -> bool:
-        groups = [group for group in cluster.cli("cluster", "status", "--all", check=False)["groups"]
-                  if group["topic"] == TOPIC]
-        holders = {replica["brokerId"] for group in groups for replica in group["replicas"]}
-        return holders == set(brokers) and all(group["leader"] == LEADER for group in groups)
-
-    with cluster.topic(TOPIC, PARTITIONS, len(brokers)):
-        cluster.move(TOPIC, PARTITIONS, brokers)
-        wait_for("the replicas and leaders moving", is_placed, 90, every=0.5)
-        yield
+    """Creates the topic through Kafka's API, whose explicit assignment keeps the balancer from moving its leaders."""
+    admin = AdminClient({"bootstrap.servers": f"{address(LEADER)}:{KAFKA}", "log_level": 2})
+    admin.create_topics([NewTopic(TOPIC, PARTITIONS, replica_assignment=PARTITIONS * [brokers])])[TOPIC].result(60)
+    del admin  # It would keep reconnecting to the stopped broker.
+    wait_for("the first leaders", lambda: cluster.leaders(TOPIC) == PARTITIONS * [LEADER], 60, every=0.5)
+    yield
+    cluster.cli("topic", "delete", TOPIC, "--yes")
 
 
 def alone(absence: Absence, cluster: LinkedCluster) -> Figures:
@@ -76,12 +77,12 @@ def alone(absence: Absence, cluster: LinkedCluster) -> Figures:
             before = cluster.links.bytes_to(FOLLOWER)
         possible = time.monotonic()
         wait_for("catch-up starting", lambda: cluster.links.bytes_to(FOLLOWER) > before + STARTED_BYTES, SECONDS_MAX)
-        started = time.monotonic()
-        seconds = progress.seconds_until_level()
+        started, sent_early = time.monotonic(), cluster.links.bytes_to(FOLLOWER) - before
+        seconds = progress.seconds_until_level(SECONDS_MAX)
         sent = cluster.links.bytes_to(FOLLOWER) - before
     return {
         "starts after, s": started - possible,
-        "relative to plain TCP": backlog / seconds / 1e6 / cluster.tcp_rate,
+        "relative to plain TCP": backlog * (1 - sent_early / sent) / seconds / 1e6 / cluster.tcp_rate,
         "bytes sent per byte of backlog": sent / backlog}
 
 
@@ -96,13 +97,14 @@ def beside_load(absence: Absence, cluster: LinkedCluster) -> Figures:
             stack.enter_context(cluster.load(TOPIC, f"--rate={rate}"))
             wait_for("the live load", lambda: progress.total * RECORD_BYTES > backlog, 60)
         total, lag, started = progress.total, progress.total - progress.held, time.monotonic()
-        seconds = progress.seconds_until_level()
+        best = (lag / rate - LEVEL_SECONDS) * LIVE_SHARE / (1 - LIVE_SHARE)
+        seconds = progress.seconds_until_level(max(SECONDS_MAX, 3 * best))
         live_rate = (progress.total - total) * RECORD_BYTES / (time.monotonic() - started) / 1e6
 
     # Starving the live load would end a catch-up too, so its rate belongs to the result.
     return {
         "ends after, s": seconds,
-        "would end at best after, s": lag / rate * LIVE_SHARE / (1 - LIVE_SHARE),
+        "would end at best after, s": best,
         f"the live load, relative to plain TCP ({LIVE_SHARE} offered)": live_rate / cluster.tcp_rate}
 
 
@@ -131,15 +133,15 @@ class Progress(contextlib.ExitStack):
             total, self.held = map(int, line.split())
             self.total = max(self.total, total)  # A broker that does not answer in time is left out of the sum.
 
-    def seconds_until_level(self) -> float:
-        """The time until the follower has what the cluster had a second before; infinite after SECONDS_MAX."""
+    def seconds_until_level(self, seconds_max: float) -> float:
+        """The time until the follower has what the cluster had LEVEL_SECONDS before; infinite on a timeout."""
         started = time.monotonic()
         totals = [(started, self.total)]
-        while (now := time.monotonic()) < started + SECONDS_MAX:
+        while (now := time.monotonic()) < started + seconds_max:
             if self.watch.poll() is not None:
                 raise SystemExit(f"FAILED: the watch of the backlog ended with exit code {self.watch.returncode}")
             totals.append((now, self.total))
-            if self.held >= next(total for at, total in totals if at >= now - 1):
+            if self.held >= next(total for at, total in totals if at >= now - LEVEL_SECONDS):
                 return now - started
             time.sleep(0.05)
         return math.inf

@@ -66,8 +66,8 @@ class LinkedCluster(harness.Cluster):
         return ["dotnet", str(PROGRAM), self.bootstrap, name, str(number)]
 
     @contextlib.contextmanager
-    def topic(self, name: str, partitions: int, replicas: int = len(BROKERS)) -> Iterator[None]:
-        request(1, "POST", "/api/v1/topics", {"name": name, "partitions": partitions, "replicas": replicas})
+    def topic(self, name: str, partitions: int) -> Iterator[None]:
+        request(1, "POST", "/api/v1/topics", {"name": name, "partitions": partitions, "replicas": len(BROKERS)})
         yield
         self.cli("topic", "delete", name, "--yes")
 
