@@ -16,20 +16,16 @@ internal sealed partial class ElectionLog(Cluster cluster)
         cluster.Members.ToDictionary(static id => id, id => new FileInfo(cluster[id].Place.Log).Length);
 
     /// <summary>The elections so far, in words. The caller must have created a topic since the start.</summary>
-    public List<string> Read()
-    {
-        var elections = new List<string>();
-        foreach (var (broker, start) in _starts)
-        {
-            var path = cluster[broker].Place.Log;
-            using var log = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-            log.Position = start;
-            using var reader = new StreamReader(log);
-            elections.AddRange(Find(reader.ReadToEnd()).Select(election => $"broker {broker} for {election}"));
-        }
+    public List<string> Read() =>
+        [.. _starts.Keys.SelectMany(broker => Find(ReadLog(broker)).Select(text => $"broker {broker} for {text}"))];
 
-        return elections;
-    }
+    /// <summary>The longest stall that a broker has reported so far. Reports come up to 10 s late.</summary>
+    public TimeSpan ReadLongestStall() => _starts.Keys.Max(broker => FindLongestStall(ReadLog(broker)));
+
+    public static TimeSpan FindLongestStall(string log) => TimeSpan.FromMilliseconds(Stall().Matches(log)
+        .Select(static stall => long.Parse(stall.Groups["ms"].Value, CultureInfo.InvariantCulture))
+        .DefaultIfEmpty()
+        .Max());
 
     /// <summary>The elections in a part of one broker's log, without the first of each new partition.</summary>
     /// <exception cref="InvalidDataException">It has no role change, so the brokers' wording has changed.</exception>
@@ -59,6 +55,17 @@ internal sealed partial class ElectionLog(Cluster cluster)
 
         return elections;
     }
+
+    private string ReadLog(int broker)
+    {
+        using var log = new FileStream(cluster[broker].Place.Log, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        log.Position = _starts[broker];
+        using var reader = new StreamReader(log);
+        return reader.ReadToEnd();
+    }
+
+    [GeneratedRegex(@"Stall: one \w+ took (?<ms>\d+) ms")]
+    private static partial Regex Stall();
 
     [GeneratedRegex(@"The leader of (?<partition>.+) in term (?<term>\d+) is .+; this replica is (?<role>[a-z ]+)")]
     private static partial Regex RoleChange();

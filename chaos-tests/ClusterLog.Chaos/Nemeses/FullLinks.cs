@@ -10,7 +10,7 @@ namespace ClusterLog.Chaos.Nemeses;
 /// </summary>
 internal sealed class FullLinks(Strike strike, long bytesPerSecond)
 {
-    // A starved machine causes elections and waits too, but not every time, as a broker without flow control does.
+    // A noisy machine causes elections and waits too, but not every time, as a broker without flow control does.
     private const int TrialsMax = 3;
 
     // The load keeps 24 MiB unacknowledged: with three brokers, 4 to 8 s of every link.
@@ -24,17 +24,26 @@ internal sealed class FullLinks(Strike strike, long bytesPerSecond)
     private static readonly TimeSpan SmallWriteInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan SmallWriteMax = TimeSpan.FromSeconds(3);
 
+    // Half an election timeout. A machine that stalls brokers for longer deposes leaders on any link.
+    private static readonly TimeSpan StallMax = TimeSpan.FromMilliseconds(500);
+
     private long _bulkBytes;
 
     public static async Task StrikeAsync(Strike strike)
     {
         var bytesPerSecond = strike.Random.Next(1_000, 2_001) * 1000L;
         strike.Began($"all links between brokers, {bytesPerSecond / 1000} kB/s");
+        var log = new ElectionLog(strike.Cluster);
         for (var trial = 1; ; trial++)
         {
             try
             {
                 await new FullLinks(strike, bytesPerSecond).RunTrialAsync();
+                return;
+            }
+            catch (FaultCheckException failure) when (log.ReadLongestStall() > StallMax)
+            {
+                strike.Say($"NOT judged, because the machine stalled a broker: {failure.Message}");
                 return;
             }
             catch (FaultCheckException failure) when (trial < TrialsMax)

@@ -23,6 +23,13 @@ public class ElectionLogTests
     public void Find_UnknownWording_Throws() =>
         Assert.Throws<InvalidDataException>(static () => ElectionLog.Find("orders/0 has a new leader\n"));
 
+    [Fact]
+    public void FindLongestStall_SeveralReports_IgnoresTheirTotals() => Assert.Equal(
+        TimeSpan.FromMilliseconds(696),
+        ElectionLog.FindLongestStall(
+            "Stall: one shard_turn took 696 ms at noon; 19 such stalls took 4752 ms in total\n"
+            + "Stall: one gc_pause took 191 ms at noon\n"));
+
     private static string Line(int term, string role) =>
         $"DBG The leader of orders/0 in term {term} is not known; this replica is {role}\n";
 }
