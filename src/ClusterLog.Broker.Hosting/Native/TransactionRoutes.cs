@@ -22,8 +22,16 @@ internal static class TransactionRoutes
             transactions.AddAsync(request, body.Id, new(body.ProducerId, body.Epoch), ToKeys(body.Written), ToKeys(body.Acked), body.Groups)),
         ApiRoute.Async<EndTransactionRequest>(async (request, body) =>
         {
-            var state = await transactions.DecideAsync(request, body.Id, new(body.ProducerId, body.Epoch), body.Commit);
-            request.Succeed(new EndTransactionResponse(state.Last.IsCommitted, IsFenced: state.Producer.Id != body.ProducerId));
+            var producer = new ProducerEpoch(body.ProducerId, body.Epoch);
+            var (state, isNextOpen) = body.Commit && body.Chain
+                ? await transactions.CommitAndChainAsync(request, body.Id, producer)
+                : (await transactions.DecideAsync(request, body.Id, producer, body.Commit), false);
+            var isFenced = state.Producer.Id != producer.Id;
+            request.Succeed(new EndTransactionResponse(state.HasCommitted(producer), isFenced)
+            {
+                HasNext = state.WasChainedBy(producer),
+                IsNextOpen = isNextOpen,
+            });
         }),
         ApiRoute.Async<ListTransactionsRequest>(async (request, _) =>
         {
@@ -42,7 +50,7 @@ internal static class TransactionRoutes
     {
         var phase = state switch
         {
-            { Active.IsCommitted: true } => TransactionPhase.Committing,
+            { Active: { } active } when active.IsCommitting() => TransactionPhase.Committing,
             { Active.IsCommitted: false } => TransactionPhase.Aborting,
             { Active: not null } => TransactionPhase.Open,
             { Last.IsCommitted: true } => TransactionPhase.Committed,

@@ -75,15 +75,26 @@ internal static class SurvivorInspector
     private static void ReplayTransactions(StoredLog log, ReplicaReport report)
     {
         var table = new TransactionTable();
-        Replay(log, report, Restore, entry => AddOutcome(report, table.Apply(entry.Index, TransactionCodec.DecodeCommand(entry.Payload)).State?.Active?.Command));
+        Replay(log, report, Restore, entry =>
+            AddOutcomes(table.Apply(entry.Index, TransactionCodec.DecodeCommand(entry.Payload)).State?.Active));
 
         void Restore(RaftSnapshot checkpoint)
         {
             table = TransactionCodec.DecodeTable(checkpoint.State);
             foreach (var state in table.Ids.Values)
             {
-                AddOutcome(report, state.Active?.Command);
+                AddOutcomes(state.Active);
             }
+        }
+
+        void AddOutcomes(ActiveTransaction? active)
+        {
+            if (active is { Follows: not 0 })
+            {
+                AddOutcome(report, active.Command.CommitOfPrevious(active.Follows));
+            }
+
+            AddOutcome(report, active?.Command);
         }
     }
 

@@ -6,8 +6,10 @@ using ClusterLog.Protocol.Messages;
 namespace ClusterLog.Client.Producing;
 
 /// <summary>One transaction's participants, each added once, and its first failure. Thread safe.</summary>
+/// <param name="start">Called when the first participant is added.</param>
 [SuppressMessage("Design", "CA1001", Justification = "Without a timer the token source holds nothing.")]
-internal sealed class Enlistment(ClusterAccess access, CoordinatorClient coordinator, ProducerIdentity identity)
+internal sealed class Enlistment(
+    ClusterAccess access, CoordinatorClient coordinator, Func<CancellationToken, Task<TransactionStart>> start)
 {
     // Neighboring partitions are added together, so most topics need one request, and a huge one is not added whole.
     private const int BlockPartitions = 16;
@@ -15,19 +17,24 @@ internal sealed class Enlistment(ClusterAccess access, CoordinatorClient coordin
     private readonly Lock _gate = new();
     private readonly Dictionary<(ApiKey Use, string Name, int Partition), Task<ProducerIdentity>> _added = [];
     private readonly CancellationTokenSource _failed = new();
+    private readonly HashSet<ParticipantBlock> _blocks = [];
+    private Task<TransactionStart>? _starting;
+    private volatile ProducerIdentity? _identity;
     private volatile ClusterLogException? _failure;
 
-    public ProducerIdentity Identity => identity;
+    /// <summary>Null while the coordinator cannot have heard of the transaction.</summary>
+    public ProducerIdentity? Identity => _identity;
 
-    public TransactionRef Ref => new(identity.Id, identity.Epoch);
+    /// <summary>Valid once a participant is added.</summary>
+    public TransactionRef Ref => new(_identity!.Id, _identity.Epoch);
+
+    /// <summary>Read it only once nothing is added any more.</summary>
+    public IReadOnlySet<ParticipantBlock> Blocks => _blocks;
 
     /// <summary>Why the transaction cannot commit. Once this is set, no participant is added.</summary>
     public ClusterLogException? Failure => _failure;
 
     public CancellationToken Failed => _failed.Token;
-
-    /// <summary>Whether the coordinator may have heard of the transaction.</summary>
-    public bool IsStarted { get; private set; }
 
     public void Fail(Exception error)
     {
@@ -74,12 +81,11 @@ internal sealed class Enlistment(ClusterAccess access, CoordinatorClient coordin
 
             if (!_added.TryGetValue((use, name, needed), out var adding))
             {
-                IsStarted = true;
-                TopicPartitions topic = new(name, [.. Enumerable.Range(first, count)]);
-                adding = SendAsync(new(
-                    coordinator.Id, identity.Id, identity.Epoch,
-                    use == ApiKey.Produce ? [topic] : [], use == ApiKey.Settle ? [topic] : [], use == ApiKey.CommitOffsets ? [name] : []));
-                foreach (var partition in topic.Partitions)
+                var block = new ParticipantBlock(use, name, first, count);
+                _blocks.Add(block);
+                _starting ??= start(Failed);
+                adding = SendAsync(_starting, block);
+                foreach (var partition in Enumerable.Range(first, count))
                 {
                     _added.TryAdd((use, name, partition), adding);
                 }
@@ -89,11 +95,18 @@ internal sealed class Enlistment(ClusterAccess access, CoordinatorClient coordin
         }
     }
 
-    private async Task<ProducerIdentity> SendAsync(AddToTransactionRequest request)
+    private async Task<ProducerIdentity> SendAsync(Task<TransactionStart> starting, ParticipantBlock block)
     {
         try
         {
-            await coordinator.CallAsync<AddToTransactionRequest, AddToTransactionResponse>(request, Failed).ConfigureAwait(false);
+            var (identity, open) = await starting.ConfigureAwait(false);
+            _identity = identity;
+            if (open?.Contains(block) != true)
+            {
+                await coordinator.CallAsync<AddToTransactionRequest, AddToTransactionResponse>(
+                    block.ToRequest(coordinator.Id, identity), Failed).ConfigureAwait(false);
+            }
+
             return identity;
         }
         catch (Exception error)

@@ -60,7 +60,8 @@ internal sealed class TransactionEnding(Producer producer, TransactionSession se
     {
         try
         {
-            if (!enlistment.IsStarted || await session.EndAsync(enlistment.Identity, commits: true, CancellationToken.None).ConfigureAwait(false))
+            if (enlistment.Identity is not { } identity
+                || await session.CommitAsync(identity, enlistment.Blocks).ConfigureAwait(false))
             {
                 inputs.OnCommitted();
                 _result = new(TransactionOutcome.Committed, null);
@@ -90,9 +91,9 @@ internal sealed class TransactionEnding(Producer producer, TransactionSession se
         await enlistment.SettleAsync().ConfigureAwait(false);
         try
         {
-            if (enlistment.IsStarted && session.IsCurrent(enlistment.Identity))
+            if (enlistment.Identity is { } identity && session.IsCurrent(identity))
             {
-                await session.EndAsync(enlistment.Identity, commits: false, CancellationToken.None).ConfigureAwait(false);
+                await session.AbortAsync(identity, CancellationToken.None).ConfigureAwait(false);
             }
         }
         catch (Exception error) when (error is ClusterLogException or ObjectDisposedException)

@@ -20,7 +20,7 @@ public sealed class TransactionalProducer : ITransactionalProducer, IAsyncDispos
     internal TransactionalProducer(ClusterAccess access, string transactionalId, TransactionalProducerOptions options)
     {
         (Access, Options) = (access, options);
-        _session = new TransactionSession(access, transactionalId, options.Timeout);
+        _session = new TransactionSession(access, transactionalId, options);
     }
 
     /// <summary>The producer's options.</summary>
@@ -43,12 +43,12 @@ public sealed class TransactionalProducer : ITransactionalProducer, IAsyncDispos
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
             await FinishLastAsync(cancellationToken).ConfigureAwait(false);
-            var identity = await _session.GetIdentityAsync(cancellationToken).ConfigureAwait(false);
+            await _session.InitializeAsync(cancellationToken).ConfigureAwait(false);
             ObjectDisposedException.ThrowIf(_isDisposed, this);
             _producer = _last?.Outcome == TransactionOutcome.Committed
                 ? _producer!
                 : Producer.Create(Access, Options.Producer);
-            var enlistment = new Enlistment(Access, _session.Coordinator, identity);
+            var enlistment = new Enlistment(Access, _session.Coordinator, _session.StartAsync);
             _producer.Join(enlistment);
             return _last = new Transaction(_producer, _session, enlistment);
         }
@@ -118,6 +118,8 @@ public sealed class TransactionalProducer : ITransactionalProducer, IAsyncDispos
             await _last.DisposeAsync().ConfigureAwait(false);
             await _producer!.DisposeAsync().ConfigureAwait(false);
         }
+
+        await _session.DisposeAsync().ConfigureAwait(false);
     }
 
     async Task<ITransaction> ITransactionalProducer.BeginTransactionAsync(CancellationToken cancellationToken) =>
@@ -132,12 +134,12 @@ public sealed class TransactionalProducer : ITransactionalProducer, IAsyncDispos
                 : "The outcome of the previous transaction is unknown. Call its CommitAsync again.");
         }
 
-        if (_last?.Enlistment is { IsStarted: true, Identity: var identity } && _session.IsCurrent(identity))
+        if (_last?.Enlistment.Identity is { } identity && _session.IsCurrent(identity))
         {
             try
             {
                 // Its abort did not reach the coordinator.
-                await _session.EndAsync(identity, commits: false, cancellationToken).ConfigureAwait(false);
+                await _session.AbortAsync(identity, cancellationToken).ConfigureAwait(false);
             }
             catch (ClusterLogException) when (!_session.IsCurrent(identity))
             {

@@ -1,4 +1,5 @@
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Client;
 
@@ -19,6 +20,9 @@ public sealed record TransactionalProducerOptions
 
     /// <summary>Batching, compression and partitioning. Must be idempotent, with <see cref="Acks.All"/>.</summary>
     public ProducerOptions Producer { get; init; } = new();
+
+    /// <summary>How long a chained transaction is kept for the application. Only tests change it.</summary>
+    internal TimeSpan ChainWindow { get; init; } = TimeSpan.FromMilliseconds(EndTransactionRequest.ChainWindowMs);
 
     internal void Validate()
     {

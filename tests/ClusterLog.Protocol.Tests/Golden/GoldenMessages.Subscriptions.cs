@@ -109,6 +109,13 @@ internal static partial class GoldenMessages
         Response(ApiKey.AddToTransaction, 51, new AddToTransactionResponse()),
         new GoldenRequest<EndTransactionRequest>("EndTransactionRequest", 52, new("tx", 7, 2, true)),
         Response(ApiKey.EndTransaction, 52, new EndTransactionResponse(false, true)),
+        new GoldenRequest<EndTransactionRequest>(
+            "EndTransactionRequest.Chain", 52, new("tx", 7, 2, true) { Chain = true }),
+        Response(
+            ApiKey.EndTransaction,
+            52,
+            new EndTransactionResponse(true, false) { HasNext = true, IsNextOpen = true },
+            "EndTransactionResponse.Chain"),
         new GoldenRequest<ListTransactionsRequest>("ListTransactionsRequest", 53, new()),
         Response(ApiKey.ListTransactions, 53, new ListTransactionsResponse(4, [1], [new("tx", 7, 2, TransactionPhase.Open, 60000, 12, 30, ["orders/0"])])),
         new GoldenRequest<AbortTransactionRequest>("AbortTransactionRequest", 54, new("tx", 12)),

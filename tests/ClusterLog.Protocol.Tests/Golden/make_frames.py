@@ -225,6 +225,8 @@ FRAMES = {
     "AddToTransactionResponse": [51, 0],
     "EndTransactionRequest": [52, 1, 52, "tx", 7, 2, True],
     "EndTransactionResponse": [52, 0, False, True],
+    "EndTransactionRequest.Chain": [52, 1, 52, "tx", 7, 2, True, True],
+    "EndTransactionResponse.Chain": [52, 0, True, False, True, True],
     "ListTransactionsRequest": [53, 1, 53],
     "ListTransactionsResponse": [53, 0, 4, [1], [["tx", 7, 2, 1, 60000, 12, 30, ["orders/0"]]]],
     "AbortTransactionRequest": [54, 1, 54, "tx", 12],

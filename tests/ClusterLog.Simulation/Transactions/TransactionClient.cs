@@ -17,6 +17,9 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
 
     private readonly string _name = $"id{id}";
     private readonly Dictionary<(ProducerEpoch Producer, string Topic), int> _sequences = [];
+
+    // The topics that each transaction has added, or on which the commit before it has opened it.
+    private readonly Dictionary<ProducerEpoch, HashSet<string>> _participants = [];
     private int _generation;
 
     /// <summary>The producers that are still running, zombies included.</summary>
@@ -82,6 +85,11 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
         }
 
         (transaction.WantsCommit, transaction.IsFenced) = (commits, generation < _generation);
+        if (commits && !IsKafka && random.Chance(700))
+        {
+            return await CommitAndChainAsync(transaction, producer);
+        }
+
         var (isCommitted, next) = await calls.CallAsync(
             InternalTopics.Transactions, at => EndAsync(at, producer, commits));
         Observe(transaction, isCommitted, $"the coordinator answered committed={isCommitted}");
@@ -92,6 +100,39 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
         }
 
         return next;
+    }
+
+    private async Task<ProducerEpoch> CommitAndChainAsync(Transaction transaction, ProducerEpoch producer)
+    {
+        var waits = !calls.Misbehaves(300);
+        var next = producer with { Epoch = producer.Epoch + 1 };
+        if (await calls.CallAsync(InternalTopics.Transactions, SendAsync))
+        {
+            _participants[next] = [.. _participants[producer]];
+        }
+
+        if (calls.Misbehaves(500))
+        {
+            // It must get the same outcome, also once the next transaction is aborted.
+            calls.SendLate(InternalTopics.Transactions, SendAsync);
+        }
+
+        if (!calls.Misbehaves(200))
+        {
+            return next;
+        }
+
+        // The chained transaction is not needed.
+        var commits = random.Chance(500);
+        await calls.CallAsync(InternalTopics.Transactions, at => at.EndAsync(_name, next, commits));
+        return next with { Epoch = next.Epoch + 1 };
+
+        async Task<bool> SendAsync(TransactionRequests at)
+        {
+            var (isCommitted, isNextOpen) = await at.CommitAndChainAsync(_name, producer, waits);
+            Observe(transaction, isCommitted, $"the coordinator answered committed={isCommitted}");
+            return isNextOpen;
+        }
     }
 
     private Task<long?> ProduceAsync(TransactionRequests at, ProducerEpoch producer, byte[] batch) =>
@@ -162,8 +203,15 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
         }
     }
 
-    private Task<bool> AddAsync(ProducerEpoch producer, params string[] topics) =>
-        calls.CallAsync(InternalTopics.Transactions, at => at.AddAsync(_name, producer, topics));
+    private async Task AddAsync(ProducerEpoch producer, params string[] topics)
+    {
+        _participants.TryAdd(producer, []);
+        if (!_participants[producer].IsSupersetOf(topics))
+        {
+            await calls.CallAsync(InternalTopics.Transactions, at => at.AddAsync(_name, producer, topics));
+            _participants[producer].UnionWith(topics);
+        }
+    }
 
     private (Write Write, byte[] Batch) Build(Transaction transaction, ProducerEpoch producer, string topic)
     {

@@ -55,8 +55,20 @@ internal sealed class TransactionRequests(BrokerLife life, PartitionInfo partiti
     }
 
     /// <summary>Does not wait for the participants, so the next transaction races with the markers.</summary>
-    public async Task<bool> EndAsync(string id, ProducerEpoch producer, bool commits) =>
-        (await ProposeAsync(new TransactionCommand(commits ? TransactionVerb.Commit : TransactionVerb.Abort, id, producer))).State!.Last.IsCommitted;
+    public async Task<bool> EndAsync(string id, ProducerEpoch producer, bool commits)
+    {
+        var end = new TransactionCommand(commits ? TransactionVerb.Commit : TransactionVerb.Abort, id, producer);
+        return (await ProposeAsync(end)).State!.HasCommitted(producer);
+    }
+
+    /// <param name="waits">False lets the next transaction race with the markers.</param>
+    public async Task<(bool IsCommitted, bool IsNextOpen)> CommitAndChainAsync(
+        string id, ProducerEpoch producer, bool waits)
+    {
+        var state = (await ProposeAsync(new TransactionCommand(TransactionVerb.CommitAndChain, id, producer))).State!;
+        var isFinished = waits && await life.Transactions.FinishAsync(partition.Group, state);
+        return (state.HasCommitted(producer), isFinished && state.WasChainedBy(producer) && state.IsChained());
+    }
 
     /// <summary>Returns the offset of the batch's only record, or null if its message id is a duplicate.</summary>
     public async Task<long?> ProduceAsync(byte[] batch, bool isTransactional = true)

@@ -14,8 +14,8 @@ namespace ClusterLog.Broker.Controllers.Transactions;
 /// <summary>
 /// Carries commands between a transaction's coordinator and its participants, on this broker or another. Thread safe.
 /// <code>
-/// to a participant  [12, group, command]     response [error, message]
-/// to a coordinator  [107, group, command]    response [error, message, number]
+/// to a participant  [12, group, command, follows?]    response [error, message]
+/// to a coordinator  [107, group, command]             response [error, message, number]
 /// </code>
 /// </summary>
 internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests peers, ILeaderLookup leaders, Func<MetadataSnapshot> metadata, TimeProvider time)
@@ -30,8 +30,10 @@ internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests 
     private readonly LeaderPaths _paths = new(broker, leaders, peers);
 
     /// <summary>Tries once. UnknownPartition means that the participant is deleted.</summary>
-    public async Task<TransactionResult> SendAsync(GroupId group, ParticipantCommand command, CancellationToken cancellationToken)
+    public async Task<TransactionResult> SendAsync(ParticipantRequest request, CancellationToken cancellationToken)
     {
+        var group = request.Group;
+
         // Group ids are never reused, so outdated metadata cannot make a new partition look deleted.
         if (metadata() is var known && group.Value < known.NextGroupId.Value && !known.ByGroup.ContainsKey(group))
         {
@@ -41,7 +43,7 @@ internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests 
         try
         {
             var call = _paths.For(Call, ApplyAsync, Timeout);
-            var (error, message, _) = await call.AskAsync(group, new(group, command), cancellationToken);
+            var (error, message, _) = await call.AskAsync(group, request, cancellationToken);
             return new(error, message);
         }
         catch (Exception error) when (error is not OperationCanceledException)
@@ -77,16 +79,26 @@ internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests 
 
     private async Task<LetterResponse> ApplyAsync(ParticipantRequest request)
     {
-        var work = new TransactionWork<ParticipantCommand>(request.Group, request.Command);
-        var result = await work.PostAsync(shards, time.GetMilliseconds() + AttemptMs);
-        return new(result.Error, result.Message ?? string.Empty);
+        // The second entry is proposed without waiting for the first, so one round trip commits both.
+        var previous = request.Follows == 0
+            ? Task.FromResult(default(TransactionResult))
+            : ProposeAsync(request.Group, request.Command.CommitOfPrevious(request.Follows));
+        var current = ProposeAsync(request.Group, request.Command);
+        var results = await Task.WhenAll(previous, current);
+        var failure = Array.Find(results, static result => result.Error != ErrorCode.None);
+        return new(failure.Error, failure.Message ?? string.Empty);
     }
+
+    private Task<TransactionResult> ProposeAsync(GroupId group, ParticipantCommand command) =>
+        new TransactionWork<ParticipantCommand>(group, command).PostAsync(shards, time.GetMilliseconds() + AttemptMs);
 }
 
+/// <param name="Follows">See <see cref="ActiveTransaction.Follows"/>.</param>
 [WireRecord]
 internal sealed partial record ParticipantRequest(
     GroupId Group,
-    [WireCodec(typeof(ParticipantRequest), Read = "ReadCommand", Write = "WriteCommand")] ParticipantCommand Command)
+    [WireCodec(typeof(ParticipantRequest), Read = "ReadCommand", Write = "WriteCommand")] ParticipantCommand Command,
+    [WireOptional] long Follows = 0)
     : IPeerMessage<ParticipantRequest>
 {
     // As in the log, the command starts with its number.

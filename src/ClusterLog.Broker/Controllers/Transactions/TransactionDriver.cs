@@ -23,17 +23,9 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
     public ParticipantLink Link => link;
 
     /// <summary>Sends a command to some participants, and retries transient failures.</summary>
-    public async Task<TransactionResult[]> SendAsync(
-        IEnumerable<GroupId> participants, ParticipantCommand command, CancellationToken cancellationToken)
-    {
-        List<TransactionResult> results = [];
-        foreach (var chunk in participants.Chunk(ConcurrentMax))
-        {
-            results.AddRange(await SendAtOnceAsync(chunk, command, cancellationToken));
-        }
-
-        return [.. results];
-    }
+    public Task<TransactionResult[]> SendAsync(
+        IEnumerable<GroupId> participants, ParticipantCommand command, CancellationToken cancellationToken) =>
+        SendAsync(participants.Select(group => new ParticipantRequest(group, command)), cancellationToken);
 
     /// <summary>
     /// On any broker: logs participants at the coordinator, and then opens the transaction on them. Retries transient
@@ -60,19 +52,23 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
         return Array.Find(results, static result => result.Error != ErrorCode.None);
     }
 
-    /// <summary>Completes the id's decided transaction, if it has one. Concurrent calls share the work. False if that must be tried again.</summary>
+    /// <summary>
+    /// Completes the id's decided transaction, if it has one, and opens the one that is chained to it. Concurrent calls
+    /// share the work. False if that must be tried again.
+    /// </summary>
     public Task<bool> FinishAsync(GroupId coordinator, TransactionState state)
     {
-        if (state.Active is not { IsCommitted: not null } decided)
+        if (state.Active is not { } active || !active.IsEnding())
         {
             return Task.FromResult(true);
         }
 
+        var key = (coordinator, LatestDecided(active));
         lock (_finishing)
         {
             return _stopping.IsCancellationRequested ? Task.FromResult(false)
-                : _finishing.TryGetValue((coordinator, decided.Number), out var running) ? running
-                : _finishing[(coordinator, decided.Number)] = RunAsync(coordinator, state.Id, decided, _stopping.Token);
+                : _finishing.TryGetValue(key, out var running) ? running
+                : _finishing[key] = RunAsync(coordinator, state.Id, active, _stopping.Token);
         }
     }
 
@@ -89,14 +85,22 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
         _stopping.Dispose();
     }
 
-    private async Task<bool> RunAsync(GroupId coordinator, string id, ActiveTransaction decided, CancellationToken cancellationToken)
+    private static long LatestDecided(ActiveTransaction active) =>
+        active.IsCommitted is null ? active.Follows : active.Number;
+
+    private async Task<bool> RunAsync(
+        GroupId coordinator, string id, ActiveTransaction active, CancellationToken cancellationToken)
     {
+        var number = LatestDecided(active);
         try
         {
             // Off the coordinator's shard, and out of the lock.
             await Task.Yield();
-            var results = await SendAsync(decided.Participants, decided.Command, cancellationToken);
-            var complete = new TransactionWork<TransactionCommand>(coordinator, new(TransactionVerb.Complete, id, Argument: decided.Number))
+            var command = active.Command;
+            var requests = active.Participants.Select(group => new ParticipantRequest(group, command, active.Follows));
+            var results = await SendAsync(requests, cancellationToken);
+            var complete = new TransactionWork<TransactionCommand>(
+                coordinator, new(TransactionVerb.Complete, id, Argument: number))
             {
                 DeadlineMilliseconds = time.GetMilliseconds() + RoundMs,
             };
@@ -113,22 +117,34 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
         {
             lock (_finishing)
             {
-                _finishing.Remove((coordinator, decided.Number));
+                _finishing.Remove((coordinator, number));
             }
         }
     }
 
+    private async Task<TransactionResult[]> SendAsync(
+        IEnumerable<ParticipantRequest> requests, CancellationToken cancellationToken)
+    {
+        List<TransactionResult> results = [];
+        foreach (var chunk in requests.Chunk(ConcurrentMax))
+        {
+            results.AddRange(await SendAtOnceAsync(chunk, cancellationToken));
+        }
+
+        return [.. results];
+    }
+
     private Task<TransactionResult[]> SendAtOnceAsync(
-        GroupId[] participants, ParticipantCommand command, CancellationToken cancellationToken)
+        ParticipantRequest[] requests, CancellationToken cancellationToken)
     {
         var deadline = time.GetMilliseconds() + RoundMs;
-        return Task.WhenAll(participants.Select(async participant =>
+        return Task.WhenAll(requests.Select(async request =>
         {
-            var result = await link.SendAsync(participant, command, cancellationToken);
+            var result = await link.SendAsync(request, cancellationToken);
             while (ErrorCodes.IsTransient(result.Error) && time.GetMilliseconds() < deadline)
             {
                 await Task.Delay(RetryPause, time, cancellationToken);
-                result = await link.SendAsync(participant, command, cancellationToken);
+                result = await link.SendAsync(request, cancellationToken);
             }
 
             return result;

@@ -114,19 +114,34 @@ internal sealed class TransactionService(ClientServices services)
     }
 
     /// <summary>
-    /// Returns whether the transaction is committed, which is final. If it was decided before, that outcome is returned whatever is asked for.
-    /// Waits a few seconds at most for the participants, so that the caller normally sees the effects at once.
+    /// Ends a transaction. <see cref="TransactionState.HasCommitted"/> gives the outcome, which is final. If it was
+    /// decided before, that outcome stays whatever is asked for. Waits a few seconds at most for the participants, so
+    /// that the caller normally sees the effects at once.
     /// </summary>
-    public async Task<bool> EndAsync(ServiceRequest request, string id, ProducerEpoch producer, bool commits) =>
-        (await DecideAsync(request, id, producer, commits)).Last.IsCommitted;
-
-    /// <summary>As <see cref="EndAsync"/>, but returns the id's whole state.</summary>
     public async Task<TransactionState> DecideAsync(ServiceRequest request, string id, ProducerEpoch producer, bool commits)
     {
         var coordinator = await FindCoordinatorAsync(request, id, AclOperation.Write);
         var state = await ChangeAsync(coordinator, new(commits ? TransactionVerb.Commit : TransactionVerb.Abort, id, producer));
         await services.Transactions.FinishAsync(coordinator.Group, state);
         return state;
+    }
+
+    /// <summary>Commits as <see cref="DecideAsync"/> does, and tries to open the next transaction.</summary>
+    /// <returns>The id's state, and whether the same participants accept the next transaction's requests.</returns>
+    public async Task<(TransactionState State, bool IsNextOpen)> CommitAndChainAsync(
+        ServiceRequest request, string id, ProducerEpoch producer)
+    {
+        var coordinator = await FindCoordinatorAsync(request, id, AclOperation.Write);
+        var state = await ChangeAsync(coordinator, new(TransactionVerb.CommitAndChain, id, producer));
+        var isFinished = await services.Transactions.FinishAsync(coordinator.Group, state);
+        if (!isFinished || !state.WasChainedBy(producer) || !state.IsChained())
+        {
+            return (state, false);
+        }
+
+        // A chain must not carry a partition along that an Add would refuse by now.
+        var known = services.Metadata.Snapshot.ByGroup;
+        return (state, state.Active!.Participants.All(group => known.TryGetValue(group, out var one) && IsOnDisk(one)));
     }
 
     /// <summary>An operator's abort of the transaction with this number. Does nothing if it is decided. Returns the state afterwards.</summary>
@@ -159,7 +174,7 @@ internal sealed class TransactionService(ClientServices services)
         return services.FindPartition(key) switch
         {
             { IsInternal: true } => throw new BrokerException(ErrorCode.InvalidTopicName, AuditLog.ReadOnly),
-            { Config.Durability: Durability.Memory } or { IsDurabilityPending: true } =>
+            var partition when !IsOnDisk(partition) =>
                 throw new BrokerException(ErrorCode.InvalidArgument, $"Topic '{key.Topic}' needs durability=disk to take part in a transaction."),
             var partition => partition,
         };
@@ -171,6 +186,9 @@ internal sealed class TransactionService(ClientServices services)
         request.Access.Group(group, AclOperation.Read);
         return (await OpenInternalAsync(request, InternalTopics.Groups)).CoordinatorOf(group).Group;
     }
+
+    private static bool IsOnDisk(PartitionInfo partition) =>
+        partition.Config.Durability != Durability.Memory && !partition.IsDurabilityPending;
 
     private void RequireVersion2() =>
         FeatureGate.Require(FeatureLevel.Failover, "transaction version 2", services.Metadata);

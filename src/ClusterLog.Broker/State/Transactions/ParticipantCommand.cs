@@ -8,4 +8,9 @@ namespace ClusterLog.Broker.State.Transactions;
 /// <param name="IsCommitted">Null opens it.</param>
 [Command(20, Exact = true)]
 internal sealed partial record ParticipantCommand(
-    [WireField(Inline = true)] ProducerEpoch Producer, long Number, bool? IsCommitted) : IPartitionCommand;
+    [WireField(Inline = true)] ProducerEpoch Producer, long Number, bool? IsCommitted) : IPartitionCommand
+{
+    /// <summary>The commit of the transaction that this one is chained to.</summary>
+    public ParticipantCommand CommitOfPrevious(long number) =>
+        new(Producer with { Epoch = Producer.Epoch - 1 }, number, IsCommitted: true);
+}

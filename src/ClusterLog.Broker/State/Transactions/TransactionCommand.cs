@@ -51,6 +51,12 @@ internal enum TransactionVerb
 
     /// <inheritdoc cref="CommitAndBump"/>
     AbortAndBump = 12,
+
+    /// <summary>
+    /// As <see cref="Commit"/>, and opens the producer's next transaction with the same participants.
+    /// Needs <see cref="FeatureLevel.ChainedTransactions"/>.
+    /// </summary>
+    CommitAndChain = 13,
 }
 
 /// <summary>An entry of a coordinator's log. Repeating one is harmless.</summary>
@@ -75,7 +81,8 @@ internal sealed partial record TransactionCommand(
     [WireOptional(Inline = true)]
     public IdOwner Owner { get; init; }
 
-    public bool IsCommit() => Verb is TransactionVerb.Commit or TransactionVerb.CommitAndBump;
+    public bool IsCommit() =>
+        Verb is TransactionVerb.Commit or TransactionVerb.CommitAndBump or TransactionVerb.CommitAndChain;
 }
 
 /// <summary>What a command came to on a coordinator or a participant. The default is success.</summary>

@@ -2,6 +2,7 @@ using ClusterLog.Broker.State.Accounts;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Replication.Shards;
@@ -71,6 +72,12 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
             command = command with { Verb = TransactionVerb.AddMany };
         }
 
+        if (command.Verb == TransactionVerb.CommitAndChain
+            && Replica.Services.FeatureLevel() < FeatureLevel.ChainedTransactions)
+        {
+            command = command with { Verb = TransactionVerb.Commit };
+        }
+
         var hasTenants = Replica.Services.FeatureLevel() >= FeatureLevel.Tenants;
         command = command with { At = UnixNow, Owner = hasTenants ? IdOwner.Of(command.Id, Tenants()) : default };
         Replica.Propose(proposal, EntryKind.Command, offsetCount: 0, maxTimestamp: 0, TransactionCodec.Encode(command));
@@ -86,7 +93,8 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
     {
         // A backup that keeps retrying must leave time for commits.
         _pausedUntil = Replica.NowMilliseconds > _pausedUntil + PauseMsMax ? Replica.NowMilliseconds + PauseMsMax : _pausedUntil;
-        return Replica.Applied >= _commitProposed && !Table.Ids.Values.Any(static state => state.Active?.IsCommitted == true);
+        return Replica.Applied >= _commitProposed
+            && !Table.Ids.Values.Any(static state => state.Active?.IsCommitting() == true);
     }
 
     /// <summary>Returns an index after which no transaction has committed.</summary>
@@ -123,8 +131,10 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
     {
         foreach (var state in Table.Ids.Values.Where(state => _serves && state.Active is not null))
         {
+            // The timeout starts with a transaction's first use, which the coordinator does not see if it is chained.
+            var timeoutMs = (long)state.TimeoutMs + (state.IsChained() ? EndTransactionRequest.ChainWindowMs : 0);
             if (state.Active is { IsCommitted: null } open
-                && _timeouts.HasTimedOut(open, state.TimeoutMs, Replica.Services.Clock, nowMilliseconds))
+                && _timeouts.HasTimedOut(open, timeoutMs, Replica.Services.Clock, nowMilliseconds))
             {
                 var abort = new TransactionCommand(TransactionVerb.ForceAbort, state.Id, Argument: open.Number);
                 Propose(new UnattendedProposal { DeadlineMilliseconds = nowMilliseconds + CheckIntervalMs }, abort);
@@ -156,7 +166,7 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
         if (state.Active is { } active)
         {
             Replica.CallAt(Replica.NowMilliseconds + CheckIntervalMs);
-            if (active.IsCommitted is not null)
+            if (active.IsEnding())
             {
                 finish(Replica.Group, state);
             }

@@ -30,6 +30,21 @@ internal sealed partial record TransactionState(
     [WireOptional]
     public ulong Tenant { get; init; }
 
+    /// <summary>
+    /// The sender of the latest commit that opened a next transaction. A timeout or a successor can end that one, and
+    /// so replace <see cref="Last"/>, before the sender has learnt of its commit.
+    /// </summary>
+    [WireOptional(Inline = true)]
+    public ProducerEpoch ChainedBy { get; init; }
+
+    public bool WasChainedBy(ProducerEpoch producer) => producer != default && producer == ChainedBy;
+
+    /// <summary>Whether the transaction of the current epoch was opened by the commit before it.</summary>
+    public bool IsChained() => WasChainedBy(Producer with { Epoch = Producer.Epoch - 1 });
+
+    /// <summary>The outcome for a producer whose request to end a transaction has just succeeded.</summary>
+    public bool HasCommitted(ProducerEpoch producer) => WasChainedBy(producer) || Last.IsCommitted;
+
     internal readonly record struct Decision([WireField(Inline = true)] ProducerEpoch Producer, bool IsCommitted);
 }
 
@@ -46,8 +61,21 @@ internal sealed partial record ActiveTransaction(
     ImmutableArray<GroupId> Participants,
     bool? IsCommitted)
 {
-    /// <summary>What its participants must apply now.</summary>
+    /// <summary>
+    /// The number of the transaction whose commit opened this one, until every participant has that commit; then 0.
+    /// Both have the same participants meanwhile.
+    /// </summary>
+    [WireOptional]
+    public long Follows { get; init; }
+
+    /// <summary>What its participants must apply now, after the commit of <see cref="Follows"/>.</summary>
     public ParticipantCommand Command => new(Producer, Number, IsCommitted);
+
+    /// <summary>Whether a participant may still lack an outcome.</summary>
+    public bool IsEnding() => IsCommitted is not null || Follows != 0;
+
+    /// <summary>Whether a participant may still lack a commit.</summary>
+    public bool IsCommitting() => IsCommitted == true || Follows != 0;
 }
 
 internal readonly record struct ProducerEpoch(long Id, int Epoch)

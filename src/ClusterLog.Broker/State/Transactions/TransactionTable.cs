@@ -52,6 +52,9 @@ internal sealed class TransactionTable
             TransactionVerb.Add or TransactionVerb.AddMany => Add(state, command, (long)index.Value),
             TransactionVerb.Commit or TransactionVerb.Abort => End(state, command),
             TransactionVerb.CommitAndBump or TransactionVerb.AbortAndBump => EndAndBump(state, command),
+            TransactionVerb.CommitAndChain => CommitAndChain(state, command, (long)index.Value),
+            TransactionVerb.Complete when state.Active is { Follows: not 0 } next && next.Follows == command.Argument =>
+                Done(state with { Active = next with { Follows = 0 } }),
             _ when state.Active?.Number != command.Argument => Done(state),
             TransactionVerb.ForceAbort => Done(AbortOpen(state)),
             _ => Done(state.Active.IsCommitted is null ? state : state with { Active = null }),
@@ -88,6 +91,7 @@ internal sealed class TransactionTable
     private static bool IsFromEarlierProducer(TransactionCommand command) =>
         command is { Verb: TransactionVerb.Add or TransactionVerb.Commit or TransactionVerb.Abort }
             or { Verb: TransactionVerb.AddMany or TransactionVerb.CommitAndBump or TransactionVerb.AbortAndBump }
+            or { Verb: TransactionVerb.CommitAndChain }
             or { Verb: TransactionVerb.InitKafka, Argument: not -1 };
 
     // Told that its id is unknown, a client initializes it again. That would let a zombie back in.
@@ -121,6 +125,7 @@ internal sealed class TransactionTable
             Producer = new(command.Producer.Id, (int)((state.Producer.Epoch + 1L) % InitialEpochs)),
             Active = ended.Active,
             Last = ended.Last,
+            ChainedBy = ended.ChainedBy,
         });
     }
 
@@ -158,7 +163,8 @@ internal sealed class TransactionTable
         var active = state.Active ?? new(producer, index, command.At, [], IsCommitted: null);
         active = active with { Participants = [.. active.Participants.Union(command.Participants)] };
         return command.Producer != state.Producer ? Stale(state, command.Producer)
-            : active.IsCommitted is not null ? new(ErrorCode.TooManyRequests, $"The previous transaction of '{state.Id}' is still ending.")
+            : active.IsEnding()
+                ? new(ErrorCode.TooManyRequests, $"The previous transaction of '{state.Id}' is still ending.")
             : active.Producer != producer ? Fenced(state)
             : RefuseSize(command, active.Participants.Length) ?? Done(state with { Active = active });
     }
@@ -184,9 +190,14 @@ internal sealed class TransactionTable
             : null;
     }
 
-    // On success, Last is the outcome of the caller's transaction, which may not be the one that it asked for.
+    // On success, HasCommitted gives the outcome of the caller's transaction, which may not be the one it asked for.
     private static TransactionResult End(TransactionState state, TransactionCommand command)
     {
+        if (state.WasChainedBy(command.Producer))
+        {
+            return Done(state);
+        }
+
         if (command.Producer != state.Producer)
         {
             return command.Producer == state.Last.Producer && !state.KeepsEpoch ? Done(state) : Stale(state, command.Producer);
@@ -197,7 +208,23 @@ internal sealed class TransactionTable
             return command.Producer == state.Last.Producer ? Done(state) : TransactionResult.NotOpen(command.Producer);
         }
 
-        return Done(Decide(state, command.Verb == TransactionVerb.Commit, bumpsEpoch: !state.KeepsEpoch));
+        return Done(Decide(state, command.IsCommit(), bumpsEpoch: !state.KeepsEpoch));
+    }
+
+    // Only a native client can end a transaction that it has not asked for. The state has room for one commit that is
+    // on its way to the participants, besides that of the open transaction.
+    private static TransactionResult CommitAndChain(TransactionState state, TransactionCommand command, long index)
+    {
+        var isHolder = command.Producer == state.Producer && command.Producer != default && !state.KeepsEpoch;
+        if (!isHolder || state.Active is not { IsCommitted: null, Follows: 0 } open)
+        {
+            return End(state, command);
+        }
+
+        var producer = open.Producer with { Epoch = open.Producer.Epoch + 1 };
+        var next = open with { Producer = producer, Number = index, StartedAt = command.At, Follows = open.Number };
+        var committed = Decide(state, commits: true, bumpsEpoch: true);
+        return Done(committed with { Active = next, ChainedBy = command.Producer });
     }
 
     // The caller is told the state's producer, so a replaced one must never succeed.

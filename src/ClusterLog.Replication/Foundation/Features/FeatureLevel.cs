@@ -62,6 +62,7 @@ namespace ClusterLog.Replication.Foundation.Features;
 ///        (partition command 124); members that keep key order; held keys (peer question 119); a full queue refuses a
 ///        broker's batch that would exceed its limit
 /// 40     the setting leader.racks, and brokers' leader racks; leaders avoid slow links (peer questions 120 and 121)
+/// 41     chained transactions (transaction verb 13, and its state)
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -199,6 +200,9 @@ internal static class FeatureLevel
     /// <summary>Enables leader racks, and brokers that give up their leaderships because of slow links.</summary>
     public const int LeaderRacks = 40;
 
+    /// <summary>Enables commits that open the producer's next transaction.</summary>
+    public const int ChainedTransactions = 41;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, LeaderRacks);
+    public static FeatureLevels Spoken { get; } = new(First, ChainedTransactions);
 }
