@@ -27,6 +27,7 @@ internal sealed class FullLinks(Strike strike, long bytesPerSecond)
     // Half an election timeout. A machine that stalls brokers for longer deposes leaders on any link.
     private static readonly TimeSpan StallMax = TimeSpan.FromMilliseconds(500);
 
+    private readonly ElectionLog _log = new(strike.Cluster);
     private long _bulkBytes;
 
     public static async Task StrikeAsync(Strike strike)
@@ -55,11 +56,9 @@ internal sealed class FullLinks(Strike strike, long bytesPerSecond)
 
     private async Task RunTrialAsync()
     {
-        var log = new ElectionLog(strike.Cluster);
         var bulk = await ProbeTopic.CreateAsync(strike, ProbeTopic.Partitions);
         var small = await ProbeTopic.CreateAsync(strike, ProbeTopic.Partitions);
-        var (longestWait, bulkRate) = await LoadAsync(bulk.Name, small.Name);
-        var elections = log.Read();
+        var (elections, longestWait, bulkRate) = await LoadAsync(bulk.Name, small.Name);
         await bulk.DeleteAsync("after the links were full");
         await small.DeleteAsync("after the links were full");
 
@@ -73,7 +72,8 @@ internal sealed class FullLinks(Strike strike, long bytesPerSecond)
         strike.Say(result);
     }
 
-    private async Task<(TimeSpan LongestWait, double BulkRate)> LoadAsync(string bulkTopic, string smallTopic)
+    private async Task<(List<string> Elections, TimeSpan LongestWait, double BulkRate)> LoadAsync(
+        string bulkTopic, string smallTopic)
     {
         // On connections of its own, so that backpressure on the load does not hold up the small writes.
         await using var bulkClient = strike.Cluster.NewClient();
@@ -94,12 +94,13 @@ internal sealed class FullLinks(Strike strike, long bytesPerSecond)
         {
             await Task.WhenAll(strike.WaitAsync(TrialMin), strike.LastAsync());
             var bulkRate = Interlocked.Read(ref _bulkBytes) / (strike.Elapsed - started).TotalSeconds;
+            var elections = _log.Read();
 
-            // What is still unacknowledged drains over whole links.
+            // The rest drains at full speed, which tests the disks and not the links.
             await stopping.CancelAsync();
             narrow.Dispose();
             await Task.WhenAll(bulkWrites, smallWrites);
-            return ((await smallWrites).Max(), bulkRate);
+            return (elections, (await smallWrites).Max(), bulkRate);
         }
         catch (ClusterLogException error)
         {
