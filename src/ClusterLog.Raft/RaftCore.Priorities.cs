@@ -11,9 +11,13 @@ internal sealed partial class RaftCore
     /// <summary>A leader waits at most so many election timeouts before it hands over to a preferred member again.</summary>
     private const int HandOverPatienceMax = 64;
 
+    /// <summary>The election timeouts that a transfer may take if its leader has a negative priority.</summary>
+    private const int TransferTimeoutsMax = 30;
+
     private readonly Priorities _priorities = new();
     private int _handOverPatience = 1;
     private int _ledTicks;
+    private int _transferTimeouts;
     private long _handedOverAt;
 
     /// <summary>
@@ -95,6 +99,17 @@ internal sealed partial class RaftCore
             TransferLeadership(preferred.Id);
         }
     }
+
+    /// <summary>
+    /// Whether a transfer goes on after an election timeout. A negative priority means slow links, over which the
+    /// backlog may take many seconds. Each aborted transfer would let it fill up again.
+    /// </summary>
+    private bool ProlongTransfer() =>
+        _priorities.Of(_self) < 0
+        && ++_transferTimeouts < TransferTimeoutsMax
+        && _tracker.Find(_transferee) is { } target
+        && target.Match < _log.LastIndex
+        && target.TicksSilent < _options.ElectionTicks;
 
     private bool WantsToHandOver() => !_priorities.AreEqual && FindPreferred(mustBeCaughtUp: false) is not null;
 

@@ -19,6 +19,7 @@ internal sealed partial class RaftCore
         Wake();
         _transferee = target;
         LastTransferTarget = target;
+        _transferTimeouts = 0;
         _electionElapsed = 0;
         member.IsPingDue = true;
         _flushDue = true;
@@ -64,7 +65,7 @@ internal sealed partial class RaftCore
         if (_electionElapsed >= _options.ElectionTicks)
         {
             _electionElapsed = 0;
-            if (!_transferee.IsNone)
+            if (!_transferee.IsNone && !ProlongTransfer())
             {
                 _transferee = ReplicaId.None;
                 ContinueChange();

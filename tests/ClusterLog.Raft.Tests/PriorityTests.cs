@@ -36,6 +36,36 @@ public sealed class PriorityTests
     }
 
     [Fact]
+    public void Tick_NegativePriorityAndThePreferredIsAway_HandsOverToAnother()
+    {
+        var cluster = Prefer(new SimulatedCluster(3), 1, 0, -1);
+        cluster.Crash(1);
+        cluster.Elect(3);
+
+        cluster.TickAll(3 * cluster.Options.ElectionTicks);
+
+        Assert.Equal(RaftRole.Leader, cluster.Core(2).Role);
+    }
+
+    [Theory]
+    [InlineData(0, 5, false)]
+    [InlineData(-1, 5, true)]
+    [InlineData(-1, 30, false)]
+    public void Transfer_WhileTheBacklogIsUnderWay_GoesOnOnlyWithANegativePriority(int own, int timeouts, bool goesOn)
+    {
+        var cluster = Prefer(new SimulatedCluster(3), 0, 0, own);
+        cluster.Elect(3);
+        cluster.Core(3).MayHandOver = false;
+        cluster.Network.Loses = message => message is AppendRequest { Entries.Count: > 0 };
+        cluster.Propose(3);
+        cluster.Core(3).TransferLeadership(new ReplicaId(1));
+
+        cluster.TickAll(timeouts * cluster.Options.ElectionTicks);
+
+        Assert.Equal((RaftRole.Leader, goesOn), (cluster.Core(3).Role, !cluster.Core(3).TransferTarget.IsNone));
+    }
+
+    [Fact]
     public void Tick_NobodyLeads_ThePreferredCampaignsFirst()
     {
         var preferred = 0;

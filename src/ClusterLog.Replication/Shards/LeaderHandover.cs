@@ -18,6 +18,9 @@ internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSeco
     /// <summary>The first choice leads where it can; whoever else leads hands over to it.</summary>
     private const int PreferredPriority = 1;
 
+    /// <summary>Below all others, so that a leader hands over to whoever keeps up.</summary>
+    private const int SlowPriority = -1;
+
     /// <summary>What may be under way to a follower that counts as caught up: it answers within a round trip or two.</summary>
     private const int HandOverInflightBytesMax = 1 << 20;
 
@@ -25,6 +28,7 @@ internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSeco
     private const int SuccessorTicksMax = 10;
 
     private ReplicaId _firstChoice;
+    private bool _isSlow;
     private int _ticks;
     private int _ticksToSuccessor;
 
@@ -62,6 +66,21 @@ internal sealed class LeaderHandover(Replica replica, RaftCore core, bool isSeco
             Prefer(leader);
             replica.Touch();
         }
+    }
+
+    /// <summary>
+    /// Says whether this broker's links are slow. Unless it is the preferred leader, it then does not wait for that
+    /// one, which may never catch up over such a link.
+    /// </summary>
+    public void NoteSlowLinks(bool isSlow)
+    {
+        if (!replica.IsStopped && !IsPreferredLeader && (isSlow || _isSlow))
+        {
+            core.SetPriority(replica.Identity, isSlow ? SlowPriority : 0);
+            replica.Touch();
+        }
+
+        _isSlow = isSlow;
     }
 
     public void Prefer(ReplicaId leader)

@@ -57,6 +57,9 @@ internal sealed partial class Replica
         }
     }
 
+    /// <inheritdoc cref="LeaderHandover.NoteSlowLinks"/>
+    public void NoteSlowLinks(bool isSlow) => _handover.NoteSlowLinks(isSlow);
+
     /// <inheritdoc cref="LeaderHandover.CampaignIfNew"/>
     public void CampaignIfNew() => _handover.CampaignIfNew();
 

@@ -262,10 +262,14 @@ internal sealed class LeaderBalancer : IAsyncDisposable
                 if (tolerated is not null && !replica.IsQuiet && tolerated.Contains(replica.PreferredLeader))
                 {
                     hasPutOff = true;
-                    continue;
+                }
+                else
+                {
+                    Shard.Guard(replica, leader, static (told, preferred) => told.PreferLeader(preferred));
                 }
 
-                Shard.Guard(replica, leader, static (told, preferred) => told.PreferLeader(preferred));
+                var isSlow = plan.Slow.Contains(replica.Identity.Value);
+                Shard.Guard(replica, isSlow, static (told, slow) => told.NoteSlowLinks(slow));
             }
 
             return hasPutOff;

@@ -29,12 +29,16 @@ internal sealed class LeaderPlan
     /// <summary>How many partitions each broker that can lead is to lead.</summary>
     public IReadOnlyDictionary<int, int> Counts { get; private init; } = new Dictionary<int, int>();
 
+    /// <summary>The brokers that are far away or have thin links.</summary>
+    public IReadOnlySet<int> Slow { get; private init; } = new HashSet<int>();
+
     /// <summary>Decides for all partitions.</summary>
     /// <param name="able">The brokers that can lead.</param>
     /// <param name="slow">The brokers that are far away or have thin links.</param>
     public static LeaderPlan Of(MetadataSnapshot snapshot, IReadOnlySet<int> able, IReadOnlySet<int>? slow = null)
     {
-        var choice = new LeaderChoice(new(snapshot.Brokers), able, slow ?? new HashSet<int>());
+        slow ??= new HashSet<int>();
+        var choice = new LeaderChoice(new(snapshot.Brokers), able, slow);
         var seats = snapshot.ByGroup.Values
             .OrderBy(static partition => partition.Group)
             .Select(partition => new Seat(partition, choice.Of(partition)))
@@ -62,7 +66,7 @@ internal sealed class LeaderPlan
             .Where(seat => snapshot.FeatureLevel < FeatureLevel.Kafka
                 || snapshot.ByGroup[seat.Group].Topic != InternalTopics.Groups);
         LeaderLevelling.Run([.. movable], counts);
-        var plan = new LeaderPlan { Counts = counts };
+        var plan = new LeaderPlan { Counts = counts, Slow = slow };
         plan._leaders.EnsureCapacity(seats.Length);
         foreach (var seat in seats)
         {
