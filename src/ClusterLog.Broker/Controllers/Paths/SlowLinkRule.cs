@@ -29,6 +29,18 @@ internal static class SlowLinkRule
     {
         var factor = Factor / LeniencyOf(own);
         var majority = (brokers / 2) + 1;
+
+        // Thin comes first, because a full link also lengthens the round trip.
+        var rate = others.Select(static other => other.BytesPerSecond).OrderDescending()
+            .ElementAtOrDefault(majority - 1);
+        if (rate > 0 && MayBeThin(own) && rate >= own.BytesPerSecond * factor)
+        {
+            return new(
+                IsThin: true,
+                $"its links carry only {HumanFormat.Bytes(own.BytesPerSecond)}/s, while most brokers can send at "
+                + $"least {HumanFormat.Bytes(rate)}/s");
+        }
+
         var roundTrip = others.Select(static other => other.RoundTripMicroseconds)
             .Where(static microseconds => microseconds > 0).Order().ElementAtOrDefault(majority - 1);
         if (roundTrip > 0
@@ -39,16 +51,6 @@ internal static class SlowLinkRule
                 IsThin: false,
                 $"its nearest peer is {own.RoundTripMicroseconds / 1000} ms away, while most brokers have one within "
                 + $"{(roundTrip + 999) / 1000} ms");
-        }
-
-        var rate = others.Select(static other => other.BytesPerSecond).OrderDescending()
-            .ElementAtOrDefault(majority - 1);
-        if (rate > 0 && MayBeThin(own) && rate >= own.BytesPerSecond * factor)
-        {
-            return new(
-                IsThin: true,
-                $"its links carry only {HumanFormat.Bytes(own.BytesPerSecond)}/s, while most brokers can send at "
-                + $"least {HumanFormat.Bytes(rate)}/s");
         }
 
         return null;

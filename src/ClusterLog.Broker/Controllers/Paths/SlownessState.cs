@@ -27,7 +27,12 @@ internal sealed class SlownessState
     {
         if ((found is null) == (Current is null))
         {
-            Current = found;
+            // A thin broker stays thin until it recovers, or it would stop measuring its links.
+            if (Current is not { IsThin: true } || found is { IsThin: true })
+            {
+                Current = found;
+            }
+
             _differsSince = null;
             return;
         }

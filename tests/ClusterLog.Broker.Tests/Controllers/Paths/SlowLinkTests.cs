@@ -54,7 +54,9 @@ public sealed class SlowLinkTests
         await RunAsync(seconds: 20);
         Assert.StartsWith("broker 3 avoids leading, because its links carry only", _monitors[3].Warnings.Single());
         _isFull = static (_, to) => to == 3;
+        _milliseconds = static (from, to) => from == 3 || to == 3 ? 19 : 1;
         await KeepAsync("3", seconds: 120);
+        _milliseconds = static (_, _) => 1;
         _isFull = static (_, _) => false;
         await KeepAsync("3", seconds: 120);
         _capacity = static (_, _) => Fast;
