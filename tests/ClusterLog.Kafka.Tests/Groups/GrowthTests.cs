@@ -107,7 +107,8 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
     public async Task Grow_UnderAGroupAtTheEndThatNeverCommits_StartsTheChildAtItsFirstRecord(string strategy)
     {
         var name = await cluster.CreateTopicAsync();
-        using var consumer = Subscribe(name, strategy, "auto.offset.reset=latest");
+        using var consumer = Subscribe(
+            name, strategy, "auto.offset.reset=latest", "topic.metadata.refresh.interval.ms=200");
         await UntilAsync(async () =>
         {
             await ProduceAsync(name, 0, "live");
@@ -117,9 +118,6 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
         await Admin.GrowTopicAsync(name, 2, cancellationToken: Cancelled);
         await ProduceAsync(name, 1, "child");
 
-        // As when its metadata expires.
-        using var admin = new DependentAdminClientBuilder(consumer.Handle).Build();
-        admin.GetMetadata(name, Patience);
         await UntilAsync(() => consumer.Consume(50)?.Message.Value == "child");
         var group = await Admin.DescribeGroupAsync(name, Cancelled);
         Assert.All(group.Partitions, one => Assert.Null(one.CommittedOffset));
@@ -258,10 +256,10 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
         await Admin.GrowTopicAsync(name, 4, cancellationToken: Cancelled);
         await Admin.GrowTopicAsync(name, 8, cancellationToken: Cancelled);
 
-        ParentWait forFirst = new(0, new(1)), forEmptyParent = new(2, new(0));
+        // Partition 6 has an empty parent, so the wait names the ancestor that has the record.
+        ParentWait forFirst = new(0, new(1));
         await UntilAsync(async () => (await WaitsOfSubscriptionAsync(name)).Count == 8);
-        Assert.Equal(
-            [null, null, forFirst, null, forFirst, null, forEmptyParent, null], await WaitsOfSubscriptionAsync(name));
+        Assert.Equal([null, null, forFirst, null, forFirst, null, forFirst, null], await WaitsOfSubscriptionAsync(name));
     }
 
     [Fact]
