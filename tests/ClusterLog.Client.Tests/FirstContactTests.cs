@@ -66,6 +66,24 @@ public sealed class FirstContactTests
         await answering;
     }
 
+    [Fact]
+    public async Task Call_ConnectionEndsInTheHandshake_HasAKnownOutcome()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        await using var client = CreateClient(listener.LocalEndpoint.ToString()!);
+
+        var call = client.Admin.CreateTopicAsync("t", 1, cancellationToken: Cancelled);
+        using (var accepted = await listener.AcceptTcpClientAsync(Cancelled))
+        {
+            await accepted.GetStream().ReadExactlyAsync(new byte[1], Cancelled);
+            listener.Stop();
+        }
+
+        var error = await Assert.ThrowsAsync<ClusterLogException>(() => call.WaitAsync(Patience, Cancelled));
+        Assert.False(error.IsOutcomeUnknown);
+    }
+
     private static ClusterLogClient CreateClient(string address) => new(new ClusterLogClientOptions
     {
         Bootstrap = [address],

@@ -147,6 +147,17 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
             await connection.OpenAsync(login, cancellationToken).ConfigureAwait(false);
             return connection;
         }
+        catch (ClusterLogException error) when (error.IsOutcomeUnknown)
+        {
+            // No request of a caller has been sent yet, so the caller may try another broker.
+            await connection.DisposeAsync().ConfigureAwait(false);
+            throw new ClusterLogException(error.Code, error.Message, error.InnerException)
+            {
+                IsTransient = error.IsTransient,
+                IsOutcomeUnknown = false,
+                IsUnanswered = error.IsUnanswered,
+            };
+        }
         catch (Exception)
         {
             await connection.DisposeAsync().ConfigureAwait(false);
