@@ -142,7 +142,11 @@ internal sealed partial class BrokerParts
             Admission = NewPeerAdmission(),
             Tls = PeerTls,
             NameOf = _names.Of,
+            CompressesFor = peer => Options.Replication.CompressBetweenRacks && IsInAnotherRack(peer.Value),
         };
+
+    private bool IsInAnotherRack(int broker) =>
+        Metadata.Snapshot.Brokers.TryGetValue(broker, out var other) && other.Rack != Options.Rack;
 
     private void CreateMembership(ILoggerFactory loggers)
     {

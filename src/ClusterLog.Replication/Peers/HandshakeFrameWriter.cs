@@ -6,7 +6,44 @@ namespace ClusterLog.Replication.Peers;
 /// <summary>Encodes the frames that open a connection between brokers. Layouts: <see cref="PeerFrameType"/>.</summary>
 internal static class HandshakeFrameWriter
 {
-    public static void WriteHello(ref WireWriter writer, PeerHello hello)
+    public static void Write(ref WireWriter writer, object content)
+    {
+        switch (content)
+        {
+            case PeerHello hello:
+                WriteHello(ref writer, hello);
+                break;
+            case PeerRefused refused:
+                PeerFrameWriter.WriteHeader(ref writer, refused.IsFinal ? 3 : 2, PeerFrameType.Refused);
+                writer.Write(refused.Reason);
+                if (refused.IsFinal)
+                {
+                    writer.Write(true);
+                }
+
+                break;
+            case PeerJoin join:
+                WriteJoin(ref writer, join);
+                break;
+            case PeerFenceQuery query:
+                PeerFrameWriter.WriteHeader(ref writer, 4, PeerFrameType.FenceQuery);
+                writer.Write(query.BrokerId);
+                writer.Write(query.ClusterId);
+                writer.Write(query.DirectoryId);
+                break;
+            case PeerJoined joined:
+                PeerFrameWriter.WriteHeader(ref writer, 5, PeerFrameType.Joined);
+                writer.Write(joined.ClusterId);
+                writer.Write(joined.Incarnation);
+                writer.Write(joined.Founders);
+                writer.Write(joined.Members);
+                break;
+            default:
+                throw new ArgumentException($"{content.GetType().Name} has no peer frame type.", nameof(content));
+        }
+    }
+
+    private static void WriteHello(ref WireWriter writer, PeerHello hello)
     {
         var hasProof = !hello.Proof.IsEmpty;
         var hasLevels = hello.Levels != FeatureLevels.Unannounced || hello.HasChecksums || hasProof;
@@ -43,7 +80,7 @@ internal static class HandshakeFrameWriter
         }
     }
 
-    public static void WriteJoin(ref WireWriter writer, PeerJoin join)
+    private static void WriteJoin(ref WireWriter writer, PeerJoin join)
     {
         PeerFrameWriter.WriteHeader(ref writer, 12, PeerFrameType.Join);
         writer.Write(join.ProtocolVersion);

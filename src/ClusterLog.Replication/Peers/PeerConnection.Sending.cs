@@ -46,6 +46,8 @@ internal sealed partial class PeerConnection
             _sender.Collect(NowMicroseconds());
             if (_sender.Ready.Count > 0)
             {
+                // A peer that has echoed a mark also knows compressed frames.
+                writer.Compresses = _wantsCompression && _sender.RoundTrip > TimeSpan.Zero;
                 var (count, messages, written) = Write(writer, _sender.Ready);
                 var result = await output.FlushAsync();
                 _counters.CountSent(count, messages, written);

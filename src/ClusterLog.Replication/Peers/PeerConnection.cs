@@ -30,6 +30,7 @@ internal sealed partial class PeerConnection : IDisposable
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string? _endReason;
     private bool _isDismissed;
+    private volatile bool _wantsCompression;
 
     public PeerConnection(
         ConnectionContext context, PeerMeshContext mesh, PeerHello hello, PeerCounters counters)
@@ -46,6 +47,7 @@ internal sealed partial class PeerConnection : IDisposable
         _name = $"broker {Peer}";
         _outbound = new PeerOutbound(mesh.Options.OutboundBytesMax, mesh.Options.ControlBytesMax);
         _sender = new LinkSender(_outbound, hello.Levels.Highest, mesh.Options.PeerFrameBytesMax);
+        _wantsCompression = mesh.Options.CompressesFor(Peer);
         _startedAt = mesh.Time.GetTimestamp();
         _frameJoiner = new FrameJoiner(mesh.Payloads);
         _requests = new PeerRequestTable(mesh.Options.RequestsInFlightMax);
@@ -244,6 +246,7 @@ internal sealed partial class PeerConnection : IDisposable
         {
             TrySendControl(PeerPing.Instance);
             SampleSaturation();
+            _wantsCompression = _mesh.Options.CompressesFor(Peer);
         }
 
         // Nobody's missing Flush holds a message up for longer than one turn of the timer.

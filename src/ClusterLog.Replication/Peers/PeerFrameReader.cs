@@ -75,7 +75,7 @@ internal static class PeerFrameReader
         PeerFrameType.Response => 4,
         PeerFrameType.Join => 12,
         PeerFrameType.Joined or PeerFrameType.Echo => 5,
-        PeerFrameType.FenceQuery => 4,
+        PeerFrameType.FenceQuery or PeerFrameType.Compressed => 4,
         PeerFrameType.SnapshotPart or PeerFrameType.FramePart => 4,
         _ => 0,
     };
@@ -171,6 +171,8 @@ internal static class PeerFrameReader
         PeerFrameType.SnapshotPart => new SnapshotPart(
             reader.ReadInt32(), reader.ReadInt32(), reader.ReadBinary().First),
         PeerFrameType.FramePart => new FramePart(reader.ReadInt32(), reader.ReadInt32(), reader.ReadBinary().First),
+        PeerFrameType.Compressed => new CompressedFrame(
+            (PeerFrameType)reader.ReadByte(), reader.ReadInt32(), reader.ReadBinary()),
         PeerFrameType.Echo => new PeerEcho(ReadMark(ref reader), reader.ReadInt64()),
         _ => PeerPing.Instance,
     };

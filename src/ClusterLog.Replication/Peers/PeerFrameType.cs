@@ -21,6 +21,7 @@ namespace ClusterLog.Replication.Peers;
 /// 10 FramePart        [10, totalBytes, position, bytes bin]          of a large frame, without length and checksums
 /// 11 Bundle           [11, messages bin]                            Raft messages, each a bin of its frame's array
 /// 12 Echo             [12, position, inFlight, sentAt, receivedAt]  the answer to a mark
+/// 13 Compressed       [13, type, length, zstd bin]                  a frame without length and checksums
 /// 16 PreVoteRequest   [16, raft.., lastIndex, lastTerm]
 /// 17 PreVoteResponse  [17, raft.., granted]
 /// 18 VoteRequest      [18, raft.., lastIndex, lastTerm, isTransfer]
@@ -53,6 +54,7 @@ internal enum PeerFrameType : byte
     FramePart = 10,
     Bundle = 11,
     Echo = 12,
+    Compressed = 13,
     PreVoteRequest = 16,
     PreVoteResponse = 17,
     VoteRequest = 18,

@@ -24,9 +24,13 @@ internal sealed class PeerFrameWriter : IDisposable
     private readonly FrameBuffer _frame = new();
     private readonly ArrayBufferWriter<byte> _bundled = new();
     private readonly bool _addsChecksums;
+    private ArrayBufferWriter<byte>? _compressed;
 
     /// <param name="addsChecksums">Frames have the checksums of <see cref="PeerFrameChecksum"/>.</param>
     public PeerFrameWriter(bool addsChecksums = false) => _addsChecksums = addsChecksums;
+
+    /// <summary>Whether frames with records leave as <see cref="CompressedFrame"/>s.</summary>
+    public bool Compresses { get; set; }
 
     /// <summary>An upper bound of what a frame takes on the wire, cheap to tell: budgets are kept by it.</summary>
     public static long SizeBound(object content) => content switch
@@ -98,6 +102,11 @@ internal sealed class PeerFrameWriter : IDisposable
 
     private long WriteEncoded(IBufferWriter<byte> output)
     {
+        if (Compresses && CompressedFrame.TryCreate(_frame, _compressed ??= new()) is { } compressed)
+        {
+            Encode(default, compressed);
+        }
+
         if (!_addsChecksums)
         {
             FrameWriter.Write(output, _frame);
@@ -191,6 +200,13 @@ internal sealed class PeerFrameWriter : IDisposable
                 WriteHeader(ref writer, 2, PeerFrameType.Bundle);
                 writer.WriteBinary(bundle.Messages.FirstSpan);
                 break;
+            case CompressedFrame compressed:
+                // Copied too.
+                WriteHeader(ref writer, 4, PeerFrameType.Compressed);
+                writer.Write((byte)compressed.Type);
+                writer.Write(compressed.Length);
+                writer.WriteBinary(compressed.Block.FirstSpan);
+                break;
             case PeerLeaders leaders:
                 WriteLeaders(ref writer, leaders.Leaders);
                 break;
@@ -206,45 +222,8 @@ internal sealed class PeerFrameWriter : IDisposable
                 WriteBody(ref writer, response.Body);
                 break;
             default:
-                WriteHandshake(ref writer, content);
+                HandshakeFrameWriter.Write(ref writer, content);
                 break;
-        }
-    }
-
-    private static void WriteHandshake(ref WireWriter writer, object content)
-    {
-        switch (content)
-        {
-            case PeerHello hello:
-                HandshakeFrameWriter.WriteHello(ref writer, hello);
-                break;
-            case PeerRefused refused:
-                WriteHeader(ref writer, refused.IsFinal ? 3 : 2, PeerFrameType.Refused);
-                writer.Write(refused.Reason);
-                if (refused.IsFinal)
-                {
-                    writer.Write(true);
-                }
-
-                break;
-            case PeerJoin join:
-                HandshakeFrameWriter.WriteJoin(ref writer, join);
-                break;
-            case PeerFenceQuery query:
-                WriteHeader(ref writer, 4, PeerFrameType.FenceQuery);
-                writer.Write(query.BrokerId);
-                writer.Write(query.ClusterId);
-                writer.Write(query.DirectoryId);
-                break;
-            case PeerJoined joined:
-                WriteHeader(ref writer, 5, PeerFrameType.Joined);
-                writer.Write(joined.ClusterId);
-                writer.Write(joined.Incarnation);
-                writer.Write(joined.Founders);
-                writer.Write(joined.Members);
-                break;
-            default:
-                throw new ArgumentException($"{content.GetType().Name} has no peer frame type.", nameof(content));
         }
     }
 

@@ -94,6 +94,9 @@ internal sealed record PeerOptions
     /// <summary>The most accepted connections in their handshake. 64. Further ones replace silent ones.</summary>
     public int HandshakesMax { get; init; } = 64;
 
+    /// <summary>Whether to compress records for a peer. Asked once per ping interval.</summary>
+    public Func<ReplicaId, bool> CompressesFor { get; init; } = static _ => false;
+
     /// <summary>Checks the join token of peers; null if the broker has no token.</summary>
     public PeerAdmission? Admission { get; init; }
 

@@ -7,6 +7,9 @@ internal sealed class ReplicationOptions
     [Setting("Maximum disk read rate per broker for filling new replicas. 0 means unlimited.")]
     public long CatchUpBytesPerSecondMax { get; set; } = 64L << 20;
 
+    [Setting("Compress the records that this broker replicates to other racks. Stored data does not change.")]
+    public bool CompressBetweenRacks { get; set; }
+
     /// <summary>The controller's value applies. Manual moves count too, but do not wait.</summary>
     [Setting("Maximum concurrent automatic partition moves.", Min = "1", Max = "1,000")]
     public int MovesMax { get; set; } = 8;
