@@ -128,6 +128,7 @@ internal sealed class GroupMember : IAsyncDisposable
         var (epoch, failures, start) = (0L, 0, _access.Time.GetTimestamp());
         var failingSince = start;
         ClusterLogException? last = null;
+        var wasSlow = false;
         while (true)
         {
             try
@@ -142,10 +143,9 @@ internal sealed class GroupMember : IAsyncDisposable
                     await PrepareJoinAsync(life.Token).ConfigureAwait(false);
                 }
 
+                // The coordinator counts from when it gets the heartbeat, which is later.
                 var sentAt = _access.Time.GetTimestamp();
-                var response = await BeatAsync(epoch, isRetry: last is not null, life.Token).ConfigureAwait(false);
-
-                // The coordinator counts from when it got the heartbeat, which is later.
+                var response = await BeatAsync(epoch, last is not null || wasSlow, life.Token).ConfigureAwait(false);
                 var left = _sessionTimeout - _access.Time.GetElapsedTime(sentAt);
                 if (!session.TryRenew(sentAt + _access.Time.ToTimestamps(_sessionTimeout)))
                 {
@@ -153,7 +153,7 @@ internal sealed class GroupMember : IAsyncDisposable
                 }
 
                 end.CancelAfter(left > TimeSpan.Zero ? left : TimeSpan.Zero);
-                (_hasJoined, failures, last) = (true, 0, null);
+                (_hasJoined, failures, last, wasSlow) = (true, 0, null, left < _sessionTimeout * 2 / 3);
                 _assignment.LearnTopicIds(response.Assignment);
                 if (response.MemberEpoch != epoch || _assignment.Holds.HasChildren)
                 {
@@ -187,16 +187,16 @@ internal sealed class GroupMember : IAsyncDisposable
         return $"The group coordinator did not respond within {limit}. {last?.Message}";
     }
 
-    private async Task<GroupHeartbeatResponse> BeatAsync(long epoch, bool isRetry, CancellationToken cancellationToken)
+    private async Task<GroupHeartbeatResponse> BeatAsync(long epoch, bool isUrgent, CancellationToken cancellationToken)
     {
         // What is to be let go is so in a moment, and then the coordinator is to hear of it at once: so its answer is not to be held.
-        if (_assignment.IsLettingGo && !isRetry)
+        if (_assignment.IsLettingGo && !isUrgent)
         {
             await _assignment.HasLetGo.WaitAsync(_heartbeatInterval, _access.Time, cancellationToken).ConfigureAwait(false);
         }
 
-        // A retry is not held either: only its answer renews the session, of which little may be left.
-        var wait = _assignment.IsLettingGo || isRetry ? TimeSpan.Zero : _heartbeatInterval;
+        // After a failure or a slow answer, little may be left of the session, and only an answer renews it.
+        var wait = _assignment.IsLettingGo || isUrgent ? TimeSpan.Zero : _heartbeatInterval;
         if (_assignment.Holds.AwaitsCoordinator && wait > AwaitingInterval)
         {
             wait = AwaitingInterval;
