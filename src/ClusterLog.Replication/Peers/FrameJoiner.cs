@@ -3,7 +3,7 @@ using ClusterLog.Storage.Payloads;
 
 namespace ClusterLog.Replication.Peers;
 
-/// <summary>Joins what a peer's <see cref="Flow.FrameParts"/> sends. One per connection; not thread safe.</summary>
+/// <summary>Joins what a peer's <see cref="FrameParts"/> sends. One per connection; not thread safe.</summary>
 /// <param name="payloads">The memory for appends; null if each gets an array.</param>
 internal sealed class FrameJoiner(PayloadMemory? payloads)
 {

@@ -1,6 +1,5 @@
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation.Features;
-using ClusterLog.Replication.Peers.Flow;
 
 namespace ClusterLog.Replication.Peers;
 

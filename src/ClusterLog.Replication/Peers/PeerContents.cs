@@ -8,10 +8,6 @@ internal sealed record PeerPing(LinkMark? Mark)
     public static readonly PeerPing Instance = new(Mark: null);
 }
 
-/// <summary>The answer to a ping with a mark.</summary>
-/// <param name="ReceivedAt">When the ping arrived, in microseconds on the answering broker's monotonic clock.</param>
-internal sealed record PeerEcho(LinkMark Mark, long ReceivedAt);
-
 /// <summary>Leaders that the sender knows of.</summary>
 internal sealed record PeerLeaders(IReadOnlyList<LeaderAnnouncement> Leaders);
 

@@ -2,7 +2,7 @@ using ClusterLog.Raft;
 
 namespace ClusterLog.Replication.Peers;
 
-/// <summary>Joins what a peer's <see cref="Flow.FrameParts"/> sends. One per connection; not thread safe.</summary>
+/// <summary>Joins what a peer's <see cref="FrameParts"/> sends. One per connection; not thread safe.</summary>
 internal sealed class SnapshotJoiner
 {
     /// <summary>The largest state that one replica can send to another.</summary>

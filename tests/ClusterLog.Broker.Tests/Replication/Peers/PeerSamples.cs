@@ -1,6 +1,7 @@
 using ClusterLog.Raft;
 using ClusterLog.Raft.Membership;
 using ClusterLog.Replication.Peers;
+using ClusterLog.Replication.Peers.Flow;
 
 namespace ClusterLog.Broker.Tests.Replication.Peers;
 

@@ -1,7 +1,6 @@
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Replication.Peers;
-using ClusterLog.Replication.Peers.Flow;
 using static ClusterLog.Broker.Tests.Replication.Peers.PeerSamples;
 
 namespace ClusterLog.Broker.Tests.Replication.Peers.Flow;

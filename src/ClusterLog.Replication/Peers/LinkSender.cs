@@ -1,6 +1,7 @@
 using ClusterLog.Raft;
+using ClusterLog.Replication.Peers.Flow;
 
-namespace ClusterLog.Replication.Peers.Flow;
+namespace ClusterLog.Replication.Peers;
 
 /// <summary>
 /// Decides what leaves next for one peer. Heartbeats, votes, answers and small calls leave at once. Entries, snapshots

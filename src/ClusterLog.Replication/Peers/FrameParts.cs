@@ -1,7 +1,7 @@
 using ClusterLog.Protocol.Frames;
 using ClusterLog.Raft;
 
-namespace ClusterLog.Replication.Peers.Flow;
+namespace ClusterLog.Replication.Peers;
 
 /// <summary>
 /// One frame that leaves in parts, so that others can pass between them. A snapshot's state leaves as

@@ -1,7 +1,7 @@
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation.Features;
 
-namespace ClusterLog.Replication.Peers.Flow;
+namespace ClusterLog.Replication.Peers;
 
 /// <summary>
 /// The frames that wait for a link's window. Each group has a line, since a follower rejects appends out of order. The
