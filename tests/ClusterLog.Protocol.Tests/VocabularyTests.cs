@@ -63,7 +63,7 @@ public class VocabularyTests
         [
             .. Enumerable.Range(0, 39), .. Enumerable.Range(41, 24), 67, 71, 72, 73, 124, 125, 126, 173,
             .. Enumerable.Range(180, 17), .. Enumerable.Range(200, 5), 208, 212,
-            216, 217, 220,
+            216, 217, 220, 221,
         ];
         Assert.Equal(numbers, codes.Select(code => (int)code));
         var texts = codes.Select(ErrorCodes.Describe).ToList();
