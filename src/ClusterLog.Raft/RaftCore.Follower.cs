@@ -26,7 +26,10 @@ internal sealed partial class RaftCore
             // What is committed here the leader holds too (leader completeness, paper 5.4.3): verified long ago. Unless
             // members have lost what they acknowledged: to accept then would be to vouch for entries that we do not have.
             RequireCommittedAreHeld(request.Entries);
-            Accept(request.From, Commit);
+
+            // An empty probe has compared nothing after its place. The entries that follow it will.
+            var isProbe = request.Entries.Count == 0 && _log.TermAt(last) == request.PreviousTerm;
+            Accept(request.From, isProbe ? last : Commit);
             return;
         }
 
