@@ -49,9 +49,12 @@ internal sealed class FairQueue(int peerLevel, Action<FrameParts> onSplit) : IDi
             && CanSplit(peerLevel, frame.Content, frame.SizeBytes);
     }
 
+    /// <summary>Whether frames wait that this one must stay behind.</summary>
+    public bool HasLineOf(in OutboundFrame frame) => _lines.ContainsKey(KeyOf(frame));
+
     public void Add(in OutboundFrame frame)
     {
-        var key = (frame.Group, frame.Content is RaftMessage);
+        var key = KeyOf(frame);
         if (_lines.TryGetValue(key, out var line))
         {
             line.Frames.Enqueue(frame);
@@ -114,6 +117,8 @@ internal sealed class FairQueue(int peerLevel, Action<FrameParts> onSplit) : IDi
 
         _lines.Clear();
     }
+
+    private static (GroupId, bool) KeyOf(in OutboundFrame frame) => (frame.Group, frame.Content is RaftMessage);
 
     private Queue<Line> SplittingOf(in OutboundFrame frame) =>
         frame.Content is InstallSnapshotRequest ? _splitSnapshots : _splitFrames;

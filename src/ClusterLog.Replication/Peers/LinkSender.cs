@@ -16,7 +16,7 @@ internal sealed class LinkSender : IDisposable
     /// <summary>What is collected for one write, after which urgent frames are looked for again.</summary>
     private const int WriteBytesMax = 1 << 20;
 
-    private const int UrgentCallBytesMax = 4 << 10;
+    private const int SmallBytesMax = 4 << 10;
 
     /// <summary>From this round trip on, waiting for an answer costs more than the messages that it saves.</summary>
     private const long LongRoundTrip = 5_000;
@@ -98,7 +98,7 @@ internal sealed class LinkSender : IDisposable
     private static bool IsUrgent(in OutboundFrame frame) => frame.Content switch
     {
         AppendRequest or InstallSnapshotRequest => false,
-        PeerRequest or PeerResponse => frame.SizeBytes <= UrgentCallBytesMax,
+        PeerRequest or PeerResponse => frame.SizeBytes <= SmallBytesMax,
         _ => true,
     };
 
@@ -127,9 +127,17 @@ internal sealed class LinkSender : IDisposable
         }
     }
 
-    /// <summary>On a link that keeps up, frames skip the fair queue.</summary>
-    private bool CanPass(in OutboundFrame frame, long now) =>
-        _waiting.IsEmpty && _window.HasRoom(now) && _readyBytes < WriteBytesMax && !_waiting.MustSplit(frame);
+    /// <summary>Frames skip the fair queue on a link that keeps up, and a few small ones also on a full link.</summary>
+    private bool CanPass(in OutboundFrame frame, long now)
+    {
+        if (_waiting.MustSplit(frame))
+        {
+            return false;
+        }
+
+        return (_waiting.IsEmpty && _window.HasRoom(now) && _readyBytes < WriteBytesMax)
+            || (frame.SizeBytes <= SmallBytesMax && !_waiting.HasLineOf(frame) && _window.TryOvertake(frame.SizeBytes));
+    }
 
     private void Emit(in OutboundFrame frame, long now)
     {

@@ -17,10 +17,14 @@ internal sealed class LinkWindow
     private const long DrainInterval = 10_000_000;
     private const int MarksPerWindow = 4;
 
+    /// <summary>Fewer in a row may be pauses of the peer.</summary>
+    private const int UnexplainedDelaysMax = 4;
+
     private long _bytes = InitialBytes;
     private long _sent;
     private long _marked;
     private long _delivered;
+    private long _overtakenBytes;
 
     // Until then the window doubles in each round trip, as in TCP's slow start.
     private bool _hasQueued;
@@ -28,6 +32,7 @@ internal sealed class LinkWindow
     // The lowest delays seen. The one-way delay includes the unknown difference of the two clocks.
     private long _baseRoundTrip = long.MaxValue;
     private long _baseOneWay = long.MaxValue;
+    private int _unexplainedDelays;
     private (long At, long Delivered)? _rateFrom;
 
     // From this time on, further bytes have probably arrived, and only their echo has not.
@@ -53,9 +58,17 @@ internal sealed class LinkWindow
     public long BurstBytes => IsMeasured ? _bytes * TargetDelay / (_baseRoundTrip + TargetDelay) : long.MaxValue;
 
     /// <summary>Enough queue to keep the link busy between two echoes.</summary>
-    private long TargetDelay => QueueDelayMin + (_baseRoundTrip / 3);
+    private long TargetDelay => QueueDelayMin + (_baseRoundTrip / 4);
 
     public bool HasRoom(long now) => !IsMeasured || (_drainingTo is null && InFlight(now) < _bytes);
+
+    /// <summary>Lets a small frame pass a full window. Such frames get a quarter of the link at most.</summary>
+    public bool TryOvertake(long bytes)
+    {
+        var isAllowed = _overtakenBytes < _bytes / MarksPerWindow / 4;
+        _overtakenBytes += isAllowed ? bytes : 0;
+        return isAllowed;
+    }
 
     public void OnSent(long bytes) => _sent += bytes;
 
@@ -77,6 +90,7 @@ internal sealed class LinkWindow
         }
 
         _delivered = mark.Position;
+        _overtakenBytes = 0;
         MeasureRate(now);
         var roundTrip = Math.Max(1, now - mark.SentAt);
         var oneWay = echo.ReceivedAt - mark.SentAt;
@@ -89,6 +103,7 @@ internal sealed class LinkWindow
         if (delay <= TargetDelay)
         {
             // At most doubling per round trip, because a shaper lets a burst pass faster than its rate.
+            _unexplainedDelays = 0;
             _hasQueued |= delay > TargetDelay / 2;
             _bytes = Math.Max(_bytes, _hasQueued ? Math.Min(wanted, 2 * mark.InFlight) : 2 * mark.InFlight);
         }
@@ -97,7 +112,7 @@ internal sealed class LinkWindow
             _hasQueued = true;
             _bytes = Math.Clamp(wanted, BytesMin, _bytes);
         }
-        else
+        else if (++_unexplainedDelays >= UnexplainedDelaysMax)
         {
             // So little cannot have caused the delay: the route has become longer, or others fill it.
             (_baseRoundTrip, _baseOneWay) = (Math.Min(roundTrip, _baseRoundTrip + (2 * delay)), oneWay);

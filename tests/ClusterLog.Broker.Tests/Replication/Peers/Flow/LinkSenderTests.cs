@@ -27,7 +27,8 @@ public sealed class LinkSenderTests
 
         link.Run(5 * Second);
 
-        Assert.InRange(Utilization(link), 0.9, 1.05);
+        // With both directions full, echoes come in bursts, which costs a long link up to 15 %.
+        Assert.InRange(Utilization(link), bothWays ? 0.85 : 0.95, 1.05);
         Assert.InRange(link.SlowestExchange(Heartbeat), 0, (4 * link.RoundTrip) + (80 * Millisecond));
         Assert.InRange(link.SlowestExchange(Append(1_000)), 0, (5 * link.RoundTrip) + (100 * Millisecond));
         Assert.InRange(link.Near.Sender.BytesPerSecond, 0.6 * link.BytesPerSecond, 1.4 * link.BytesPerSecond);
