@@ -43,7 +43,14 @@ public class WireArrayTests
             new StatusHealth(false, ["r"], 2), plain => plain with { HasNoBackupSchedule = true, IdleReason = "i" });
         HoldAppended(
             new MetadataTopic("t", ErrorCode.None, 3, [new(0, 1, 2, [3])]),
-            plain => plain with { CreatedAt = 4, TopicId = id, RecordBytesMax = 5, MirrorLink = "l" });
+            plain => plain with
+            {
+                CreatedAt = 4,
+                TopicId = id,
+                RecordBytesMax = 5,
+                MirrorLink = "l",
+                Splits = new(1, IsCopying: false, []),
+            });
         HoldAppended(
             new StatusBroker(1, "h", 2, "p", "q", true),
             plain => plain with { Rack = "r", IsDraining = true });
@@ -52,10 +59,10 @@ public class WireArrayTests
             plain => plain with { LeaderMs = 12, Followers = [new(1, true, false, 2, 3)], IsDisputed = true });
         HoldAppended(
             new SubscriptionPartition(1, 2, 3, 4, 5, 6, 7, 8),
-            plain => plain with { Aside = 9, Delayed = 10, Parked = 11, Produced = 12, Parent = 0, Uninspected = 1 });
+            plain => plain with { Aside = 9, Delayed = 10, Parked = 11, Produced = 12, Parent = 0, WaitsPerKey = true });
         HoldAppended(
             new SubscriptionPartition(1, 2, 3, 4, 5, 6, 7, 8),
-            plain => plain with { Uncounted = 9, Produced = 10, Parent = 11, SplitOffset = -1, Uninspected = 12 });
+            plain => plain with { Uncounted = 9, Parent = 11, SplitOffset = -1, Uninspected = 12, WaitsPerKey = true });
     }
 
     [Fact]

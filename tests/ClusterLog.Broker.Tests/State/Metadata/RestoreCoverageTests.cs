@@ -46,7 +46,7 @@ public sealed class RestoreCoverageTests
         typeof(PartitionState),
         "HighWatermark StartOffset Ids SizeBytes Queues DeliveriesFrom MessageIds ExpiredTo AppendTimes Mirror",
         "Producers Transactions",
-        "Checksum Horizon AssignedAt Durability Remote Holds Empty Terms")]
+        "Checksum Horizon AssignedAt Durability Remote Holds Empty Terms Fence")]
     public void ReplicatedState_EveryProperty_IsRestoredNamedOrRebuilt(
         Type state, string restored, string named, string rebuilt)
     {
