@@ -1,3 +1,4 @@
+using ClusterLog.Client;
 using ClusterLog.Gateways.Tests.Aws.Clusters;
 using static ClusterLog.Gateways.Tests.Aws.Clusters.AwsCluster;
 
@@ -13,7 +14,10 @@ public sealed class GrownQueueTests(AwsCluster cluster)
             request: new("grown.fifo") { Attributes = new() { ["FifoQueue"] = "true" } }, Token);
         var before = await SendAsync("first");
 
-        await cluster.Native.Admin.GrowTopicAsync("grown.fifo", 4, cancellationToken: Token);
+        var refusal = await Assert.ThrowsAsync<ClusterLogException>(
+            () => cluster.Native.Admin.GrowTopicAsync("grown.fifo", 4, cancellationToken: Token));
+        Assert.Contains("DeduplicationScope", refusal.Message);
+        await cluster.Native.Admin.ForceGrowTopicAsync("grown.fifo", 4, cancellationToken: Token);
         await cluster.Brokers.SyncAsync();
 
         Assert.Equal(before, await SendAsync("first"));
@@ -35,7 +39,12 @@ public sealed class GrownQueueTests(AwsCluster cluster)
     public async Task FifoQueue_WithAMessageInFlightFromBeforeAGrowth_HoldsBackOnlyItsGroup()
     {
         var sqs = cluster.Sqs[0];
-        var attributes = new Dictionary<string, string> { ["FifoQueue"] = "true", ["VisibilityTimeout"] = "3600" };
+        var attributes = new Dictionary<string, string>
+        {
+            ["FifoQueue"] = "true",
+            ["VisibilityTimeout"] = "3600",
+            ["DeduplicationScope"] = "messageGroup",
+        };
         var url = (await sqs.CreateQueueAsync(request: new("held.fifo") { Attributes = attributes }, Token)).QueueUrl;
         string[] held = ["a", "b", "c", "d"];
         await SendAsync(held, "1");

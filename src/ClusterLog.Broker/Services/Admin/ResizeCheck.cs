@@ -36,10 +36,11 @@ internal static class ResizeCheck
             reason ??= Ask(add.KeepsOrder ? ResourceOperation.GrowInOrder : ResourceOperation.AddPartitions);
             reason ??= topic.Partitions.Length == 1 ? FindStreamGroup(snapshot, topic) : null;
 
-            // Kafka's plain CreatePartitions does not protect Kafka's tools, and neither does ours.
-            if (reason is null && (add.KeepsOrder || !caller.MayMoveKeys))
+            // Kafka's plain CreatePartitions cannot be forced, so it refuses only what would stop working.
+            if (add.KeepsOrder || !caller.MayMoveKeys)
             {
-                reason = await FindKafkaToolAsync(request, snapshot, topic);
+                reason ??= topic.Partitions.Length == 1 ? Ask(ResourceOperation.SpreadQueue) : null;
+                reason ??= await FindKafkaToolAsync(request, snapshot, topic);
             }
         }
 

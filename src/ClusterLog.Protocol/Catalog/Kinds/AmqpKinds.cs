@@ -64,6 +64,9 @@ internal static class AmqpKinds
             ResourceOperation.AddPartitions or ResourceOperation.GrowInOrder when isSerial =>
                 "its AMQP queue has a single active consumer, which would get messages out of order. Accept this "
                 + "with --force.",
+            ResourceOperation.SpreadQueue =>
+                "it is an AMQP queue, whose order and length limits would hold only within each partition. Accept "
+                + "this with --force.",
             _ => null,
         };
     }

@@ -145,4 +145,7 @@ internal enum ResourceOperation
 
     /// <summary>Any resize or growth of a topic with one partition, even a forced one.</summary>
     AddSecondPartition,
+
+    /// <summary>The same if it is not forced, and is not Kafka's plain CreatePartitions.</summary>
+    SpreadQueue,
 }

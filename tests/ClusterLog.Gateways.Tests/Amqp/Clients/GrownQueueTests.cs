@@ -34,6 +34,20 @@ public sealed class GrownQueueTests(SharedCluster shared) : AmqpTest(shared)
         await Two.DeclareAsync("q", ("x-single-active-consumer", true));
     }
 
+    [Fact]
+    public async Task Growth_OfAQueue_NeedsForceOnlyForItsSecondPartition()
+    {
+        await One.DeclareAsync("q", ("x-max-length", 10));
+        await Cluster.SyncAsync();
+
+        await AssertRefusedAsync("order and length limits", () => Admin.GrowTopicAsync(Stored("q"), 2));
+        await AssertRefusedAsync("order and length limits", () => Admin.ResizeTopicAsync(Stored("q"), 2));
+        await Admin.ForceResizeTopicAsync(Stored("q"), 2);
+        await Cluster.SyncAsync();
+
+        await Admin.ResizeTopicAsync(Stored("q"), 3, cancellationToken: TestContext.Current.CancellationToken);
+    }
+
     private static async Task AssertRefusedAsync(string reason, Func<Task> change) =>
         Assert.Contains(reason, (await Assert.ThrowsAsync<ClusterLogException>(change)).Message);
 
