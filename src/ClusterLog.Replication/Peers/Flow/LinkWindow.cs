@@ -15,7 +15,7 @@ internal sealed class LinkWindow
     private const long QueueDelayMin = 20_000;
     private const long RateInterval = 500_000;
     private const long DrainInterval = 10_000_000;
-    private const int MarksPerWindow = 4;
+    private const int MarksPerWindow = 8;
 
     /// <summary>Fewer in a row may be pauses of the peer.</summary>
     private const int UnexplainedDelaysMax = 4;
@@ -91,7 +91,7 @@ internal sealed class LinkWindow
 
         _delivered = mark.Position;
         _overtakenBytes = 0;
-        MeasureRate(now);
+        MeasureRate(echo.ReceivedAt);
         var roundTrip = Math.Max(1, now - mark.SentAt);
         var oneWay = echo.ReceivedAt - mark.SentAt;
         var delay = MeasureQueueDelay(roundTrip, oneWay);
@@ -163,6 +163,7 @@ internal sealed class LinkWindow
         return oneWay - _baseOneWay;
     }
 
+    /// <param name="now">By the peer's clock, because echoes can arrive in bursts.</param>
     private void MeasureRate(long now)
     {
         var (since, delivered) = _rateFrom ??= (now, _delivered);

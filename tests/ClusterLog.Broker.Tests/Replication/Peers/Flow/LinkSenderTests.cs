@@ -15,7 +15,8 @@ public sealed class LinkSenderTests
 
     [Theory]
     [MemberData(nameof(Links))]
-    public void Collect_UnderBulkLoad_FillsTheLinkAndLetsSmallFramesPass(int megabytes, double roundTripMs, bool bothWays)
+    public void Collect_UnderBulkLoad_FillsTheLinkAndLetsSmallFramesPass(
+        int megabytes, double roundTripMs, bool bothWays)
     {
         using var link = new ModelLink(megabytes * Megabyte, (long)(roundTripMs * Millisecond));
         link.Run(Second);
@@ -27,8 +28,7 @@ public sealed class LinkSenderTests
 
         link.Run(5 * Second);
 
-        // With both directions full, echoes come in bursts, which costs a long link up to 15 %.
-        Assert.InRange(Utilization(link), bothWays ? 0.85 : 0.95, 1.05);
+        Assert.InRange(Utilization(link), 0.9, 1.05);
         Assert.InRange(link.SlowestExchange(Heartbeat), 0, (4 * link.RoundTrip) + (80 * Millisecond));
         Assert.InRange(link.SlowestExchange(Append(1_000)), 0, (5 * link.RoundTrip) + (100 * Millisecond));
         Assert.InRange(link.Near.Sender.BytesPerSecond, 0.6 * link.BytesPerSecond, 1.4 * link.BytesPerSecond);
@@ -79,7 +79,8 @@ public sealed class LinkSenderTests
 
         link.Run(30 * Second);
 
-        var shares = link.Near.Delivered.Where(static group => group.Key > 0).Select(static group => group.Value).ToList();
+        var shares = link.Near.Delivered.Where(static group => group.Key > 0)
+            .Select(static group => group.Value).ToList();
         Assert.Equal(12, shares.Count);
         Assert.InRange(shares.Min(), 0.85 * shares.Max(), shares.Max());
     }

@@ -110,12 +110,13 @@ internal sealed class ModelLink : IDisposable
         private long Clock => _clockOffset + (long)(_link.Now * ClockRate);
 
         /// <summary>A group with an endless backlog, which takes turns as the catch-up loader does.</summary>
-        public void Flood(ulong group, int appendBytes) => _outbound.Room.Reserve(appendBytes, () => _link.At(_link.Now, () =>
-        {
-            Send(group, Append(appendBytes));
-            _outbound.Room.Release(appendBytes);
-            Flood(group, appendBytes);
-        }));
+        public void Flood(ulong group, int appendBytes) =>
+            _outbound.Room.Reserve(appendBytes, () => _link.At(_link.Now, () =>
+            {
+                Send(group, Append(appendBytes));
+                _outbound.Room.Release(appendBytes);
+                Flood(group, appendBytes);
+            }));
 
         public void Send(ulong group, object content, Action? onArrival = null)
         {
@@ -124,7 +125,7 @@ internal sealed class ModelLink : IDisposable
                 _onArrival.Add(content, onArrival);
             }
 
-            Assert.True(_outbound.TryAdd(new(new(group), content, PeerFrameWriter.SizeBound(content)), false), "Dropped");
+            Assert.True(_outbound.TryAdd(new(new(group), content, PeerFrameWriter.SizeBound(content)), false));
             do
             {
                 Sender.Collect(Clock);
