@@ -2,6 +2,7 @@
 """Three brokers on links with a round trip and a cap: round trips per operation, full links, and catching up.
 
 benchmarks/README.md describes the parts. Needs user namespaces, /dev/net/tun, `tc`, pika and confluent_kafka.
+With Kafka's jars in KAFKA_CLASSPATH, it also measures transaction version 2.
 """
 import argparse
 import contextlib

@@ -1,4 +1,6 @@
 """The round trips between brokers that an operation takes: its latency divided by the links' round trip."""
+import os
+import pathlib
 import statistics
 import subprocess
 import time
@@ -77,14 +79,23 @@ def transactions(cluster: LinkedCluster) -> Figures:
         producer.commit_transaction(60)
 
     with cluster.topic("pair", 2):
-        lines = subprocess.check_output(cluster.probe("transaction-times", WARM_UP + COUNT)).split()
-        native = statistics.median(map(float, lines[WARM_UP:]))
+        times = {"a native transaction": printed_median(cluster.probe("transaction-times", WARM_UP + COUNT))}
 
         # The default backoff of 100 ms after CONCURRENT_TRANSACTIONS would count as round trips.
         producer = kafka_producer({"transactional.id": "kafka", "retry.backoff.ms": 1})
         producer.init_transactions(60)
-        kafka = median_ms(transact)
-    return in_round_trips(cluster, {"a native transaction": native, "a Kafka transaction": kafka})
+        times["a Kafka transaction, version 1"] = median_ms(transact)
+
+        # Only the Java client has version 2.
+        if jars := os.environ.get("KAFKA_CLASSPATH"):
+            program = ["java", "-cp", jars, str(pathlib.Path(__file__).with_name("Transactions.java"))]
+            arguments = [f"{address(1)}:{KAFKA}", str(WARM_UP + COUNT)]
+            times["a Kafka transaction, version 2"] = printed_median([*program, *arguments])
+    return in_round_trips(cluster, times)
+
+
+def printed_median(command: list[str]) -> float:
+    return statistics.median(map(float, subprocess.check_output(command).split()[WARM_UP:]))
 
 
 def kafka_producer(settings: dict[str, Any]) -> Any:

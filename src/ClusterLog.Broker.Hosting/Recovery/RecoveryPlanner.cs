@@ -122,7 +122,7 @@ internal sealed class RecoveryPlanner
         var index = (long)IndexAfter(coordinator.Group).Value;
         foreach (var outcome in coordinator.Outcomes)
         {
-            table.Apply(index, new GroupParticipantCommand(outcome));
+            table.Apply(index, GroupParticipantCommand.Of(outcome));
         }
 
         foreach (var group in table.Groups.Values)

@@ -66,7 +66,7 @@ internal static class SurvivorInspector
         {
             var command = GroupCommandCodec.Decode(entry.Payload, out var error) ?? throw Unreadable(log, entry, error);
             table.Apply((long)entry.Index.Value, command);
-            AddOutcome(report, (command as GroupParticipantCommand)?.Command);
+            AddOutcome(report, (command as GroupParticipantCommand)?.ToCommand());
         });
         report.Transactions.AddRange(table.Transactions.Open.Select(static open => new ParticipantCommand(open.Producer, open.Number, null)));
         report.State = GroupTableCodec.Encode(table).ToArray();
@@ -116,7 +116,9 @@ internal static class SurvivorInspector
                 : RecordBatchHeader.TryRead(entry.Payload.Span, out var header) && header.Attributes.IsControl && ledger.Find(header.ProducerId) is { } open
                     ? new ParticipantCommand(open.Producer, open.Number, TransactionMarker.IsCommit(header))
                 : null;
-            if (command is ParticipantCommand transaction)
+
+            // This ledger knows no records, so it cannot tell whether a withdrawal has ended the transaction.
+            if (command is ParticipantCommand { IsWithdrawal: false } transaction)
             {
                 ledger.Apply(transaction, out _);
                 AddOutcome(report, transaction);
@@ -153,7 +155,7 @@ internal static class SurvivorInspector
 
     private static void AddOutcome(ReplicaReport report, ParticipantCommand? command)
     {
-        if (command?.IsCommitted is not null)
+        if (command is { IsCommitted: not null, IsWithdrawal: false })
         {
             report.Transactions.Add(command);
         }

@@ -23,9 +23,20 @@ internal sealed class Enlistments(ClientServices services)
 {
     private const int Version2Since = 12;
 
+    private static readonly TimeSpan BackToBack = TimeSpan.FromSeconds(2);
+
     private readonly TransactionService _transactions = new(services);
     private readonly HashSet<GroupId> _added = [];
     private ProducerEpoch _producer = ProducerEpoch.None;
+    private (long ProducerId, long At) _lastEnd = (-1, 0);
+
+    /// <summary>Returns whether the producer has ended another transaction just before, so more will follow.</summary>
+    public bool OnEnd(long producerId)
+    {
+        var previous = _lastEnd;
+        _lastEnd = (producerId, services.Time.GetTimestamp());
+        return previous.ProducerId == producerId && services.Time.GetElapsedTime(previous.At) < BackToBack;
+    }
 
     /// <summary>Returns the error for all batches of the request if their partitions cannot be added.</summary>
     public async ValueTask<Outcome<bool>> AddAsync(KafkaRequest request, ProduceRequest body)

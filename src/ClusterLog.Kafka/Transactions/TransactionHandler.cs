@@ -81,8 +81,9 @@ internal sealed class TransactionHandler(ClientServices services)
     {
         var producer = new ProducerEpoch(body.ProducerId, body.Epoch);
         var bumps = request.Version >= Version2Since;
+        var offersNext = request.Connection.Enlistments.OnEnd(producer.Id);
         var (error, _, state) = await request.CallAsync(ErrorsOf(request), call => bumps
-            ? _transactions.EndAndBumpAsync(call, body.Id, producer, body.Commits)
+            ? _transactions.EndAndBumpAsync(call, body.Id, producer, body.Commits, offersNext)
             : _transactions.DecideAsync(call, body.Id, producer, body.Commits));
         if (error == KafkaError.None && state!.Last.IsCommitted != body.Commits)
         {

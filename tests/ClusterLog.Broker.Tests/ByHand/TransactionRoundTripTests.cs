@@ -44,6 +44,8 @@ public sealed class TransactionRoundTripTests : IShards, IAsyncDisposable
     private TransactionCoordinator Coordinator =>
         (TransactionCoordinator)LeaderOf(_coordinator.Group).Replica(_coordinator.Group).Machine;
 
+    private TransactionState State => Coordinator.Table.Ids["app"];
+
     public async ValueTask DisposeAsync()
     {
         await _driver.DisposeAsync();
@@ -68,12 +70,64 @@ public sealed class TransactionRoundTripTests : IShards, IAsyncDisposable
     }
 
     [Fact]
-    public void Commit_BelowTheFeatureLevel_OpensNothing()
+    public void Transaction_Offered_WaitsForNoCommitBeforeItsRecords()
+    {
+        Offer();
+        var add = new TransactionCommand(TransactionVerb.Add, "app", new(ProducerId, 1), ProducerId)
+        {
+            Participants = [_partitions[0].Group],
+        };
+
+        Assert.Equal(0, CountCommits(() => _driver.EnlistAsync(_coordinator.Group, add, CancellationToken.None)));
+        Assert.Equal(1, Produce(epoch: 1));
+        _cluster.Settle();
+
+        Assert.Equal([_partitions[1].Group], State.Active!.Offered);
+    }
+
+    [Fact]
+    public void Withdrawal_OfAnUnusedOffer_KeepsTheEpoch()
+    {
+        var number = Offer();
+
+        CountCommits(() => EndAsync(TransactionVerb.Withdraw, epoch: 1, number));
+        _cluster.Settle();
+
+        Assert.Equal((1, null, true), (State.Producer.Epoch, State.Active, State.Last.IsCommitted));
+        Assert.All(_partitions, one => Assert.Empty(LeaderOf(one.Group).Partition(one).Transactions!.Ledger.Open));
+        CountCommits(() => AddAsync(epoch: 1));
+        Produce(epoch: 1);
+    }
+
+    [Fact]
+    public void Withdrawal_OfAnOfferWithUnreportedRecords_AbortsItWithANewEpoch()
+    {
+        var number = Offer();
+        Produce(epoch: 1);
+        CountCommits(() => ChangeAsync(TransactionVerb.Withdraw, epoch: 1, number));
+
+        CountCommits(async () => Assert.False(await _driver.FinishAsync(_coordinator.Group, State)));
+        _cluster.Settle();
+        Assert.Equal((2, false), (State.Producer.Epoch, State.Last.IsCommitted));
+        CountCommits(() => _driver.FinishAsync(_coordinator.Group, State));
+
+        foreach (var info in _partitions)
+        {
+            var partition = LeaderOf(info.Group).Partition(info);
+            Assert.Equal((2, 1), (partition.StableOffset, partition.Transactions!.Aborted.RangeCount));
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Commit_BelowTheFeatureLevel_OpensNothing(bool isKafka)
     {
         _cluster.Level = FeatureLevel.ChainedTransactions - 1;
         CountCommits(() => AddAsync(epoch: 0));
 
-        CountCommits(() => EndAsync(TransactionVerb.CommitAndChain, epoch: 0));
+        var verb = isKafka ? TransactionVerb.CommitAndOffer : TransactionVerb.CommitAndChain;
+        CountCommits(() => EndAsync(verb, epoch: 0));
         _cluster.Settle();
 
         var state = Coordinator.Table.Ids["app"];
@@ -122,12 +176,21 @@ public sealed class TransactionRoundTripTests : IShards, IAsyncDisposable
         Assert.All(results, static result => Assert.Equal(ErrorCode.None, result.Error));
     }
 
-    private async Task EndAsync(TransactionVerb verb, int epoch) =>
-        Assert.True(await _driver.FinishAsync(_coordinator.Group, await ChangeAsync(verb, epoch)));
-
-    private async Task<TransactionState> ChangeAsync(TransactionVerb verb, int epoch)
+    /// <summary>Commits an empty transaction, and returns the number of the one that this offers.</summary>
+    private long Offer()
     {
-        var command = new TransactionCommand(verb, "app", new(ProducerId, epoch), ProducerId)
+        CountCommits(() => AddAsync(epoch: 0));
+        CountCommits(() => EndAsync(TransactionVerb.CommitAndOffer, epoch: 0));
+        _cluster.Settle();
+        return State.Active!.Number;
+    }
+
+    private async Task EndAsync(TransactionVerb verb, int epoch, long argument = ProducerId) =>
+        Assert.True(await _driver.FinishAsync(_coordinator.Group, await ChangeAsync(verb, epoch, argument)));
+
+    private async Task<TransactionState> ChangeAsync(TransactionVerb verb, int epoch, long argument = ProducerId)
+    {
+        var command = new TransactionCommand(verb, "app", new(ProducerId, epoch), argument)
         {
             TimeoutMs = 60_000,
             Participants = [.. _partitions.Select(static partition => partition.Group)],

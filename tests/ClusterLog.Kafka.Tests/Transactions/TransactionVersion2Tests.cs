@@ -50,6 +50,24 @@ public sealed class TransactionVersion2Tests(SingleBroker broker) : IDisposable
     }
 
     [Fact]
+    public async Task Transactions_BackToBack_CommitAndAbortEachByItself()
+    {
+        var name = await broker.CreateTopicAsync();
+        var id = await InitAsync(name);
+        bool[] outcomes = [true, true, true, false, true, true, true];
+        for (short epoch = 0; epoch < outcomes.Length; epoch++)
+        {
+            Assert.Equal(KafkaError.None, await ProduceAsync(name, id, epoch, sequence: 0));
+            Assert.Equal((KafkaError.None, id, epoch + 1), await EndAsync(name, id, epoch, outcomes[epoch]));
+        }
+
+        // The last commit has offered a transaction, which a successor ends.
+        await InitAsync(name);
+        Assert.Equal(KafkaError.InvalidProducerEpoch, await ProduceAsync(name, id, epoch: 7, sequence: 0));
+        Assert.Equal([0, 2, 4, 8, 10, 12], (await broker.ReadNativeAsync(name)).Select(record => record.Offset.Value));
+    }
+
+    [Fact]
     public void LastEpoch_ChangesTheProducerId_AlsoForARetry()
     {
         var table = new TransactionTable();

@@ -25,9 +25,10 @@ internal static class KafkaTransactionRequests
     }
 
     public static async Task<(bool IsCommitted, ProducerEpoch Next)> EndAndBumpAsync(
-        this TransactionRequests at, string id, ProducerEpoch producer, bool commits)
+        this TransactionRequests at, string id, ProducerEpoch producer, bool commits, bool offersNext)
     {
-        var verb = commits ? TransactionVerb.CommitAndBump : TransactionVerb.AbortAndBump;
+        var commit = offersNext ? TransactionVerb.CommitAndOffer : TransactionVerb.CommitAndBump;
+        var verb = commits ? commit : TransactionVerb.AbortAndBump;
         var end = new TransactionCommand(verb, id, producer, at.Life.MetadataService.NextProducerId().Value);
         var state = (await at.ProposeAsync(end)).State!;
         return (state.Last.IsCommitted, state.Producer);

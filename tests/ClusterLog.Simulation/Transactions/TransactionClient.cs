@@ -15,12 +15,16 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
 {
     private const int TimeoutMs = 4_000;
 
+    /// <summary>Longer than an offered transaction stays open.</summary>
+    private const int OfferMs = TimeoutMs + 2_000;
+
     private readonly string _name = $"id{id}";
     private readonly Dictionary<(ProducerEpoch Producer, string Topic), int> _sequences = [];
 
     // The topics that each transaction has added, or on which the commit before it has opened it.
     private readonly Dictionary<ProducerEpoch, HashSet<string>> _participants = [];
     private int _generation;
+    private bool _hasCommitted;
 
     /// <summary>The producers that are still running, zombies included.</summary>
     public int Running { get; private set; }
@@ -43,7 +47,7 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
                 InternalTopics.Transactions, at => at.InitAsync(_name, nonce, TimeoutMs, IsKafka));
             for (var generation = ++_generation; !isDone();)
             {
-                await calls.PauseAsync(random.Chance(500) ? 1 : 1_000);
+                await calls.PauseAsync(IsKafka && calls.Misbehaves(100) ? OfferMs : random.Chance(500) ? 1 : 1_000);
                 if (!isReplaced && calls.Misbehaves(100))
                 {
                     isReplaced = true;
@@ -93,6 +97,7 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
         var (isCommitted, next) = await calls.CallAsync(
             InternalTopics.Transactions, at => EndAsync(at, producer, commits));
         Observe(transaction, isCommitted, $"the coordinator answered committed={isCommitted}");
+        _hasCommitted = isCommitted;
         if (IsKafka && calls.Misbehaves(500))
         {
             // An earlier attempt, which arrives during the next transaction.
@@ -140,7 +145,7 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
 
     private async Task<(bool, ProducerEpoch)> EndAsync(TransactionRequests at, ProducerEpoch producer, bool commits) =>
         IsKafka
-            ? await at.EndAndBumpAsync(_name, producer, commits)
+            ? await at.EndAndBumpAsync(_name, producer, commits, offersNext: random.Chance(800))
             : (await at.EndAsync(_name, producer, commits), producer with { Epoch = producer.Epoch + 1 });
 
     private async Task<bool> TryWorkAsync(Transaction transaction, ProducerEpoch producer)
@@ -152,6 +157,11 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
             if (!IsKafka)
             {
                 await AddAsync(producer, [.. topics.Distinct()]);
+            }
+
+            if (IsKafka && _hasCommitted && calls.Misbehaves(250))
+            {
+                await WriteUnreportedAsync(transaction, producer);
             }
 
             foreach (var topic in topics)
@@ -180,6 +190,14 @@ internal sealed class TransactionClient(int id, World world, SimulatedRandom ran
         {
             return false;
         }
+    }
+
+    /// <summary>Uses an offered transaction as if the broker's Add were lost, and sometimes outlasts it.</summary>
+    private async Task WriteUnreportedAsync(Transaction transaction, ProducerEpoch producer)
+    {
+        var (write, batch) = Build(transaction, producer, Journal);
+        write.Offset = await calls.CallAsync(Journal, at => at.ProduceAsync(batch));
+        await calls.PauseAsync(random.Chance(700) ? OfferMs : 1);
     }
 
     private async Task AckAsync(Transaction transaction, ProducerEpoch producer)

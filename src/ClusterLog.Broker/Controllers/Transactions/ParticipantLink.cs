@@ -29,6 +29,8 @@ internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests 
 
     private readonly LeaderPaths _paths = new(broker, leaders, peers);
 
+    public RecentOpenings Openings { get; } = new(time);
+
     /// <summary>Tries once. UnknownPartition means that the participant is deleted.</summary>
     public async Task<TransactionResult> SendAsync(ParticipantRequest request, CancellationToken cancellationToken)
     {
@@ -86,6 +88,15 @@ internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests 
         var current = ProposeAsync(request.Group, request.Command);
         var results = await Task.WhenAll(previous, current);
         var failure = Array.Find(results, static result => result.Error != ErrorCode.None);
+        if (request.Command.IsCommitted is not null)
+        {
+            Openings.Remove(request.Group, request.Command.Producer);
+        }
+        else if (request.Follows != 0 && failure.Error == ErrorCode.None)
+        {
+            Openings.Add(request.Group, request.Command.Producer);
+        }
+
         return new(failure.Error, failure.Message ?? string.Empty);
     }
 

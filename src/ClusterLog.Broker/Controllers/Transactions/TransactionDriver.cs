@@ -18,6 +18,7 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
     private readonly Dictionary<(GroupId Coordinator, long Number), Task<bool>> _finishing = [];
+    private readonly HashSet<Task> _reporting = [];
     private readonly CancellationTokenSource _stopping = new();
 
     public ParticipantLink Link => link;
@@ -29,25 +30,25 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
 
     /// <summary>
     /// On any broker: logs participants at the coordinator, and then opens the transaction on them. Retries transient
-    /// failures.
+    /// failures. Does not wait if the previous commit has just opened it on them.
     /// </summary>
     public async Task<TransactionResult> EnlistAsync(
         GroupId coordinator, TransactionCommand add, CancellationToken cancellationToken)
     {
-        var deadline = time.GetMilliseconds() + RoundMs;
-        var answer = await link.AddAsync(new(coordinator, add), cancellationToken);
-        while (ErrorCodes.IsTransient(answer.Error) && time.GetMilliseconds() < deadline)
+        var producer = add.Producer with { Id = add.Argument };
+        if (add.Participants.All(group => link.Openings.Remove(group, producer)))
         {
-            await Task.Delay(RetryPause, time, cancellationToken);
-            answer = await link.AddAsync(new(coordinator, add), cancellationToken);
+            ReportUse(new(coordinator, add));
+            return default;
         }
 
+        var answer = await AddAsync(new(coordinator, add), cancellationToken);
         if (answer.Error != ErrorCode.None)
         {
             return new(answer.Error, answer.Message);
         }
 
-        var open = new ParticipantCommand(add.Producer with { Id = add.Argument }, answer.Number, IsCommitted: null);
+        var open = new ParticipantCommand(producer, answer.Number, IsCommitted: null);
         var results = await SendAsync(add.Participants, open, cancellationToken);
         return Array.Find(results, static result => result.Error != ErrorCode.None);
     }
@@ -78,7 +79,7 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
         Task running;
         lock (_finishing)
         {
-            running = Task.WhenAll(_finishing.Values);
+            running = Task.WhenAll([.. _finishing.Values, .. _reporting]);
         }
 
         await running;
@@ -87,6 +88,44 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
 
     private static long LatestDecided(ActiveTransaction active) =>
         active.IsCommitted is null ? active.Follows : active.Number;
+
+    private async Task<AddAnswer> AddAsync(AddQuestion question, CancellationToken cancellationToken)
+    {
+        var deadline = time.GetMilliseconds() + RoundMs;
+        var answer = await link.AddAsync(question, cancellationToken);
+        while (ErrorCodes.IsTransient(answer.Error) && time.GetMilliseconds() < deadline)
+        {
+            await Task.Delay(RetryPause, time, cancellationToken);
+            answer = await link.AddAsync(question, cancellationToken);
+        }
+
+        return answer;
+    }
+
+    // No outcome depends on this Add. If it is lost, a commit still reaches the participants, and so does a withdrawal.
+    private void ReportUse(AddQuestion question)
+    {
+        lock (_finishing)
+        {
+            _reporting.RemoveWhere(static task => task.IsCompleted);
+            if (!_stopping.IsCancellationRequested && _reporting.Count < ConcurrentMax)
+            {
+                _reporting.Add(ReportUseAsync(question, _stopping.Token));
+            }
+        }
+    }
+
+    private async Task ReportUseAsync(AddQuestion question, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await AddAsync(question, cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            // The broker is stopping.
+        }
+    }
 
     private async Task<bool> RunAsync(
         GroupId coordinator, string id, ActiveTransaction active, CancellationToken cancellationToken)
@@ -99,15 +138,16 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
             var command = active.Command;
             var requests = active.Participants.Select(group => new ParticipantRequest(group, command, active.Follows));
             var results = await SendAsync(requests, cancellationToken);
-            var complete = new TransactionWork<TransactionCommand>(
-                coordinator, new(TransactionVerb.Complete, id, Argument: number))
+            if (command.IsWithdrawal && results.Any(static result => result.Error == TransactionResult.InUse.Error))
             {
-                DeadlineMilliseconds = time.GetMilliseconds() + RoundMs,
-            };
+                // The producer has used it, so this is an ordinary timeout.
+                Post(TransactionVerb.ForceAbort);
+                return false;
+            }
 
             // Nobody waits for this entry. The next transaction is logged behind it, and the coordinator calls again if it is lost.
             return results.All(static result => result.Error is ErrorCode.None or ErrorCode.UnknownPartition)
-                && shards.Post(coordinator, complete);
+                && Post(TransactionVerb.Complete);
         }
         catch (OperationCanceledException)
         {
@@ -119,6 +159,15 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
             {
                 _finishing.Remove((coordinator, number));
             }
+        }
+
+        bool Post(TransactionVerb verb)
+        {
+            var work = new TransactionWork<TransactionCommand>(coordinator, new(verb, id, Argument: number))
+            {
+                DeadlineMilliseconds = time.GetMilliseconds() + RoundMs,
+            };
+            return shards.Post(coordinator, work);
         }
     }
 

@@ -102,12 +102,14 @@ internal sealed class TransactionService(ClientServices services)
     }
 
     /// <summary>As <see cref="DecideAsync"/>, and gives a Kafka producer its next epoch.</summary>
+    /// <param name="offersNext">Whether a commit should open the next transaction in advance.</param>
     public async Task<TransactionState> EndAndBumpAsync(
-        ServiceRequest request, string id, ProducerEpoch producer, bool commits)
+        ServiceRequest request, string id, ProducerEpoch producer, bool commits, bool offersNext)
     {
         var coordinator = await FindCoordinatorAsync(request, id, AclOperation.Write);
         RequireVersion2();
-        var verb = commits ? TransactionVerb.CommitAndBump : TransactionVerb.AbortAndBump;
+        var commit = offersNext ? TransactionVerb.CommitAndOffer : TransactionVerb.CommitAndBump;
+        var verb = commits ? commit : TransactionVerb.AbortAndBump;
         var state = await ChangeAsync(coordinator, new(verb, id, producer, ProducerOwnership.NewId(request).Value));
         await services.Transactions.FinishAsync(coordinator.Group, state);
         return state;
@@ -161,10 +163,11 @@ internal sealed class TransactionService(ClientServices services)
         var coordinators = FindInternal(InternalTopics.Transactions)?.Partitions ?? [];
         var tables = await Task.WhenAll(coordinators.Select(coordinator => services.Shards.AskAsync(coordinator.Group, shard =>
             shard.Find(coordinator.Group) is { IsReadyToServe: true, Machine: TransactionCoordinator machine } ? machine.Table.Ids.Values.ToArray() : null)));
+        var states = tables.SelectMany(static table => table ?? []).Select(static state => state.WithoutOffer());
         return (
             tables.Length,
             [.. Enumerable.Range(0, tables.Length).Where(i => tables[i] is not null)],
-            [.. tables.SelectMany(static table => table ?? []).Where(state => request.Access.CanSee(AclResourceType.TransactionalId, state.Id))]);
+            [.. states.Where(state => request.Access.CanSee(AclResourceType.TransactionalId, state.Id))]);
     }
 
     /// <exception cref="BrokerException">The caller cannot use this partition in a transaction.</exception>

@@ -19,7 +19,16 @@ internal abstract record GroupCommand
 /// <summary>Opens or ends a transaction on this coordinator.</summary>
 [Command(20)]
 internal sealed partial record GroupParticipantCommand(
-    [WireField(Inline = true)] ParticipantCommand Command) : GroupCommand;
+    [WireField(Inline = true)] ProducerEpoch Producer,
+    long Number,
+    bool? IsCommitted,
+    [WireOptional] bool IsWithdrawal = false) : GroupCommand
+{
+    public static GroupParticipantCommand Of(ParticipantCommand command) =>
+        new(command.Producer, command.Number, command.IsCommitted, command.IsWithdrawal);
+
+    public ParticipantCommand ToCommand() => new(Producer, Number, IsCommitted) { IsWithdrawal = IsWithdrawal };
+}
 
 /// <summary>A member joins its group, which is made where there is none, or says something else of itself. Twice changes nothing.</summary>
 /// <param name="Group">The group's name.</param>

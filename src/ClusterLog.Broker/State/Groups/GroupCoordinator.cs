@@ -103,7 +103,9 @@ internal sealed partial class GroupCoordinator : IPartitionMachine, ITransaction
         var command = GroupCommandCodec.Decode(entry.Payload, out var error)
             ?? throw new InvalidDataException(
                 $"{Address}: entry {entry.Index} is not a command that this version supports: {error}");
-        var pending = command is GroupParticipantCommand participant ? Transactions.Find(participant.Command.Producer.Id)?.Work.Commits : null;
+        var pending = command is GroupParticipantCommand participant
+            ? Transactions.Find(participant.Producer.Id)?.Work.Commits
+            : null;
         LastResult = _table.Apply((long)entry.Index.Value, command);
         if (_serves && command is not GroupParticipantCommand)
         {
@@ -157,7 +159,8 @@ internal sealed partial class GroupCoordinator : IPartitionMachine, ITransaction
         _services.Coordinators.Forget(Replica.Group);
     }
 
-    public void Propose(Proposal proposal, ParticipantCommand command) => Propose(proposal, new GroupParticipantCommand(command));
+    public void Propose(Proposal proposal, ParticipantCommand command) =>
+        Propose(proposal, GroupParticipantCommand.Of(command));
 
     /// <inheritdoc cref="GroupTable.PendingOf"/>
     public IEnumerable<CommittedOffset> PendingOf(string group) => _table.PendingOf(group);

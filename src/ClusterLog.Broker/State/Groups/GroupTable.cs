@@ -52,7 +52,7 @@ internal sealed partial class GroupTable
             StartOffsetsCommand start => start.ApplyTo(this),
             CopyOffsetsCommand copy => CopiedOffsetRules.Apply(this, copy),
             AdoptOffsetsCommand adopt => CopiedOffsetRules.Adopt(this, adopt),
-            GroupParticipantCommand participant => Participate(participant.Command, index),
+            GroupParticipantCommand participant => Participate(participant.ToCommand(), index),
             KafkaGroupCommand kafka => KafkaCommands.Apply(this, kafka, index),
             _ => throw new InvalidOperationException($"No rule applies {command.GetType().Name}."),
         };

@@ -11,6 +11,8 @@ internal sealed class PendingOffsets : IPendingWork
 
     public long SizeBytes { get; private set; }
 
+    public bool IsEmpty => Commits.Count == 0;
+
     public static long SizeOf(CommitCommand commit) => GroupSizes.Group + GroupSizes.Of(commit.Group)
         + commit.Offsets.Sum(static offset => (long)GroupSizes.Partition + GroupSizes.Of(offset.Topic) + GroupSizes.Of(offset.Note));
 

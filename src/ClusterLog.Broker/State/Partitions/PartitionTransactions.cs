@@ -83,6 +83,13 @@ internal sealed class PartitionTransactions : IPartitionFeature
     /// <summary>A transaction that has records here ends with a marker. Everything else is a command, which takes no offset.</summary>
     public void Propose(Partition partition, Proposal proposal, ParticipantCommand command)
     {
+        // A marker would abort the records unconditionally.
+        if (Ledger.RefusesWithdrawal(command))
+        {
+            proposal.Fail(TransactionResult.InUse.Error, TransactionResult.InUse.Message!);
+            return;
+        }
+
         var (replica, (id, epoch)) = (partition.Replica, command.Producer);
         TrackEmptyCommand.ProposeBefore(partition, proposal);
         if (command.IsCommitted is { } commits)
@@ -128,7 +135,10 @@ internal sealed class PartitionTransactions : IPartitionFeature
     public void Apply(Partition partition, LogEntry entry, ParticipantCommand command)
     {
         LastResult = Ledger.Apply(command, out var ended);
-        if (command.IsCommitted is not null && _ending.GetValueOrDefault(command.Producer.Id) <= command.Number)
+
+        // After a refused withdrawal, the abort may already be in the log.
+        var hasEnded = command.IsCommitted is not null && LastResult.Error == ErrorCode.None;
+        if (hasEnded && _ending.GetValueOrDefault(command.Producer.Id) <= command.Number)
         {
             _ending.Remove(command.Producer.Id);
         }

@@ -28,6 +28,8 @@ internal sealed class PendingRecords : IPendingWork
     /// <summary>The offset below which the commit deletes all records.</summary>
     public long TrimTo { get; set; }
 
+    public bool IsEmpty => Ranges.Count == 0 && Acks.Count == 0 && TrimTo == 0;
+
     public bool Contains(long offset) => ~Ranges.BinarySearch((offset, long.MaxValue)) is > 0 and var next && offset < Ranges[next - 1].End;
 
     public void Add(LogEntry batch)

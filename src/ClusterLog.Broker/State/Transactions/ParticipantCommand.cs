@@ -10,6 +10,10 @@ namespace ClusterLog.Broker.State.Transactions;
 internal sealed partial record ParticipantCommand(
     [WireField(Inline = true)] ProducerEpoch Producer, long Number, bool? IsCommitted) : IPartitionCommand
 {
+    /// <summary>Marks an abort that fails if the transaction has work here. Needs feature level 41.</summary>
+    [WireOptional]
+    public bool IsWithdrawal { get; init; }
+
     /// <summary>The commit of the transaction that this one is chained to.</summary>
     public ParticipantCommand CommitOfPrevious(long number) =>
         new(Producer with { Epoch = Producer.Epoch - 1 }, number, IsCommitted: true);

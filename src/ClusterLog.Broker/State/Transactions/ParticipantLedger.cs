@@ -7,6 +7,8 @@ namespace ClusterLog.Broker.State.Transactions;
 /// <summary>What a transaction has done on one participant so far.</summary>
 internal interface IPendingWork
 {
+    bool IsEmpty { get; }
+
     void Write(ref WireWriter writer);
 
     void Read(ref WireReader reader);
@@ -40,6 +42,10 @@ internal sealed class ParticipantLedger<TWork>
     /// <summary>Null unless a transaction of exactly this epoch is open.</summary>
     public TWork? WorkOf(ProducerEpoch producer) => Find(producer.Id) is { } entry && entry.Producer == producer ? entry.Work : null;
 
+    public bool RefusesWithdrawal(ParticipantCommand command) =>
+        command.IsWithdrawal && Find(command.Producer.Id) is { Work.IsEmpty: false } open
+        && open.Number == command.Number;
+
     /// <param name="ended">If this ends an open transaction, its work, which the caller commits or discards.</param>
     public TransactionResult Apply(ParticipantCommand command, out TWork? ended)
     {
@@ -51,6 +57,11 @@ internal sealed class ParticipantLedger<TWork>
                 : open is not null || (_ended.TryGetValue(id, out var number) && command.Number <= number) ? TransactionResult.NotOpen(command.Producer)
                 : _open.Count < OpenMax && _open.TryAdd(id, new(command.Producer, command.Number, new())) ? default
                 : new(ErrorCode.TooManyRequests, $"A partition has at most {OpenMax} open transactions.");
+        }
+
+        if (RefusesWithdrawal(command))
+        {
+            return TransactionResult.InUse;
         }
 
         if (open?.Number == command.Number)

@@ -57,6 +57,15 @@ internal enum TransactionVerb
     /// Needs <see cref="FeatureLevel.ChainedTransactions"/>.
     /// </summary>
     CommitAndChain = 13,
+
+    /// <summary>
+    /// As <see cref="CommitAndBump"/>, and opens a next transaction that the Kafka client knows nothing of.
+    /// Needs <see cref="FeatureLevel.ChainedTransactions"/>.
+    /// </summary>
+    CommitAndOffer = 14,
+
+    /// <summary>The number of an offered transaction that has timed out without a known use.</summary>
+    Withdraw = 15,
 }
 
 /// <summary>An entry of a coordinator's log. Repeating one is harmless.</summary>
@@ -81,8 +90,8 @@ internal sealed partial record TransactionCommand(
     [WireOptional(Inline = true)]
     public IdOwner Owner { get; init; }
 
-    public bool IsCommit() =>
-        Verb is TransactionVerb.Commit or TransactionVerb.CommitAndBump or TransactionVerb.CommitAndChain;
+    public bool IsCommit() => Verb is TransactionVerb.Commit or TransactionVerb.CommitAndBump
+        or TransactionVerb.CommitAndChain or TransactionVerb.CommitAndOffer;
 }
 
 /// <summary>What a command came to on a coordinator or a participant. The default is success.</summary>
@@ -90,6 +99,9 @@ internal readonly record struct TransactionResult(ErrorCode Error, string? Messa
 {
     /// <summary>On a coordinator, the id's state afterwards.</summary>
     public TransactionState? State { get; init; }
+
+    /// <summary>A participant's answer to the withdrawal of a transaction that has work there.</summary>
+    public static TransactionResult InUse => new(ErrorCode.InvalidArgument, "The offered transaction is in use.");
 
     public static TransactionResult NotOpen(ProducerEpoch producer) =>
         new(ErrorCode.TransactionNotOpen, $"The transaction of {producer} has ended, has timed out, or does not include this partition.");

@@ -72,10 +72,14 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
             command = command with { Verb = TransactionVerb.AddMany };
         }
 
-        if (command.Verb == TransactionVerb.CommitAndChain
-            && Replica.Services.FeatureLevel() < FeatureLevel.ChainedTransactions)
+        if (Replica.Services.FeatureLevel() < FeatureLevel.ChainedTransactions)
         {
-            command = command with { Verb = TransactionVerb.Commit };
+            command = command.Verb switch
+            {
+                TransactionVerb.CommitAndChain => command with { Verb = TransactionVerb.Commit },
+                TransactionVerb.CommitAndOffer => command with { Verb = TransactionVerb.CommitAndBump },
+                _ => command,
+            };
         }
 
         var hasTenants = Replica.Services.FeatureLevel() >= FeatureLevel.Tenants;
@@ -132,11 +136,13 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
         foreach (var state in Table.Ids.Values.Where(state => _serves && state.Active is not null))
         {
             // The timeout starts with a transaction's first use, which the coordinator does not see if it is chained.
-            var timeoutMs = (long)state.TimeoutMs + (state.IsChained() ? EndTransactionRequest.ChainWindowMs : 0);
+            var isOffered = state.Active!.IsOnlyOffered();
+            var windowMs = isOffered || state.IsChained() ? EndTransactionRequest.ChainWindowMs : 0L;
             if (state.Active is { IsCommitted: null } open
-                && _timeouts.HasTimedOut(open, timeoutMs, Replica.Services.Clock, nowMilliseconds))
+                && _timeouts.HasTimedOut(open, state.TimeoutMs + windowMs, Replica.Services.Clock, nowMilliseconds))
             {
-                var abort = new TransactionCommand(TransactionVerb.ForceAbort, state.Id, Argument: open.Number);
+                var verb = isOffered ? TransactionVerb.Withdraw : TransactionVerb.ForceAbort;
+                var abort = new TransactionCommand(verb, state.Id, Argument: open.Number);
                 Propose(new UnattendedProposal { DeadlineMilliseconds = nowMilliseconds + CheckIntervalMs }, abort);
             }
 

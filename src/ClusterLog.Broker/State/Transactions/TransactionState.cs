@@ -45,6 +45,9 @@ internal sealed partial record TransactionState(
     /// <summary>The outcome for a producer whose request to end a transaction has just succeeded.</summary>
     public bool HasCommitted(ProducerEpoch producer) => WasChainedBy(producer) || Last.IsCommitted;
 
+    /// <summary>For operators and clients, to whom a transaction starts with its first use.</summary>
+    public TransactionState WithoutOffer() => Active?.IsOnlyOffered() == true ? this with { Active = null } : this;
+
     internal readonly record struct Decision([WireField(Inline = true)] ProducerEpoch Producer, bool IsCommitted);
 }
 
@@ -68,8 +71,32 @@ internal sealed partial record ActiveTransaction(
     [WireOptional]
     public long Follows { get; init; }
 
+    /// <summary>The participants of an offered transaction that no Add has named yet.</summary>
+    [WireOptional]
+    public ImmutableArray<GroupId> Offered { get; init; } = [];
+
     /// <summary>What its participants must apply now, after the commit of <see cref="Follows"/>.</summary>
-    public ParticipantCommand Command => new(Producer, Number, IsCommitted);
+    public ParticipantCommand Command => new(Producer, Number, IsCommitted) { IsWithdrawal = IsWithdrawn() };
+
+    /// <summary>Whether it is offered, and no use is known. A participant can still have accepted a batch.</summary>
+    public bool IsOnlyOffered() => Offered.Length > 0 && Offered.Length == Participants.Length;
+
+    /// <summary>Whether it ends without a new epoch, provided that no participant has work.</summary>
+    public bool IsWithdrawn() => IsCommitted == false && IsOnlyOffered();
+
+    /// <summary>A withdrawn transaction is undecided until its participants have answered.</summary>
+    public bool IsUndecided() => IsCommitted is null || IsWithdrawn();
+
+    public ActiveTransaction Decide(bool commits) => this with { IsCommitted = commits, Offered = [] };
+
+    /// <summary>The transaction that this one's commit opens.</summary>
+    public ActiveTransaction Chain(long number, long startedAt) => this with
+    {
+        Producer = Producer with { Epoch = Producer.Epoch + 1 },
+        Number = number,
+        StartedAt = startedAt,
+        Follows = Number,
+    };
 
     /// <summary>Whether a participant may still lack an outcome.</summary>
     public bool IsEnding() => IsCommitted is not null || Follows != 0;

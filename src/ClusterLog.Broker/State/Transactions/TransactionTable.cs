@@ -1,5 +1,6 @@
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using static ClusterLog.Broker.State.Transactions.TransactionEndings;
 
 namespace ClusterLog.Broker.State.Transactions;
 
@@ -26,9 +27,6 @@ internal sealed class TransactionTable
     /// <summary>Kafka's epochs have 16 bits. They may wrap at an initialization, because the producer id changes too.</summary>
     private const int InitialEpochs = 1 << 14;
 
-    /// <summary>From here on a Kafka client gets a new producer id. The epochs above are left for timeouts.</summary>
-    private const int LastEpoch = 32_000;
-
     public SortedDictionary<string, TransactionState> Ids { get; } = new(StringComparer.Ordinal);
 
     public LogIndex NotedAssignment { get; set; }
@@ -53,10 +51,12 @@ internal sealed class TransactionTable
             TransactionVerb.Commit or TransactionVerb.Abort => End(state, command),
             TransactionVerb.CommitAndBump or TransactionVerb.AbortAndBump => EndAndBump(state, command),
             TransactionVerb.CommitAndChain => CommitAndChain(state, command, (long)index.Value),
+            TransactionVerb.CommitAndOffer => CommitAndOffer(state, command, (long)index.Value),
             TransactionVerb.Complete when state.Active is { Follows: not 0 } next && next.Follows == command.Argument =>
                 Done(state with { Active = next with { Follows = 0 } }),
             _ when state.Active?.Number != command.Argument => Done(state),
             TransactionVerb.ForceAbort => Done(AbortOpen(state)),
+            TransactionVerb.Withdraw => Done(Withdraw(state)),
             _ => Done(state.Active.IsCommitted is null ? state : state with { Active = null }),
         };
         if (result is { Error: ErrorCode.None, State: { } after })
@@ -91,7 +91,7 @@ internal sealed class TransactionTable
     private static bool IsFromEarlierProducer(TransactionCommand command) =>
         command is { Verb: TransactionVerb.Add or TransactionVerb.Commit or TransactionVerb.Abort }
             or { Verb: TransactionVerb.AddMany or TransactionVerb.CommitAndBump or TransactionVerb.AbortAndBump }
-            or { Verb: TransactionVerb.CommitAndChain }
+            or { Verb: TransactionVerb.CommitAndChain or TransactionVerb.CommitAndOffer }
             or { Verb: TransactionVerb.InitKafka, Argument: not -1 };
 
     // Told that its id is unknown, a client initializes it again. That would let a zombie back in.
@@ -161,10 +161,14 @@ internal sealed class TransactionTable
     {
         var producer = command.Producer with { Id = command.Argument };
         var active = state.Active ?? new(producer, index, command.At, [], IsCommitted: null);
-        active = active with { Participants = [.. active.Participants.Union(command.Participants)] };
+        active = active with
+        {
+            StartedAt = active.IsOnlyOffered() ? command.At : active.StartedAt,
+            Participants = [.. active.Participants.Union(command.Participants)],
+            Offered = active.Offered.IsEmpty ? [] : [.. active.Offered.Except(command.Participants)],
+        };
         return command.Producer != state.Producer ? Stale(state, command.Producer)
-            : active.IsEnding()
-                ? new(ErrorCode.TooManyRequests, $"The previous transaction of '{state.Id}' is still ending.")
+            : active.IsEnding() ? StillEnding(state)
             : active.Producer != producer ? Fenced(state)
             : RefuseSize(command, active.Participants.Length) ?? Done(state with { Active = active });
     }
@@ -189,82 +193,4 @@ internal sealed class TransactionTable
             ? new(ErrorCode.TooManyRequests, "The coordinator has too many large transactions open.")
             : null;
     }
-
-    // On success, HasCommitted gives the outcome of the caller's transaction, which may not be the one it asked for.
-    private static TransactionResult End(TransactionState state, TransactionCommand command)
-    {
-        if (state.WasChainedBy(command.Producer))
-        {
-            return Done(state);
-        }
-
-        if (command.Producer != state.Producer)
-        {
-            return command.Producer == state.Last.Producer && !state.KeepsEpoch ? Done(state) : Stale(state, command.Producer);
-        }
-
-        if (state.KeepsEpoch && state.Active is not { IsCommitted: null })
-        {
-            return command.Producer == state.Last.Producer ? Done(state) : TransactionResult.NotOpen(command.Producer);
-        }
-
-        return Done(Decide(state, command.IsCommit(), bumpsEpoch: !state.KeepsEpoch));
-    }
-
-    // Only a native client can end a transaction that it has not asked for. The state has room for one commit that is
-    // on its way to the participants, besides that of the open transaction.
-    private static TransactionResult CommitAndChain(TransactionState state, TransactionCommand command, long index)
-    {
-        var isHolder = command.Producer == state.Producer && command.Producer != default && !state.KeepsEpoch;
-        if (!isHolder || state.Active is not { IsCommitted: null, Follows: 0 } open)
-        {
-            return End(state, command);
-        }
-
-        var producer = open.Producer with { Epoch = open.Producer.Epoch + 1 };
-        var next = open with { Producer = producer, Number = index, StartedAt = command.At, Follows = open.Number };
-        var committed = Decide(state, commits: true, bumpsEpoch: true);
-        return Done(committed with { Active = next, ChainedBy = command.Producer });
-    }
-
-    // The caller is told the state's producer, so a replaced one must never succeed.
-    private static TransactionResult EndAndBump(TransactionState state, TransactionCommand command)
-    {
-        var caller = command.Producer;
-        if (caller != state.Producer)
-        {
-            var isHolder = caller.Id == state.Producer.Id || caller.Id == state.Nonce;
-            var isRetry = isHolder && caller == state.Last.Producer && state.Producer.Epoch < short.MaxValue;
-            return isRetry ? Done(state) : Fenced(state);
-        }
-
-        if (command.IsCommit() && state.Active is not { IsCommitted: null })
-        {
-            return TransactionResult.NotOpen(caller);
-        }
-
-        var decided = Decide(state, command.IsCommit(), bumpsEpoch: true);
-        return caller.Epoch < LastEpoch
-            ? Done(decided)
-            : Done(decided with { Producer = new(command.Argument, 0), Nonce = caller.Id });
-    }
-
-    // Always a new epoch: the client does not know, and would otherwise commit the rest of its records as a new transaction.
-    private static TransactionState AbortOpen(TransactionState state) =>
-        state.Active is { IsCommitted: null } ? Decide(state, commits: false, bumpsEpoch: true) : state;
-
-    private static TransactionState Decide(TransactionState state, bool commits, bool bumpsEpoch) => state with
-    {
-        Producer = bumpsEpoch ? state.Producer with { Epoch = state.Producer.Epoch + 1 } : state.Producer,
-        Active = state.Active is { IsCommitted: null } open ? open with { IsCommitted = commits } : state.Active,
-        Last = new(state.Producer, commits),
-    };
-
-    private static TransactionResult Stale(TransactionState state, ProducerEpoch producer) =>
-        producer.Id == state.Producer.Id && !state.KeepsEpoch ? TransactionResult.NotOpen(producer) : Fenced(state);
-
-    private static TransactionResult Fenced(TransactionState state) =>
-        new(ErrorCode.ProducerFenced, $"Transactional id '{state.Id}' has a newer producer or epoch.");
-
-    private static TransactionResult Done(TransactionState state) => new() { State = state };
 }

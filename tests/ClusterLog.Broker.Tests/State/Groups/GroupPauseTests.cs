@@ -79,14 +79,14 @@ public sealed class GroupPauseTests
     {
         var (producer, createdAt) = (new ProducerEpoch(7, 0), _script.Group.Topics["t"].CreatedAt);
         var offset = new CommittedOffset("t", createdAt, 0, _script.Grant("a", 0).Epoch, 3, "");
-        _script.Apply(new GroupParticipantCommand(new(producer, 1, IsCommitted: null)));
+        _script.Apply(new GroupParticipantCommand(producer, 1, IsCommitted: null));
         _script.Apply(new CommitCommand("g", "a", _script.Now, _script.Limits, [offset]) { Transaction = producer });
         Pause(true);
         _script.Obey("a");
 
         Assert.Equal(ErrorCode.GroupNotEmpty, _script.Commit("", 0, 0));
         Assert.Equal(ErrorCode.None, _script.Commit("", 1, 0));
-        _script.Apply(new GroupParticipantCommand(new(producer, 1, IsCommitted: true)));
+        _script.Apply(new GroupParticipantCommand(producer, 1, IsCommitted: true));
         Assert.Equal(ErrorCode.None, _script.Commit("", 0, 0));
         Assert.Equal(0, _script.Group.Topics["t"].Partitions[0].Offset);
     }

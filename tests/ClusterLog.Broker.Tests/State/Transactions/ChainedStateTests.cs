@@ -74,6 +74,57 @@ public sealed class ChainedStateTests
         Assert.Equal(open.Command with { IsCommitted = true }, Chain(First).Command);
     }
 
+    [Fact]
+    public void Offer_UntilItsFirstAdd_IsHiddenAndCanBeWithdrawn()
+    {
+        var next = Offer();
+        Assert.Null(State.WithoutOffer().Active);
+
+        Add(Second);
+        Apply(new(TransactionVerb.Withdraw, "app", Argument: next.Number));
+
+        Assert.Equal(next.Command, State.WithoutOffer().Active!.Command);
+    }
+
+    [Fact]
+    public void Offer_ThatLeftAParticipantUnused_GetsNoSuccessor()
+    {
+        var next = Offer();
+
+        var ended = Apply(new(TransactionVerb.CommitAndOffer, "app", Second, Argument: 9)).State!.Active!;
+
+        Assert.Equal(next.Command with { IsCommitted = true }, ended.Command);
+    }
+
+    [Fact]
+    public void Withdrawal_UnderWay_DelaysTheProducerAndAnswersItsLastCommit()
+    {
+        Apply(new(TransactionVerb.Withdraw, "app", Argument: Offer().Number));
+
+        Assert.Equal(ErrorCode.TooManyRequests, Add(Second).Error);
+        Assert.Equal(ErrorCode.TooManyRequests, Apply(new(TransactionVerb.CommitAndBump, "app", Second)).Error);
+        var repeated = Apply(new(TransactionVerb.CommitAndOffer, "app", First)).State!;
+        Assert.Equal((Second, true), (repeated.Producer, repeated.Last.IsCommitted));
+    }
+
+    [Fact]
+    public void Withdrawal_UnderWay_BecomesAnAbortForASuccessor()
+    {
+        var next = Offer();
+        Apply(new(TransactionVerb.Withdraw, "app", Argument: next.Number));
+
+        Apply(new(TransactionVerb.InitKafka, "app", new(8, 0), Argument: -1));
+
+        Assert.Equal(next.Command with { IsCommitted = false }, State.Active!.Command);
+    }
+
+    private ActiveTransaction Offer()
+    {
+        Open(TransactionVerb.InitKafka);
+        var next = Apply(new(TransactionVerb.CommitAndOffer, "app", First, Argument: 9)).State!.Active!;
+        return Apply(new(TransactionVerb.Complete, "app", Argument: next.Follows)).State!.Active!;
+    }
+
     private ActiveTransaction Open(TransactionVerb init = TransactionVerb.Init)
     {
         Apply(new(init, "app", First, Argument: 1));

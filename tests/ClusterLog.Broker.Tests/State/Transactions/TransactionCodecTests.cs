@@ -56,7 +56,9 @@ public sealed class TransactionCodecTests
 
     [Fact]
     public void GroupCommand_Random_RoundTrips() => Check<GroupCommand>(
-        () => Outcome() is null ? new GroupParticipantCommand(Participation()) : Commit() with { Transaction = Producer() },
+        () => Outcome() is null
+            ? GroupParticipantCommand.Of(Participation())
+            : Commit() with { Transaction = Producer() },
         static command => GroupCommandCodec.Encode(command),
         static bytes => GroupCommandCodec.Decode(bytes, out _),
         static command => command is CommitCommand commit ? [commit with { Offsets = default }, .. commit.Offsets] : [command]);
