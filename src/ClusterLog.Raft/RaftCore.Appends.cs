@@ -61,8 +61,8 @@ internal sealed partial class RaftCore
             }
 
             // A probe is always due. Otherwise an append without entries goes out to carry the commit index to a
-            // follower that can use it: at once, or with the next tick, if none with entries has done so by then. That a new
-            // leader has committed is always news.
+            // follower that can use it: at once, or with the next tick, if none with entries has done so by then. That
+            // a new leader has committed is always news.
             var canCommit = LogIndex.Min(Commit, member.Next.Previous);
             var isCommitDue = member.SentCommit < canCommit
                 && (TellsCommitAtOnce || _isCommitDue || member.SentCommit < TermStartIndex);

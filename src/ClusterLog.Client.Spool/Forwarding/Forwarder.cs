@@ -62,7 +62,8 @@ internal sealed class Forwarder(ClusterAccess access, SpoolOptions options, Spoo
 
             // Requests get the outer token, so that one partition's failure does not abandon the others' answers.
             var batches = _round.Split(plan);
-            await Parallel.ForEachAsync(batches, parallel, (batch, _) => SendAsync(plan, batch.Key, batch.Value, cancellationToken))
+            await Parallel.ForEachAsync(
+                    batches, parallel, (batch, _) => SendAsync(plan, batch.Key, batch.Value, cancellationToken))
                 .ConfigureAwait(false);
             int[] stale = [.. batches.Keys.SelectMany(partition => _done[partition].Stale).Order()];
             if (stale.Length == 0)

@@ -15,7 +15,9 @@ internal sealed record CompressedFrame(PeerFrameType Type, int Length, ReadOnlyS
     private const int LengthMin = 256;
     private const int LengthMax = 2 << 20;
 
-    /// <summary>Null unless the frame carries records and shrinks by an eighth, which compressed batches do not.</summary>
+    /// <summary>
+    /// Null unless the frame carries records and shrinks by an eighth, which compressed batches do not.
+    /// </summary>
     /// <param name="scratch">Holds the result until it is used again.</param>
     public static CompressedFrame? TryCreate(FrameBuffer frame, ArrayBufferWriter<byte> scratch)
     {
@@ -29,7 +31,8 @@ internal sealed record CompressedFrame(PeerFrameType Type, int Length, ReadOnlyS
         var plain = scratch.WrittenSpan;
         var type = (PeerFrameType)plain[1];
         var block = scratch.GetMemory(plain.Length)[..(plain.Length - (plain.Length / 8))];
-        return IsCompressible(type) && RecordCompression.TryCompress(CompressionType.Zstd, plain, block.Span, out var size)
+        return IsCompressible(type)
+            && RecordCompression.TryCompress(CompressionType.Zstd, plain, block.Span, out var size)
             ? new(type, plain.Length, new(block[..size]))
             : null;
     }

@@ -164,7 +164,9 @@ internal sealed partial class PeerConnection
         {
             case CompressedFrame compressed:
                 var inner = isJoined ? default : compressed.Expand(_mesh.Payloads);
-                return inner.IsEmpty ? "the peer sent an invalid compressed frame" : Handle(new(inner), isJoined: false);
+                return inner.IsEmpty
+                    ? "the peer sent an invalid compressed frame"
+                    : Handle(new(inner), isJoined: false);
             case PeerBundle bundle:
                 return isJoined ? "the peer sent a bundle in parts" : HandleEach(bundle);
             case SnapshotPart part:

@@ -43,7 +43,8 @@ internal sealed class PeerLink
         {
             var current = Current;
             return new PeerStatus(
-                Peer, Address, current is not null, current?.OutboundBytes ?? 0, Volatile.Read(ref _lastFailure), Counters)
+                Peer, Address, current is not null, current?.OutboundBytes ?? 0,
+                Volatile.Read(ref _lastFailure), Counters)
             {
                 Link = current?.Quality ?? default,
             };

@@ -10,7 +10,9 @@ namespace ClusterLog.Replication.Shards;
 /// </summary>
 internal sealed class CatchUpLoader(Replica replica, RaftCore core, ReplicaId peer)
 {
-    /// <summary>Reserved for an entry of unknown size. A short backlog then leaves room for other groups' reads.</summary>
+    /// <summary>
+    /// Reserved for an entry of unknown size. A short backlog then leaves room for other groups' reads.
+    /// </summary>
     private const long EntryBytesGuess = 256 << 10;
 
     private const int SnapshotsAtOnce = 4;

@@ -37,7 +37,10 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
     public bool IsServing => Services.Metadata.HasCaughtUp && !Services.IsStopping;
 
     public IReadOnlyList<int> LiveBrokers =>
-        [.. Services.Metadata.Snapshot.Brokers.Keys.Where(id => id == Services.Options.BrokerId || Services.Peers.IsConnected(new(id)))];
+    [
+        .. Services.Metadata.Snapshot.Brokers.Keys
+            .Where(id => id == Services.Options.BrokerId || Services.Peers.IsConnected(new(id))),
+    ];
 
     public long Version => (long)Services.Metadata.Snapshot.Version.Value;
 

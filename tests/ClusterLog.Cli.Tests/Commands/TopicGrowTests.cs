@@ -26,7 +26,8 @@ public sealed class TopicGrowTests : BackupTestBase
 
         var topic = await Client.Admin.DescribeTopicAsync("t", Token);
         Assert.Equal(4, topic.Partitions.Count);
-        Assert.Equal(command == "grow" ? "topic" : null, topic.Config.ToDictionary().GetValueOrDefault("compaction.scope"));
+        Assert.Equal(
+            command == "grow" ? "topic" : null, topic.Config.ToDictionary().GetValueOrDefault("compaction.scope"));
         Assert.Equal(command == "grow", _errors.Contains("has compaction.scope=topic", StringComparison.Ordinal));
         foreach (var key in keys)
         {

@@ -158,7 +158,9 @@ internal sealed class FakeCluster : IAsyncDisposable
         SignalChange();
     }
 
-    /// <summary>Replaces the topic's growths, and in the same step adds the partitions that the last one needs.</summary>
+    /// <summary>
+    /// Replaces the topic's growths, and in the same step adds the partitions that the last one needs.
+    /// </summary>
     public void Split(string name, bool isCopying, params MetadataGrowth[] growths)
     {
         lock (Gate)

@@ -259,7 +259,8 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
         // Partition 6 has an empty parent, so the wait names the ancestor that has the record.
         ParentWait forFirst = new(0, new(1));
         await UntilAsync(async () => (await WaitsOfSubscriptionAsync(name)).Count == 8);
-        Assert.Equal([null, null, forFirst, null, forFirst, null, forFirst, null], await WaitsOfSubscriptionAsync(name));
+        Assert.Equal(
+            [null, null, forFirst, null, forFirst, null, forFirst, null], await WaitsOfSubscriptionAsync(name));
     }
 
     [Fact]

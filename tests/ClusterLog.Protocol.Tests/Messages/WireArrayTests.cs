@@ -59,7 +59,15 @@ public class WireArrayTests
             plain => plain with { LeaderMs = 12, Followers = [new(1, true, false, 2, 3)], IsDisputed = true });
         HoldAppended(
             new SubscriptionPartition(1, 2, 3, 4, 5, 6, 7, 8),
-            plain => plain with { Aside = 9, Delayed = 10, Parked = 11, Produced = 12, Parent = 0, WaitsPerKey = true });
+            plain => plain with
+            {
+                Aside = 9,
+                Delayed = 10,
+                Parked = 11,
+                Produced = 12,
+                Parent = 0,
+                WaitsPerKey = true,
+            });
         HoldAppended(
             new SubscriptionPartition(1, 2, 3, 4, 5, 6, 7, 8),
             plain => plain with { Uncounted = 9, Parent = 11, SplitOffset = -1, Uninspected = 12, WaitsPerKey = true });

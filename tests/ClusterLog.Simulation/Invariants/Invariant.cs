@@ -286,7 +286,9 @@ internal enum Invariant
     /// <summary>Beside a bulk load, a small write is acknowledged within a few round trips.</summary>
     SmallWritesPassBulkLoads,
 
-    /// <summary>A returning broker gets each byte once, and catches up while the load is below the link's rate.</summary>
+    /// <summary>
+    /// A returning broker gets each byte once, and catches up while the load is below the link's rate.
+    /// </summary>
     FollowersCatchUp,
 
     /// <summary>A group with nothing to do becomes quiet.</summary>

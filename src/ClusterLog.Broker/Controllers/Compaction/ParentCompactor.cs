@@ -120,7 +120,8 @@ internal sealed class ParentCompactor(TopicInfo topic, PartitionInfo parent, Log
             return all;
         }
 
-        var end = await AskAsync(static partition => (long?)partition.HighWatermark, cancellationToken) ?? long.MaxValue;
+        var end = await AskAsync(static partition => (long?)partition.HighWatermark, cancellationToken)
+            ?? long.MaxValue;
         Dictionary<KeyDigest, LoggedKey> latest = [];
         for (var from = Math.Max(start, all.Min(static tombstone => tombstone.Split)); from < end;)
         {

@@ -128,7 +128,9 @@ internal static class GroupPlan
             && known.CreatedAt == (long)topic.Topic.CreatedAt.Value
             && known.PlannedCount == topic.Topic.Partitions.Length);
 
-    /// <summary>Whether the last plan leaves out just the waiting partitions, or keeps them with their parents.</summary>
+    /// <summary>
+    /// Whether the last plan leaves out just the waiting partitions, or keeps them with their parents.
+    /// </summary>
     private static bool Follows(ConsumerGroup group, Dictionary<string, TopicWaits>? waits)
     {
         foreach (var (name, topicWaits) in waits ?? [])

@@ -31,6 +31,7 @@ internal sealed partial record MemberInfo(
 
     /// <summary>Whether a member that says this now has to be written down anew. Where it connects from may change.</summary>
     public bool DiffersFrom(MemberInfo known) =>
-        SessionMs != known.SessionMs || Rack != known.Rack || !Subscription.Equals(known.Subscription) || Kafka != known.Kafka
+        SessionMs != known.SessionMs || Rack != known.Rack || !Subscription.Equals(known.Subscription)
+        || Kafka != known.Kafka
         || (KeepsOrder && !known.KeepsOrder);
 }

@@ -22,7 +22,9 @@ internal sealed partial class PartitionQueues
             ? splits.ParentOf(_partition.Address.Partition)
             : null;
 
-    /// <summary>Whether records are held back by what other partitions said before a time, or have yet to say.</summary>
+    /// <summary>
+    /// Whether records are held back by what other partitions said before a time, or have yet to say.
+    /// </summary>
     /// <param name="since">On the shard's clock.</param>
     public bool AwaitsRelatives(SubscriptionInfo subscription, long since)
     {

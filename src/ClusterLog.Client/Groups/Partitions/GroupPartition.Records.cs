@@ -48,7 +48,9 @@ internal sealed partial class GroupPartition
         }
     }
 
-    /// <summary>Whether all records below the offset are processed or skipped. If not, that is reported later.</summary>
+    /// <summary>
+    /// Whether all records below the offset are processed or skipped. If not, that is reported later.
+    /// </summary>
     public bool HasProcessed(long offset)
     {
         lock (_gate)

@@ -40,7 +40,9 @@ internal static class StreamKinds
             TopicClaim.None, ExportScope.None, Listing: null, Blocks: BlockResize),
     ];
 
-    /// <summary>Why a topic with one partition and this subscription should keep that count; null if it need not.</summary>
+    /// <summary>
+    /// Why a topic with one partition and this subscription should keep that count; null if it need not.
+    /// </summary>
     public static string? FindGroupObstacle(CatalogSnapshot catalog, string topic, string subscription)
     {
         // A Redis group is named like a queue whose virtual host is the stream's key.

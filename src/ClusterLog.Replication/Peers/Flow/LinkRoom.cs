@@ -4,7 +4,7 @@ namespace ClusterLog.Replication.Peers.Flow;
 /// Counts the bytes that wait for one connection, and admits the entries of all Raft groups to it. Entries that find no
 /// room stay in their log, and their groups take turns. Thread safe.
 /// </summary>
-/// <param name="bytesMax">The bound of the send queue. Admission keeps well below it, so that nothing is dropped.</param>
+/// <param name="bytesMax">The send queue's limit. Admission stays well below it, so nothing is dropped.</param>
 internal sealed class LinkRoom(long bytesMax)
 {
     /// <summary>Beside bulk data, a group may have this part of the free reserve in flight.</summary>

@@ -223,7 +223,8 @@ public sealed class PeerFaultTests : IAsyncLifetime
         Assert.True(node.Mesh.IsConnected(new(1)));
 
         // What was taken arrives whole and in order once the peer reads.
-        PeerSamples.AssertSame(message with { From = default, To = new(0, message.To.Incarnation) }, await peer.SkipPingsAsync());
+        PeerSamples.AssertSame(
+            message with { From = default, To = new(0, message.To.Incarnation) }, await peer.SkipPingsAsync());
     }
 
     [Fact]

@@ -52,7 +52,8 @@ internal sealed class ChildStarts
         {
             _storeAt = now + RetryMs;
             var group = progress.Group.Name;
-            coordinator.Propose(new StartOffsetsCommand(group, coordinator.UnixNow, coordinator.Limits, [.. Of(progress)]));
+            coordinator.Propose(
+                new StartOffsetsCommand(group, coordinator.UnixNow, coordinator.Limits, [.. Of(progress)]));
         }
     }
 

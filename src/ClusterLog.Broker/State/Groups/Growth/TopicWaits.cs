@@ -11,7 +11,9 @@ internal sealed class TopicWaits(TimeSpan commitTimeout, Action onUnordered)
     /// <summary>Each waiting partition, with its parent.</summary>
     public Dictionary<int, int> Waiting { get; private set; } = [];
 
-    /// <summary>If so, a waiting partition goes to its parent's member, which holds it back. Else nobody gets it.</summary>
+    /// <summary>
+    /// If so, a waiting partition goes to its parent's member, which holds it back. Else nobody gets it.
+    /// </summary>
     public bool IsKeptByMembers { get; private set; }
 
     /// <summary>What to ask the parents' leaders, and the wait that each answer is for.</summary>

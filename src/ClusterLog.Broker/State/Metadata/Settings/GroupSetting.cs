@@ -49,7 +49,9 @@ internal sealed partial record GroupSetting(
 
     public static GroupSetting Renew { get; } = Flag("share.renew.acknowledge.enable", "true");
 
-    /// <summary>Not Kafka's: in a grown topic, the group waits for a parent even before its first commit there.</summary>
+    /// <summary>
+    /// Not Kafka's: in a grown topic, the group waits for a parent even before its first commit there.
+    /// </summary>
     public static GroupSetting ParentsFirst { get; } = Flag("consumer.parents.first", "false");
 
     public static GroupSetting Isolation { get; } = new(
