@@ -123,7 +123,8 @@ internal sealed partial class BatchAccumulator
     /// <param name="now">The time.</param>
     /// <param name="isIdle">Whether nothing of the partition is in flight.</param>
     /// <param name="dueAt">When the open batch has lingered enough.</param>
-    public bool IsDue(long now, bool isIdle, out long dueAt, bool isBrokerBusy = false)
+    /// <param name="heldUntil">A partial batch is not due earlier.</param>
+    public bool IsDue(long now, bool isIdle, out long dueAt, long heldUntil = long.MinValue)
     {
         lock (_gate)
         {
@@ -138,13 +139,13 @@ internal sealed partial class BatchAccumulator
                 return false;
             }
 
-            if (_lingerTicks == 0 || (isBrokerBusy && !isIdle))
+            if (_lingerTicks == 0)
             {
                 // While something is in flight the batch collects; its answer wakes the sender.
                 return isIdle;
             }
 
-            dueAt = _open.OpenedAt + _lingerTicks;
+            dueAt = Math.Max(_open.OpenedAt + _lingerTicks, heldUntil);
             return now >= dueAt;
         }
     }

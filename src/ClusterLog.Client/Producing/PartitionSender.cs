@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using ClusterLog.Client.Connections;
+using ClusterLog.Client.Foundation;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
@@ -174,8 +175,18 @@ internal sealed partial class PartitionSender
         || (TryGetOpenConnection(now, out var connection)
             && _window.CanGrow(_inFlight, _sealedBatches, connection.Handshake.LargeBatches, connection.RequestCount));
 
-    private bool IsBrokerBusy(long now) => _outstanding > 0
-        && TryGetOpenConnection(now, out var connection) && connection.RequestCount >= SendWindow.BusyRequests;
+    private long HeldUntil(long now)
+    {
+        var isBrokerBusy = _outstanding > 0 && _inFlight.Count > 0
+            && TryGetOpenConnection(now, out var connection) && connection.RequestCount >= SendWindow.BusyRequests;
+        if (!isBrokerBusy)
+        {
+            return long.MinValue;
+        }
+
+        var lastSentAt = _inFlight[^1].SentAt!.Value;
+        return _window.Spacing is { } spacing ? lastSentAt + _access.Time.ToTimestamps(spacing) : long.MaxValue;
+    }
 
     private long SendNew(long now)
     {
@@ -198,7 +209,7 @@ internal sealed partial class PartitionSender
                 (_nextSequence, _isSequenceBroken) = (0, false);
             }
 
-            if (!Accumulator.IsDue(now, isIdle: _inFlight.Count == 0, out var wakeAt, IsBrokerBusy(now)))
+            if (!Accumulator.IsDue(now, isIdle: _inFlight.Count == 0, out var wakeAt, HeldUntil(now)))
             {
                 return wakeAt;
             }

@@ -8,7 +8,7 @@ namespace ClusterLog.Client.Producing;
 /// </summary>
 internal sealed class SendWindow(ProducerOptions options)
 {
-    /// <summary>With so many requests on a connection, a partial batch waits for its partition's answers.</summary>
+    /// <summary>With so many requests on a connection, a partial batch waits: see <see cref="Spacing"/>.</summary>
     public const int BusyRequests = 16;
 
     /// <summary>On a slower path, a longer queue would only bring requests closer to their timeout.</summary>
@@ -17,12 +17,33 @@ internal sealed class SendWindow(ProducerOptions options)
     // Brokers take a sequence for a retry only up to 2^24 records back.
     private const int LargeRecordsMax = 1 << 18;
 
+    // Below this, waiting for an answer costs less than the additional requests.
+    private static readonly TimeSpan LongRoundTrip = TimeSpan.FromMilliseconds(10);
+
     // Without sequences a leader cannot tell that a batch overtook another, so only one may be in flight.
     private readonly int _batchesMax = options.Idempotent ? options.RequestsInFlightPerPartitionMax : 1;
-    private bool _isFast;
+    private TimeSpan? _latest;
+    private TimeSpan? _shortest;
+
+    /// <summary>
+    /// The time between two partial batches for a busy broker that spreads the window over a long round trip. Null
+    /// if they should wait for an answer: it comes soon, or it is late because requests queue in the broker.
+    /// </summary>
+    public TimeSpan? Spacing => _shortest >= LongRoundTrip && _latest <= _shortest * 1.25
+        ? _latest / _batchesMax
+        : null;
 
     /// <summary>Takes the time from a batch's first attempt to its outcome; null after an error.</summary>
-    public void OnSettled(TimeSpan? roundTrip) => _isFast = roundTrip <= RoundTripMax;
+    public void OnSettled(TimeSpan? roundTrip)
+    {
+        _latest = roundTrip;
+
+        // After an error, the partition may have another leader.
+        if (roundTrip is null || _shortest is null || roundTrip < _shortest)
+        {
+            _shortest = roundTrip;
+        }
+    }
 
     /// <param name="inFlight">The unsettled batches, oldest first.</param>
     /// <param name="next">The number of the next batch.</param>
@@ -33,7 +54,9 @@ internal sealed class SendWindow(ProducerOptions options)
     /// <param name="requests">In flight on the connection, for all partitions. If these fill the network path, more gain nothing.</param>
     public bool CanGrow(List<ProducerBatch> inFlight, long next, int remembered, int requests)
     {
-        if (!_isFast || _batchesMax < ProducerOptions.DefaultRequestsInFlight || Math.Max(requests, next - inFlight[0].Number) >= remembered)
+        var isFast = _latest <= RoundTripMax;
+        if (!isFast || _batchesMax < ProducerOptions.DefaultRequestsInFlight
+            || Math.Max(requests, next - inFlight[0].Number) >= remembered)
         {
             return false;
         }

@@ -23,6 +23,27 @@ public sealed class SendWindowTests
         Assert.Equal(1, Fill(new() { Idempotent = false }));
     }
 
+    [Theory]
+    [InlineData(20, 100, 100)]
+    [InlineData(24, 100, 120)]
+    [InlineData(20, 500, 100)]
+    [InlineData(null, 100, 130)]
+    [InlineData(null, 9, 9)]
+    [InlineData(null, 1, 100)]
+    [InlineData(null, 100, null)]
+    [InlineData(20, 1, null, 100)]
+    public void Spacing_OnlyOnALongPathWithoutAQueue_SpreadsTheWindow(int? expectedMs, params int?[] roundTripsMs)
+    {
+        var millisecond = TimeSpan.FromMilliseconds(1);
+        var window = new SendWindow(new());
+        foreach (var roundTripMs in roundTripsMs)
+        {
+            window.OnSettled(roundTripMs * millisecond);
+        }
+
+        Assert.Equal(expectedMs * millisecond, window.Spacing);
+    }
+
     private static int Fill(
         ProducerOptions? options = null, int small = -1, int remembered = 32, int? roundTripMs = 20, int otherRequests = 0, string? messageId = null)
     {
