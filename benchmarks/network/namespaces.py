@@ -46,7 +46,7 @@ def run(*commands: str) -> None:
         subprocess.run(command.split(), check=True)
 
 
-def create() -> None:
+def create(congestion_control: str | None) -> None:
     """Creates the namespaces and devices. The caller must have network and mount namespaces of its own."""
     run("mount -t tmpfs none /run", "ip link set lo up")
     for name, value in (("ip_forward", "1"), ("conf/all/rp_filter", "0"), ("conf/default/rp_filter", "0")):
@@ -61,6 +61,8 @@ def create() -> None:
             f"{inside} ip address add {address(broker)}/24 dev eth0",
             f"{inside} ip link set eth0 up",
             f"{inside} ip route add default via 10.99.{broker}.1")
+        if congestion_control:
+            run(f"{inside} sysctl -q net.ipv4.tcp_congestion_control={congestion_control}")
     for source, target in DIRECTIONS:
         run(f"ip rule add iif veth{source} to {address(target)} lookup {source}{target}")
 

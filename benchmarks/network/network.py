@@ -44,6 +44,8 @@ def main() -> None:
                         help="of each direction of each link; 0 is no cap")
     parser.add_argument("--only", nargs="+", choices=PARTS, default=[*PARTS])
     parser.add_argument("--set", nargs="+", default=[], metavar="NAME=VALUE", help="settings of all brokers")
+    parser.add_argument("--congestion-control", metavar="NAME",
+                        help="one of net.ipv4.tcp_allowed_congestion_control; default: the host's")
     add_baseline_options(parser)
     options = parser.parse_args()
     if min(options.round_trips) <= 0 or min(options.caps) < 0:
@@ -51,7 +53,7 @@ def main() -> None:
     if "IN_SANDBOX" not in os.environ:
         sys.exit(run_in_sandbox(options))
 
-    namespaces.create()
+    namespaces.create(options.congestion_control)
     server, cli = options.binaries
     for round_trip_ms, cap in itertools.product(options.round_trips, options.caps):
         with namespaces.Links(round_trip_ms, cap) as links, LinkedCluster(links, server, cli, options.set) as cluster:

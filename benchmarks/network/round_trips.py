@@ -36,7 +36,7 @@ def produce(cluster: LinkedCluster) -> Figures:
 
 
 def busy_kafka_ms() -> list[float]:
-    """The native client holds small batches back while many are in flight. librdkafka shows the brokers' share."""
+    """The native client spaces small batches while many are in flight. librdkafka shows the brokers' share."""
     latencies: list[float] = []
 
     def note(error: object, message: Any) -> None:
@@ -48,8 +48,11 @@ def busy_kafka_ms() -> list[float]:
     for _ in range(500):
         for partition in range(16):
             producer.produce("busy", bytes(100), partition=partition)
-        producer.poll(0)
-        time.sleep(0.01)
+
+        # A latency ends when its report is polled, so a sleep would add to it.
+        next_round = time.monotonic() + 0.01
+        while (seconds := next_round - time.monotonic()) > 0:
+            producer.poll(max(seconds, 0.001))
     producer.flush()
     return latencies[len(latencies) // 3:]
 
