@@ -214,8 +214,10 @@ internal sealed partial class BrokerConnection : IAsyncDisposable
             ResponseBytesMax = _options.ResponseBytesMax,
             ReadsKafkaBatches = true,
         };
+
+        // The token ends the wait first, so that a slow handshake is always reported in the same way.
         _handshake = await SendAsync<HandshakeRequest, HandshakeResponse>(
-            hello, _options.ConnectTimeout, cancellationToken).ConfigureAwait(false);
+            hello, 2 * _options.ConnectTimeout, cancellationToken).ConfigureAwait(false);
         _takesProduceMany = Serves<ProduceManyRequest>();
         _takesTraces = _handshake.Apis.Any(static range =>
             range is { Api: ApiKey.Traced, VersionMin: <= ApiRegistry.TracedVersion, VersionMax: >= ApiRegistry.TracedVersion });
