@@ -1,6 +1,5 @@
 using System.Net;
 using System.Security.Cryptography;
-using ClusterLog.Broker.Controllers.Accounts;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.Hosting.Http;
 using ClusterLog.Broker.Services;
@@ -241,23 +240,8 @@ internal sealed class LocalBroker(GatewayAccess broker) : ILocalBroker
             () => Security.Users.GetValueOrDefault(user)?.CredentialVersion == account.CredentialVersion)
         : null;
 
-    public Credentials CredentialsOf(Session session, bool isRouting)
-    {
-        // Older brokers reject a ticket whose user has no account.
-        var level = Security.Users.ContainsKey(session.User) ? FeatureLevel.Gateways : FeatureLevel.Tenants;
-        var usesTickets = isRouting || Services.Metadata.Snapshot.FeatureLevel >= level;
-        return usesTickets && Services.Options.Authentication.Mode != AuthenticationMode.Off
-            ? Session.WithTickets(session.User, Issue, () => session.IsValid).Credentials
-            : session.Credentials;
-
-        // The version is read first, so a session from before a password change cannot get a ticket for the new one.
-        string Issue()
-        {
-            var version = Security.Users.GetValueOrDefault(session.User)?.CredentialVersion;
-            var holder = new LoginTickets.Holder(session.User, version ?? LoginTickets.Holder.NoAccount);
-            return session.IsValid ? Services.Tickets.Issue(holder with { IsRouting = isRouting }) : "ended";
-        }
-    }
+    public Credentials CredentialsOf(Session session, bool isRouting) =>
+        LocalCredentials.Of(Services, session, isRouting);
 
     public IDisposable CountConnection(string user)
     {
