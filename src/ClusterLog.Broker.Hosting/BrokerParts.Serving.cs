@@ -194,6 +194,7 @@ internal sealed partial class BrokerParts
         : partition.Topic == InternalTopics.Transactions ? new TransactionCoordinator(partition, (group, state) => Clients.Transactions.FinishAsync(group, state))
         {
             Tenants = () => Groups.Metadata().Security.Tenants,
+            CheckOffer = (group, state) => Clients.Transactions.CheckOfferAsync(group, state),
         }
         : new GroupCoordinator(partition, Groups);
 

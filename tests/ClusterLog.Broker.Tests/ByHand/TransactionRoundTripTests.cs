@@ -24,6 +24,7 @@ public sealed class TransactionRoundTripTests : IShards, IAsyncDisposable
     private readonly PartitionInfo _coordinator = Info(3);
     private readonly HandBroker[] _brokers;
     private readonly TransactionDriver _driver;
+    private int _offerChecks;
 
     public TransactionRoundTripTests()
     {
@@ -31,7 +32,10 @@ public sealed class TransactionRoundTripTests : IShards, IAsyncDisposable
         foreach (var broker in _brokers)
         {
             Array.ForEach(_partitions, partition => broker.Open(partition));
-            broker.Open(new TransactionCoordinator(_coordinator, finish: static (_, _) => { }));
+            broker.Open(new TransactionCoordinator(_coordinator, finish: static (_, _) => { })
+            {
+                CheckOffer = (_, _) => _offerChecks++,
+            });
         }
 
         Array.ForEach([.. _partitions, _coordinator], partition => _cluster.AwaitLeader(partition.Group));
@@ -97,6 +101,43 @@ public sealed class TransactionRoundTripTests : IShards, IAsyncDisposable
         Assert.All(_partitions, one => Assert.Empty(LeaderOf(one.Group).Partition(one).Transactions!.Ledger.Open));
         CountCommits(() => AddAsync(epoch: 1));
         Produce(epoch: 1);
+    }
+
+    [Fact]
+    public void Offer_WithoutAnAdd_IsCheckedLongBeforeItsTimeout()
+    {
+        Offer();
+
+        _cluster.Tick(15);
+        Assert.Equal(0, _offerChecks);
+        _cluster.Tick(15);
+        Assert.NotEqual(0, _offerChecks);
+    }
+
+    [Fact]
+    public void CheckOffer_Unused_WithdrawsIt()
+    {
+        Offer();
+
+        CountCommits(() => _driver.CheckOfferAsync(_coordinator.Group, State));
+        _cluster.Settle();
+
+        Assert.True(State.Active!.IsWithdrawn());
+    }
+
+    [Fact]
+    public void CheckOffer_WithUnreportedRecords_KeepsTheTransaction()
+    {
+        Offer();
+        Produce(epoch: 1);
+
+        CountCommits(() => _driver.CheckOfferAsync(_coordinator.Group, State));
+        _cluster.Settle();
+
+        Assert.Empty(State.Active!.Offered);
+        CountCommits(() => EndAsync(TransactionVerb.CommitAndBump, epoch: 1));
+        Assert.True(State.Last.IsCommitted);
+        Assert.All(_partitions, one => Assert.Equal(2, LeaderOf(one.Group).Partition(one).StableOffset));
     }
 
     [Fact]

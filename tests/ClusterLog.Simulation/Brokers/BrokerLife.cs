@@ -121,6 +121,7 @@ internal sealed partial class BrokerLife : IShardSet, IColdReads
                     {
                         IdsMax = EvictionClients.IdsMax,
                         Tenants = static () => EvictionClients.Tenants,
+                        CheckOffer = (group, state) => Transactions.CheckOfferAsync(group, state),
                     }
                 : new Partition(info, info.Topic == EvictionClients.Topic ? evicting : partitions),
             OnLost = Repairer.OnLost,

@@ -81,6 +81,12 @@ internal sealed class ParticipantLink(int broker, IShards shards, IPeerRequests 
 
     private async Task<LetterResponse> ApplyAsync(ParticipantRequest request)
     {
+        if (request.Command.IsWithdrawal)
+        {
+            // Before the entry, so that no later batch skips its Add.
+            Openings.Remove(request.Group, request.Command.Producer);
+        }
+
         // The second entry is proposed without waiting for the first, so one round trip commits both.
         var previous = request.Follows == 0
             ? Task.FromResult(default(TransactionResult))

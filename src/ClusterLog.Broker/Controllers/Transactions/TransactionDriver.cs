@@ -18,6 +18,7 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
     private readonly Dictionary<(GroupId Coordinator, long Number), Task<bool>> _finishing = [];
+    private readonly Dictionary<(GroupId Coordinator, long Number), Task> _checking = [];
     private readonly HashSet<Task> _reporting = [];
     private readonly CancellationTokenSource _stopping = new();
 
@@ -73,13 +74,31 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
         }
     }
 
+    /// <summary>
+    /// Asks the participants of an offered transaction whether it is used. If so, it logs the Add that has not arrived,
+    /// and otherwise withdraws the offer. Concurrent calls share the work.
+    /// </summary>
+    public Task CheckOfferAsync(GroupId coordinator, TransactionState state)
+    {
+        var key = (coordinator, state.Active!.Number);
+        lock (_finishing)
+        {
+            if (!_stopping.IsCancellationRequested && !_checking.ContainsKey(key))
+            {
+                _checking[key] = RunCheckAsync(coordinator, state, _stopping.Token);
+            }
+
+            return _checking.GetValueOrDefault(key, Task.CompletedTask);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
         Task running;
         lock (_finishing)
         {
-            running = Task.WhenAll([.. _finishing.Values, .. _reporting]);
+            running = Task.WhenAll([.. _finishing.Values, .. _checking.Values, .. _reporting]);
         }
 
         await running;
@@ -88,6 +107,11 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
 
     private static long LatestDecided(ActiveTransaction active) =>
         active.IsCommitted is null ? active.Follows : active.Number;
+
+    private static bool IsInUse(TransactionResult result) => result.Error == TransactionResult.InUse.Error;
+
+    private static bool IsDone(TransactionResult result) =>
+        result.Error is ErrorCode.None or ErrorCode.UnknownPartition;
 
     private async Task<AddAnswer> AddAsync(AddQuestion question, CancellationToken cancellationToken)
     {
@@ -102,7 +126,7 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
         return answer;
     }
 
-    // No outcome depends on this Add. If it is lost, a commit still reaches the participants, and so does a withdrawal.
+    // No outcome depends on this Add. If it is lost, a commit still reaches the participants, and so does a check.
     private void ReportUse(AddQuestion question)
     {
         lock (_finishing)
@@ -138,16 +162,15 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
             var command = active.Command;
             var requests = active.Participants.Select(group => new ParticipantRequest(group, command, active.Follows));
             var results = await SendAsync(requests, cancellationToken);
-            if (command.IsWithdrawal && results.Any(static result => result.Error == TransactionResult.InUse.Error))
+            if (command.IsWithdrawal && results.Any(IsInUse))
             {
-                // The producer has used it, so this is an ordinary timeout.
-                Post(TransactionVerb.ForceAbort);
+                // The producer has used it, and other participants may have ended it already.
+                Post(coordinator, new(TransactionVerb.ForceAbort, id, Argument: number));
                 return false;
             }
 
             // Nobody waits for this entry. The next transaction is logged behind it, and the coordinator calls again if it is lost.
-            return results.All(static result => result.Error is ErrorCode.None or ErrorCode.UnknownPartition)
-                && Post(TransactionVerb.Complete);
+            return results.All(IsDone) && Post(coordinator, new(TransactionVerb.Complete, id, Argument: number));
         }
         catch (OperationCanceledException)
         {
@@ -160,15 +183,46 @@ internal sealed class TransactionDriver(ParticipantLink link, IShards shards, Ti
                 _finishing.Remove((coordinator, number));
             }
         }
+    }
 
-        bool Post(TransactionVerb verb)
+    private async Task RunCheckAsync(GroupId coordinator, TransactionState state, CancellationToken cancellationToken)
+    {
+        var offer = state.Active!;
+        try
         {
-            var work = new TransactionWork<TransactionCommand>(coordinator, new(verb, id, Argument: number))
+            // Off the coordinator's shard, and out of the lock.
+            await Task.Yield();
+            var question = offer.Command with { IsWithdrawal = true };
+            var results = await SendAsync(offer.Participants, question, cancellationToken);
+            var used = offer.Participants.Where((_, index) => IsInUse(results[index])).ToArray();
+            if (used.Length > 0)
             {
-                DeadlineMilliseconds = time.GetMilliseconds() + RoundMs,
-            };
-            return shards.Post(coordinator, work);
+                var add = new TransactionCommand(TransactionVerb.Add, state.Id, state.Producer, offer.Producer.Id);
+                Post(coordinator, add with { Participants = [.. used] });
+            }
+            else if (results.All(IsDone))
+            {
+                Post(coordinator, new(TransactionVerb.Withdraw, state.Id, Argument: offer.Number));
+            }
         }
+        catch (OperationCanceledException)
+        {
+            // The broker is stopping.
+        }
+        finally
+        {
+            lock (_finishing)
+            {
+                _checking.Remove((coordinator, offer.Number));
+            }
+        }
+    }
+
+    private bool Post(GroupId coordinator, TransactionCommand command)
+    {
+        var deadline = time.GetMilliseconds() + RoundMs;
+        var work = new TransactionWork<TransactionCommand>(coordinator, command) { DeadlineMilliseconds = deadline };
+        return shards.Post(coordinator, work);
     }
 
     private async Task<TransactionResult[]> SendAsync(

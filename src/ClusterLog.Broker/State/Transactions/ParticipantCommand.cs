@@ -10,7 +10,10 @@ namespace ClusterLog.Broker.State.Transactions;
 internal sealed partial record ParticipantCommand(
     [WireField(Inline = true)] ProducerEpoch Producer, long Number, bool? IsCommitted) : IPartitionCommand
 {
-    /// <summary>Marks an abort that fails if the transaction has work here. Needs feature level 41.</summary>
+    /// <summary>
+    /// Makes the command fail if the transaction has work here. An abort then withdraws an unused transaction, and
+    /// opening it again only asks whether it is used. Needs feature level 41.
+    /// </summary>
     [WireOptional]
     public bool IsWithdrawal { get; init; }
 

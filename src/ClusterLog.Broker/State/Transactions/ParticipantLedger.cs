@@ -51,17 +51,17 @@ internal sealed class ParticipantLedger<TWork>
     {
         var (id, open) = (command.Producer.Id, Find(command.Producer.Id));
         ended = null;
+        if (RefusesWithdrawal(command))
+        {
+            return TransactionResult.InUse;
+        }
+
         if (command.IsCommitted is null)
         {
             return open?.Number == command.Number ? default
                 : open is not null || (_ended.TryGetValue(id, out var number) && command.Number <= number) ? TransactionResult.NotOpen(command.Producer)
                 : _open.Count < OpenMax && _open.TryAdd(id, new(command.Producer, command.Number, new())) ? default
                 : new(ErrorCode.TooManyRequests, $"A partition has at most {OpenMax} open transactions.");
-        }
-
-        if (RefusesWithdrawal(command))
-        {
-            return TransactionResult.InUse;
         }
 
         if (open?.Number == command.Number)

@@ -64,7 +64,7 @@ internal enum TransactionVerb
     /// </summary>
     CommitAndOffer = 14,
 
-    /// <summary>The number of an offered transaction that has timed out without a known use.</summary>
+    /// <summary>The number of an offered transaction without a known use.</summary>
     Withdraw = 15,
 }
 

@@ -20,6 +20,9 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
     private const long CheckIntervalMs = 500;
     private const long PauseMsMax = 5_000;
 
+    /// <summary>The time in which an offer can be used at once, and as much again for the Add that reports it.</summary>
+    private const long OfferMs = 2 * EndTransactionRequest.ChainWindowMs;
+
     private readonly TransactionTimeouts _timeouts = new();
     private bool _serves;
     private long _pausedUntil = long.MinValue;
@@ -35,6 +38,9 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
 
     /// <summary>Gives the tenants that this broker knows.</summary>
     public Func<TenantTable> Tenants { get; init; } = static () => TenantTable.Empty;
+
+    /// <summary>Withdraws an offer if it is unused. Called again while that is unknown; must not block.</summary>
+    public Action<GroupId, TransactionState> CheckOffer { get; init; } = static (_, _) => { };
 
     public PartitionInfo Address { get; private set; } = address;
 
@@ -144,6 +150,12 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
                 var verb = isOffered ? TransactionVerb.Withdraw : TransactionVerb.ForceAbort;
                 var abort = new TransactionCommand(verb, state.Id, Argument: open.Number);
                 Propose(new UnattendedProposal { DeadlineMilliseconds = nowMilliseconds + CheckIntervalMs }, abort);
+            }
+            else if (isOffered && !state.Active.IsEnding()
+                && _timeouts.HasTimedOut(state.Active, OfferMs, Replica.Services.Clock, nowMilliseconds))
+            {
+                // Otherwise it would keep its slots, and the next transaction would depend on its participants.
+                CheckOffer(Replica.Group, state);
             }
 
             Watch(state);
