@@ -137,7 +137,7 @@ internal sealed partial class GroupCoordinator
             return;
         }
 
-        foreach (var ended in _sessions.TakeEnded(nowMilliseconds))
+        foreach (var ended in _sessions.TakeEnded(nowMilliseconds, IsStable))
         {
             string[] members = [.. ended];
             Replica.Services.Logger.SessionsEnded(ended.Key, members.Length, string.Join(", ", members.Take(NamedMax)));
@@ -155,6 +155,8 @@ internal sealed partial class GroupCoordinator
         _planner.Run(nowMilliseconds);
         CallIfDue();
     }
+
+    private bool IsStable(string group) => Find(group)?.Classic?.Phase == ClassicPhase.Stable;
 
     /// <summary>This replica leads and has applied all that came before: every member gets a whole session.</summary>
     private void BeginToServe()

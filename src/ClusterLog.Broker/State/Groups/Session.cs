@@ -13,8 +13,8 @@ internal sealed class Session(string group, Member member)
     private const int DeposedLeaderMilliseconds = 2_000;
 
     /// <summary>
-    /// Kafka's default session. A client that gets its session from the broker, as with KIP-848, may wait for a frozen
-    /// broker until its request timeout, 30 s by default, however short that session is.
+    /// Kafka's default session. A client may wait for a frozen broker until its request timeout, 30 s by default,
+    /// however short its session is.
     /// </summary>
     private const int KafkaFailoverMilliseconds = 45_000;
 
@@ -30,6 +30,9 @@ internal sealed class Session(string group, Member member)
     /// still, what its members have sent is only now read.
     /// </summary>
     public bool IsMissed { get; set; }
+
+    /// <summary>Until then an inherited classic member may be silent, unless its group is rebalancing.</summary>
+    public long GraceEndsAt { get; private set; } = long.MinValue;
 
     /// <summary>For the table: when the session is looked at next.</summary>
     public long LookAt { get; set; }
@@ -53,15 +56,23 @@ internal sealed class Session(string group, Member member)
     public (long Epoch, long Since) Revoking { get; set; }
 
     /// <summary>The member lives: it has a whole session from now on.</summary>
-    public void Renew(long nowMilliseconds) => (EndsAt, IsMissed) = (nowMilliseconds + Member.Info.SessionMs, false);
+    public void Renew(long nowMilliseconds)
+    {
+        EndsAt = nowMilliseconds + Member.Info.SessionMs;
+        GraceEndsAt = long.MinValue;
+        IsMissed = false;
+    }
 
     /// <summary>The member joined under an earlier leader, and needs time to find this one.</summary>
     public void Inherit(long nowMilliseconds)
     {
         var sessionMs = Member.Info.SessionMs;
-
-        // A classic client gives up after its session. librdkafka then joins with a new id, which waits for this one.
-        if (Member.Info.Kafka is not (null or ClassicMember))
+        if (Member.Info.Kafka is ClassicMember)
+        {
+            // Java's client keeps looking. But librdkafka joins with a new id, and that rebalance waits for this one.
+            GraceEndsAt = nowMilliseconds + KafkaFailoverMilliseconds;
+        }
+        else if (Member.Info.Kafka is not null)
         {
             sessionMs = Math.Max(sessionMs, KafkaFailoverMilliseconds);
         }

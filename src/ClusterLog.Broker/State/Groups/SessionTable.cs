@@ -80,7 +80,8 @@ internal sealed class SessionTable
     }
 
     /// <summary>The members whose sessions have ended, by group. They are named again if they stay.</summary>
-    public IEnumerable<IGrouping<string, string>> TakeEnded(long nowMilliseconds)
+    /// <param name="isStable">Whether a classic group is not rebalancing.</param>
+    public IEnumerable<IGrouping<string, string>> TakeEnded(long nowMilliseconds, Func<string, bool> isStable)
     {
         var ended = new List<Session>();
         while (_queue.TryPeek(out var session, out var lookAt) && lookAt <= nowMilliseconds)
@@ -101,7 +102,7 @@ internal sealed class SessionTable
                 // A heartbeat can bring the end of an inherited session forward.
                 LookLater(session, Math.Min(session.EndsAt, nowMilliseconds + session.Member.Info.SessionMs));
             }
-            else if (!session.IsMissed)
+            else if (!session.IsMissed || (session.GraceEndsAt > nowMilliseconds && isStable(session.Group)))
             {
                 session.IsMissed = true;
                 LookLater(session, nowMilliseconds + LookAgainMilliseconds);

@@ -16,7 +16,7 @@ public sealed class InheritedSessionTests : IDisposable
     public void Dispose() => _groups.Dispose();
 
     [Theory]
-    [InlineData(true, 3)]
+    [InlineData(true, 43)]
     [InlineData(false, 45)]
     public void KafkaMember_ThatWaitsForTheFrozenBroker_HasTimeToFindTheNewLeader(bool isClassic, int waitSeconds)
     {
@@ -27,6 +27,21 @@ public sealed class InheritedSessionTests : IDisposable
         Assert.Equal(1, MemberCount);
         _groups.Cluster.Tick(3 * TicksPerSecond);
         Assert.Equal(0, MemberCount);
+    }
+
+    [Fact]
+    public void ClassicMember_ThatARebalanceWaitsFor_HasOnlyItsSession()
+    {
+        JoinKafka(isClassic: true);
+        FailOver();
+        _groups.Cluster.Tick(10 * TicksPerSecond);
+
+        var join = Ask<Task<ClassicView>>((work, machine) =>
+            machine.Classic.Join(work, "g", KafkaCommandsTests.Classic("b"), isNew: true));
+        _groups.Cluster.Tick(TicksPerSecond);
+
+        Assert.True(join.IsCompleted);
+        Assert.Equal(["b"], _groups.Machine.Find("g")!.Members.Keys);
     }
 
     [Fact]
