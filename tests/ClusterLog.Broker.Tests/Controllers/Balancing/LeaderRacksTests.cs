@@ -160,6 +160,7 @@ public sealed class LeaderRacksTests
     [Theory]
     [InlineData("a,,b")]
     [InlineData("a,any")]
+    [InlineData("none,a")]
     [InlineData("a\nb")]
     public void Setting_WithABadList_IsRefused(string racks) =>
         Assert.Throws<BrokerException>(() => TopicConfigText.Parse([new("leader.racks", racks)]));

@@ -49,7 +49,7 @@ internal sealed class LeaderRacks(ImmutableSortedDictionary<int, BrokerInfo> bro
         var names = text.Split(',');
         return text.Length <= MetadataLimits.BrokerTextLengthMax
             && !text.Any(char.IsControl)
-            && (names.Length == 1 || names.All(static name => name is not ("" or Any)));
+            && (names.Length == 1 || names.All(static name => name is not ("" or Any or SettingText.None)));
     }
 
     /// <summary>The racks that apply to a topic, as text; empty if any will do.</summary>
