@@ -27,7 +27,7 @@ internal sealed class FullLinkWorkload(World world) : IWorkload
     private const long Second = WorldSettings.Second;
 
     private readonly SimulatedRandom _random = ClusterWorkload.RandomOf(world, 0);
-    private readonly HashSet<(GroupId, LogIndex)> _sentEntries = [];
+    private readonly HashSet<(ReplicaId, GroupId, LogIndex)> _sentEntries = [];
     private string? _missing = "the topics have no leaders";
     private bool _isFull;
     private int _returning;
@@ -82,12 +82,12 @@ internal sealed class FullLinkWorkload(World world) : IWorkload
     public void OnMessage(SimulatedBroker sender, GroupId group, RaftMessage message)
     {
         Require(!_isFull || message is not PreVoteRequest, Invariant.FullLinksDeposeNoLeader, $"{sender} campaigns");
-        if (message is AppendRequest append && message.To.Value == _returning)
+        if (message is AppendRequest append && (_isFull || message.To.Value == _returning))
         {
             foreach (var entry in append.Entries)
             {
                 _sentBytes += entry.SizeBytes;
-                _distinctBytes += _sentEntries.Add((group, entry.Index)) ? entry.SizeBytes : 0;
+                _distinctBytes += _sentEntries.Add((message.To, group, entry.Index)) ? entry.SizeBytes : 0;
             }
         }
     }
@@ -100,7 +100,7 @@ internal sealed class FullLinkWorkload(World world) : IWorkload
     private async Task FillLinksAsync()
     {
         _isFull = true;
-        var bulk = ProduceBulkAsync(2 * Partitions * LinkRate, 3 * Second);
+        var bulk = ProduceBulkAsync(2 * Partitions * LinkRate, 5 * Second);
         var (calls, settings) = (new TransactionCalls(world, _random), world.Settings);
 
         // On links this thin, the first window and a frame, in each direction, take longer than the target delay.
@@ -118,6 +118,7 @@ internal sealed class FullLinkWorkload(World world) : IWorkload
         }
 
         _isFull = false;
+        RequireSentOnce("the followers were");
     }
 
     private async Task ReturnBrokerAsync()
@@ -138,10 +139,17 @@ internal sealed class FullLinkWorkload(World world) : IWorkload
             await ProduceBulkAsync(LinkRate * 3 / 4, Second / 2);
         }
 
+        RequireSentOnce($"{broker} was");
+    }
+
+    private void RequireSentOnce(string subject)
+    {
         Require(
             _sentBytes <= _distinctBytes * 1.1,
             Invariant.FollowersCatchUp,
-            $"{broker} was sent {_sentBytes} bytes for a backlog of {_distinctBytes}");
+            $"{subject} sent {_sentBytes} bytes for a backlog of {_distinctBytes}");
+        _sentBytes = 0;
+        _distinctBytes = 0;
     }
 
     private async Task ProduceBulkAsync(long bytesPerSecond, long duration)
