@@ -73,7 +73,7 @@ BENCHMARKS = {
         "encryption at rest, consume, MB/s": "Encryption at rest, consume",
         "p99 beside a client over its quota, ms": "p99 latency beside a client over its quota, relative to alone",
     }, steal_max=WRITING_STEAL_PERCENT_MAX),
-    "amqp-exchange": Benchmark("other", "amqp-gateway 5 --only exchange", {
+    "amqp-exchange": Benchmark("amqp", "amqp-gateway 5 --only exchange", {
         "publish per second": "AMQP: confirmed publishing, messages/s",
         "exchange ratio": "AMQP: throughput through an exchange, relative to the default exchange"}),
     "redis-xadd": Benchmark("other", "redis-xadd 5 2", {
