@@ -61,8 +61,8 @@ namespace ClusterLog.Replication.Foundation.Features;
 /// 39     the settings ordered.growth, compaction.scope, holds.redriven and consumer.parents.first; growth fences
 ///        (partition command 124); members that keep key order; held keys (peer question 119); a full queue refuses a
 ///        broker's batch that would exceed its limit
-/// 40     the setting leader.racks, and brokers' leader racks; leaders avoid slow links (peer questions 120 and 121)
-/// 41     chained transactions (transaction verb 13, and its state)
+/// 40     the setting leader.racks, and brokers' leader racks; leaders avoid slow links (peer questions 125 and 126)
+/// 41     chained and offered transactions (transaction verbs 13 to 15, their state, and withdrawals)
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
