@@ -24,7 +24,6 @@ from queues import PROJECT
 
 import samples
 
-# The bulk load is last, so that what it leaves in queues delays no other part.
 PARTS: dict[str, Callable[[LinkedCluster], Figures]] = {
     "produce": round_trips.produce,
     "amqp": round_trips.amqp,
@@ -55,12 +54,15 @@ def main() -> None:
 
     namespaces.create(options.congestion_control)
     server, cli = options.binaries
-    for round_trip_ms, cap in itertools.product(options.round_trips, options.caps):
+
+    # Leaders are balanced over all topics, so the bulk load's are spread evenly only in a new cluster.
+    wanted = [name for name in PARTS if name in options.only]
+    series = [list(names) for _, names in itertools.groupby(wanted, lambda name: name == "bulk")]
+    for round_trip_ms, cap, names in itertools.product(options.round_trips, options.caps, series):
         with namespaces.Links(round_trip_ms, cap) as links, LinkedCluster(links, server, cli, options.set) as cluster:
             report(str(links), {"plain TCP, MB/s": cluster.tcp_rate})
-            for name, measure in PARTS.items():
-                if name in options.only:
-                    report(f"{links}, {name}", measure(cluster))
+            for name in names:
+                report(f"{links}, {name}", PARTS[name](cluster))
 
 
 def run_in_sandbox(options: argparse.Namespace) -> int:
