@@ -108,6 +108,7 @@ internal sealed class LinkSender : IDisposable
         {
             _readyWeight += frame.SizeBytes;
             _window.OnEcho(received.Echo, received.At);
+            _outbound.Room.FollowRate(_window.BytesPerSecond);
             _outbound.Room.IsLong = _window.RoundTrip >= LongRoundTrip;
             MarkIfDue(now);
         }

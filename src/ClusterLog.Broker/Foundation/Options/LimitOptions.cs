@@ -106,6 +106,6 @@ internal sealed class LimitOptions
     [Setting("Maximum frame size between brokers.")]
     public int PeerFrameBytesMax { get; set; } = 32 << 20;
 
-    [Setting("Maximum bytes queued per peer. Above an eighth of it, bulk data waits in the log.")]
+    [Setting("Maximum bytes queued per peer. Bulk data gets at most half, and otherwise waits in the log.")]
     public long PeerOutboundBytesMax { get; set; } = 64L << 20;
 }

@@ -10,9 +10,12 @@ internal sealed class LinkRoom(long bytesMax)
     /// <summary>Beside bulk data, a group may have this part of the free reserve in flight.</summary>
     private const int ReserveShares = 128;
 
+    private const double BulkSeconds = 0.6;
+
     private readonly Lock _lock = new();
     private readonly Queue<(long Bytes, Action Turn)> _waiting = new();
     private long _bytes;
+    private long _extraBytes;
     private int _waitingCount;
     private volatile bool _isClosed;
     private volatile bool _isLong;
@@ -20,7 +23,7 @@ internal sealed class LinkRoom(long bytesMax)
     /// <summary>The bytes that wait, are being written, or are reserved for a turn.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
-    /// <summary>Above this, only groups with little in flight may add entries.</summary>
+    /// <summary>Above this, only groups with little in flight may add entries. A fast link gets more.</summary>
     public long BulkBytesMax { get; } = Math.Max(1, bytesMax / 8);
 
     /// <summary>Whether the connection has ended.</summary>
@@ -33,10 +36,22 @@ internal sealed class LinkRoom(long bytesMax)
         set => _isLong = value;
     }
 
+    private long BytesBeyondExtra => Bytes - Volatile.Read(ref _extraBytes);
+
+    /// <summary>
+    /// Lets a fast link queue up to half of the limit. Entries that wait in the log instead soon leave memory, and
+    /// reading them again costs more than sending them.
+    /// </summary>
+    public void FollowRate(long bytesPerSecond)
+    {
+        var extraBytes = (long)(bytesPerSecond * BulkSeconds) - BulkBytesMax;
+        Volatile.Write(ref _extraBytes, Math.Clamp(extraBytes, 0, 3 * (bytesMax / 8)));
+    }
+
     /// <inheritdoc cref="Raft.ILinks.HasRoom"/>
     public bool Admits(long unsentBytes, long inflightBytes)
     {
-        var bytes = Bytes + unsentBytes;
+        var bytes = BytesBeyondExtra + unsentBytes;
         return bytes < BulkBytesMax || inflightBytes <= ((bytesMax / 2) - bytes) / ReserveShares;
     }
 
@@ -100,7 +115,7 @@ internal sealed class LinkRoom(long bytesMax)
     {
         lock (_lock)
         {
-            if ((Bytes >= BulkBytesMax && !_isClosed) || !_waiting.TryDequeue(out var next))
+            if ((BytesBeyondExtra >= BulkBytesMax && !_isClosed) || !_waiting.TryDequeue(out var next))
             {
                 return null;
             }

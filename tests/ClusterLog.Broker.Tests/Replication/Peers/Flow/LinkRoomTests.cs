@@ -20,6 +20,19 @@ public sealed class LinkRoomTests
         Assert.True(_room.Admits(unsentBytes: 0, inflightBytes: 100_000));
     }
 
+    [Theory]
+    [InlineData(10, 8)]
+    [InlineData(40, 24)]
+    [InlineData(1_000, 32)]
+    public void Admits_OnAFasterLink_MoreBulkDataUpToHalfOfTheLimit(int mibPerSecond, int expectedMib)
+    {
+        _room.FollowRate(mibPerSecond * MiB);
+
+        Assert.True(_room.Admits(unsentBytes: (expectedMib - 1) * MiB, inflightBytes: MiB));
+        Assert.False(_room.Admits(unsentBytes: expectedMib * MiB, inflightBytes: MiB));
+        Assert.True(_room.Admits(unsentBytes: expectedMib * MiB, inflightBytes: 100_000));
+    }
+
     [Fact]
     public void Reserve_OnAFullLink_TakesTurnsAndEndsWithTheConnection()
     {
