@@ -20,7 +20,7 @@ internal sealed class TransactionCoordinator(PartitionInfo address, Action<Group
     private const long CheckIntervalMs = 500;
     private const long PauseMsMax = 5_000;
 
-    /// <summary>The time in which an offer can be used at once, and as much again for the Add that reports it.</summary>
+    /// <summary>The time in which an offer is used without an Add, and as much again for that Add.</summary>
     private const long OfferMs = 2 * EndTransactionRequest.ChainWindowMs;
 
     private readonly TransactionTimeouts _timeouts = new();

@@ -18,7 +18,8 @@ internal static class TransactionEndings
 
         if (command.Producer != state.Producer)
         {
-            return command.Producer == state.Last.Producer && !state.KeepsEpoch ? Done(state) : Stale(state, command.Producer);
+            var isRetry = command.Producer == state.Last.Producer && !state.KeepsEpoch;
+            return isRetry ? Done(state) : Stale(state, command.Producer);
         }
 
         if (state.KeepsEpoch && state.Active is not { IsCommitted: null })
@@ -89,7 +90,8 @@ internal static class TransactionEndings
             : Done(decided with { Producer = new(command.Argument, 0), Nonce = caller.Id });
     }
 
-    // Always a new epoch: the client does not know, and would otherwise commit the rest of its records as a new transaction.
+    // Always a new epoch: the client does not know, and would otherwise commit the rest of its records as a new
+    // transaction.
     public static TransactionState AbortOpen(TransactionState state) =>
         state.Active?.IsUndecided() == true ? Decide(state, commits: false, bumpsEpoch: true) : state;
 
