@@ -45,7 +45,12 @@ public sealed class PausedReaderTests(SmallHeapServer server) : IClassFixture<Sm
     {
         var topic = await CreateTopicAsync("leased", _value);
         await server.Client.Admin.CreateSubscriptionAsync("leased", "leased", cancellationToken: Cancellation);
-        using var paused = await OpenAsync($"{topic}/records");
+
+        // A pooled connection that has carried large responses may have a receive buffer that holds all of this one.
+        using var reader = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var paused = await reader.GetAsync(
+            UrlOf($"{topic}/records"), HttpCompletionOption.ResponseHeadersRead, Cancellation);
+        paused.EnsureSuccessStatusCode();
 
         HttpResponseMessage response;
         do

@@ -138,6 +138,9 @@ public sealed class SecureSourceTests(TwoSites sites, SecureSourceTests.SecureSi
         Assert.Equal([new SourceTopic(name, topic.Id, 1, Config: null)], cluster.Topics);
         Assert.Contains(cluster.Findings, one => (one.Severity, one.Name) == (FindingSeverity.Error, name));
         Assert.Equal([-1], (await source.LocateAsync([name], Cancelled)).Topics[name].Leaders);
+
+        // A running link would create the mirror again.
+        await admin.Links.PauseAsync(link.Name, Cancelled);
         await admin.DeleteTopicAsync(name, Cancelled);
         await admin.Links.DeleteAsync(link.Name, Cancelled);
     }
