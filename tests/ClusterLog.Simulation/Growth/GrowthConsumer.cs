@@ -20,6 +20,7 @@ internal sealed class GrowthConsumer(GrowthWorkload workload, GrowthGroup group,
     private int _life;
     private long _epoch;
     private bool _mustJoin = true;
+    private int _assignedCount;
 
     private string Group => group.Name;
 
@@ -170,6 +171,9 @@ internal sealed class GrowthConsumer(GrowthWorkload workload, GrowthGroup group,
     private async Task StepClassicAsync()
     {
         var claim = Claim;
+
+        // No broker rebalances a group without commits. Its leader rejoins when its metadata shows more partitions.
+        _mustJoin |= !group.Commits && workload.Described?.Partitions.Length > _assignedCount;
         if (!_mustJoin)
         {
             var result = await AskAsync<GroupResult>(
@@ -196,7 +200,8 @@ internal sealed class GrowthConsumer(GrowthWorkload workload, GrowthGroup group,
 
         _epoch = (await joining).Generation;
         claim = Claim;
-        var all = Assign([.. Enumerable.Range(0, workload.Described?.Partitions.Length ?? PartitionsMax)]);
+        _assignedCount = workload.Described?.Partitions.Length ?? PartitionsMax;
+        var all = Assign([.. Enumerable.Range(0, _assignedCount)]);
         var syncing = await AskAsync<Task<ClassicView>>(
             (work, machine) => machine.Classic.Sync(work, Group, claim, [(claim.MemberId, all)]));
         if (syncing is not null)
