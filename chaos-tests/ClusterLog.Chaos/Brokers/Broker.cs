@@ -19,7 +19,6 @@ internal sealed class Broker : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly Action<BrokerExit> _onExit;
     private readonly string _wayIn;
-    private readonly ClusterSettings _settings;
     private Process? _process;
     private Task _watching = Task.CompletedTask;
     private int _holdsDown = 1;
@@ -30,12 +29,15 @@ internal sealed class Broker : IAsyncDisposable
     /// <param name="onExit">Told when it ended by itself.</param>
     public Broker(BrokerPlace place, string wayIn, ClusterSettings settings, RunClock clock, TimeProvider time, Action<BrokerExit> onExit)
     {
-        (Place, _wayIn, _settings, _clock, _time, _onExit) = (place, wayIn, settings, clock, time, onExit);
+        (Place, _wayIn, Settings, _clock, _time, _onExit) = (place, wayIn, settings, clock, time, onExit);
         Disk = new BrokerControl(place.DiskControl);
         Clock = new BrokerControl(place.ClockControl);
     }
 
     public BrokerPlace Place { get; }
+
+    /// <summary>For its next start.</summary>
+    public ClusterSettings Settings { get; set; }
 
     /// <summary>Of the last process that was stopped or killed on purpose.</summary>
     public int LastExitCode { get; private set; }
@@ -103,7 +105,7 @@ internal sealed class Broker : IAsyncDisposable
     private async Task BeginAsync()
     {
         var process = await ChildStarter.StartAsync(
-            Place.Log, BrokerCommand.Environment(Place, _settings.Seed), BrokerCommand.Arguments(Place, _wayIn, _settings));
+            Place.Log, BrokerCommand.Environment(Place, Settings.Seed), BrokerCommand.Arguments(Place, _wayIn, Settings));
         _process = process;
         _watching = Task.WhenAll(_watching, WatchAsync(process));
     }

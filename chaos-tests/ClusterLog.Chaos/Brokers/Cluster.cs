@@ -17,10 +17,10 @@ internal sealed class Cluster : IAsyncDisposable
 
     private readonly Dictionary<int, Broker> _brokers = [];
     private readonly List<Proxy> _doors = [];
-    private readonly ClusterSettings _settings;
     private readonly RunClock _clock;
     private readonly TimeProvider _time;
     private readonly Action<BrokerExit> _onExit;
+    private ClusterSettings _settings;
     private ClusterLogClient _client;
     private HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(2) };
 
@@ -119,6 +119,27 @@ internal sealed class Cluster : IAsyncDisposable
     /// <summary>A client like <see cref="Client"/> with connections of its own, which the caller disposes.</summary>
     public ClusterLogClient NewClient() =>
         new(UsesTls ? Security.LogIn(ClientOptions(), ClusterSecurity.Admin) : ClientOptions());
+
+    /// <summary>Restarts one broker after the other with another program or other settings.</summary>
+    /// <returns>Null, or what stayed wrong after a restart.</returns>
+    public async Task<string?> RollOutAsync(ClusterSettings settings, CancellationToken cancellationToken)
+    {
+        _settings = settings;
+        foreach (var id in Members)
+        {
+            await using (await this[id].TakeDownAsync(inOrder: true))
+            {
+                this[id].Settings = settings;
+            }
+
+            if (await WaitUntilWellAsync(TimeSpan.FromMinutes(2), cancellationToken) is { } complaint)
+            {
+                return complaint;
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>Starts a new broker that joins by the founders.</summary>
     public Task JoinAsync(int id) => AddAsync(id, "Join=" + string.Join(',', Founders.Select(each => PlaceOf(each).PeerDoor)));

@@ -45,6 +45,11 @@ internal static class SwarmVerb
         Description = "Another build's ClusterLog.PowerLoss.dll, to run its brokers",
     }.AcceptExistingOnly();
 
+    private static readonly Option<FileInfo> Previous = new Option<FileInfo>("--previous")
+    {
+        Description = "The last release's ClusterLog.PowerLoss.dll, so that some runs upgrade from it",
+    }.AcceptExistingOnly();
+
     private static readonly Option<string> Bootstrap = new("--bootstrap")
     {
         Description = "HOST:PORT,... of a running test cluster without security, to use instead of starting brokers",
@@ -57,7 +62,8 @@ internal static class SwarmVerb
         const string Summary = "Draws settings, clients, commands and faults, and accounts for every record.";
         var command = new Command("swarm", Summary)
         {
-            Seed, Runs, Minutes, AtOnce, Lanes, Without, Replayed, Shrink, Server, Bootstrap, Report, PortBase,
+            Seed, Runs, Minutes, AtOnce, Lanes, Without, Replayed, Shrink, Server, Previous, Bootstrap, Report,
+            PortBase,
         };
         command.SetAction(static (parsed, cancellationToken) => RunAsync(parsed, cancellationToken));
         return command;
@@ -71,6 +77,7 @@ internal static class SwarmVerb
             var settings = new SwarmSettings(parsed.GetRequiredValue(Report).FullName, parsed.GetValue(PortBase))
             {
                 Server = parsed.GetValue(Server)?.FullName,
+                Previous = parsed.GetValue(Previous)?.FullName,
                 Existing = existing,
             };
             var campaign = new Campaign(settings, TimeProvider.System, Console.Out)
@@ -115,6 +122,7 @@ internal static class SwarmVerb
             var whole = replayed ?? SituationDraw.Draw(seed, parsed.GetValue(Lanes));
             var allowed = whole.Choices
                 .Where(choice => !prefixes.Any(prefix => choice.Id.StartsWith(prefix, StringComparison.Ordinal)))
+                .Where(choice => choice.Kind != FeatureKind.Release || parsed.GetValue(Previous) is not null)
                 .Where(choice => !isExisting || !NeedsOwnCluster(choice));
             return whole with { Choices = [.. allowed] };
         });
@@ -122,7 +130,7 @@ internal static class SwarmVerb
 
     private static bool NeedsOwnCluster(Choice choice) => choice.Kind switch
     {
-        FeatureKind.Broker or FeatureKind.Fault => true,
+        FeatureKind.Broker or FeatureKind.Release or FeatureKind.Fault => true,
         FeatureKind.Reader => choice.Name is ClientTable.Link or ClientTable.Backup or ClientTable.Push,
         FeatureKind.Command => CommandTable.All.Single(step => step.Name == choice.Name).IsClusterWide,
         _ => false,

@@ -77,6 +77,10 @@ internal static class NemesisTable
     public static IReadOnlyList<string> DisksAndClocks { get; } =
         ["full-disk", "all-disks-full", "replaced-disk", "clock-ahead", "clock-behind"];
 
+    /// <summary>Those that end a broker without warning, so that it loses what it has not synced.</summary>
+    public static IReadOnlyList<string> PowerLosses { get; } =
+        ["kill", "kill-leader", "kill-all", "restart-storm", "failed-sync", "wiped-disk", "replaced-disk", "lost-wal"];
+
     /// <summary>Those that names mean, <c>all</c> or some with commas between them; null with what is wrong.</summary>
     public static IReadOnlyList<Nemesis>? Find(string names, out string? error)
     {

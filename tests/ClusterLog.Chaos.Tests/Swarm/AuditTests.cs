@@ -59,6 +59,53 @@ public sealed class AuditTests
     }
 
     [Theory]
+    [InlineData("retention.bytes", "32KiB", 10, true)]
+    [InlineData("retention.bytes", "32KiB", 100, false)]
+    [InlineData("depth.records", "100", 10, true)]
+    [InlineData("depth.records", "100", 100, false)]
+    public void SizeLimit_ExplainsOnlyARecordWithEnoughAfterIt(string name, string limit, int later, bool isLost)
+    {
+        _rules.Topic[name] = limit;
+        _rules.Topic["overflow"] = "drop-oldest";
+        Send(isStored: false);
+        for (var count = 0; count < later; count++)
+        {
+            Send();
+        }
+
+        Assert.Equal(isLost ? [Violation.Lost] : [], Judge());
+    }
+
+    [Fact]
+    public void MemoryDurability_ExplainsOnlyWhatAPowerLossCanHaveTaken()
+    {
+        _rules.Topic["durability"] = "memory";
+        Send(isStored: false);
+        Assert.Equal([Violation.Lost], Judge());
+
+        _rules.PowerLossesEnd = TimeSpan.MaxValue;
+        Assert.Empty(Judge());
+
+        _now += TimeSpan.FromSeconds(1);
+        _ledger.EndPowerLosses();
+        Send(isStored: false);
+        Assert.Equal([Violation.Lost], Judge());
+    }
+
+    [Fact]
+    public void MemoryDurability_WhileNothingIsLost_ExcusesNoReader()
+    {
+        _rules.Topic["durability"] = "memory";
+        _rules.PowerLossesEnd = TimeSpan.MaxValue;
+        Open(_group);
+        Send();
+        Assert.Equal([Violation.Undelivered], Judge());
+
+        Send(isStored: false);
+        Assert.Empty(Judge());
+    }
+
+    [Theory]
     [InlineData(Outcome.Ok, false)]
     [InlineData(Outcome.Unknown, false)]
     [InlineData(Outcome.Failed, true)]

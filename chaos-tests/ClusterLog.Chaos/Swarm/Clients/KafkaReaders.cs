@@ -1,3 +1,4 @@
+using ClusterLog.Chaos.Swarm.Drawing;
 using ClusterLog.Chaos.Swarm.Ledgers;
 using ClusterLog.Kafka.Tests.Shares;
 using Confluent.Kafka;
@@ -99,6 +100,11 @@ internal static class KafkaReaders
                 {
                     var result = consumer.Consume(cancellationToken);
                     Take(reader, result);
+                    if (reader.Lane.Traits.HasFlag(Traits.Transactions))
+                    {
+                        consumer.StoreOffset(result);
+                    }
+
                     reader.MaybeStallAsync(cancellationToken).Wait(cancellationToken);
                     if (reader.DrawsSeek())
                     {
@@ -120,6 +126,10 @@ internal static class KafkaReaders
             AutoOffsetReset = AutoOffsetReset.Earliest,
             EnableAutoCommit = reader.Commits,
             AutoCommitIntervalMs = 500,
+
+            // While it closes, librdkafka drops the records that it has fetched, but stores the offsets of the
+            // transaction markers between them.
+            EnableAutoOffsetStore = !reader.Lane.Traits.HasFlag(Traits.Transactions),
             CheckCrcs = true,
         };
         var consumer = new ConsumerBuilder<string?, string>(config.Concat(particular))

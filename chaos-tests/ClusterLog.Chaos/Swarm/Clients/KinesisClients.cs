@@ -1,6 +1,7 @@
 using System.Text;
 using Amazon.Kinesis;
 using Amazon.Kinesis.Model;
+using ClusterLog.Chaos.Workloads.Gateways;
 
 namespace ClusterLog.Chaos.Swarm.Clients;
 
@@ -82,5 +83,5 @@ internal static class KinesisClients
     }
 
     private static AmazonKinesisClient Connect(Site.Broker broker) =>
-        new(AwsConnection.Credentials, AwsConnection.Configure(new AmazonKinesisConfig(), broker));
+        new(AwsConnection.AnyCredentials, AwsConnection.Configure(new AmazonKinesisConfig(), broker.Aws));
 }

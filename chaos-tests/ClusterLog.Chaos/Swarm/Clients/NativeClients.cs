@@ -33,17 +33,20 @@ internal static class NativeClients
         }
     }
 
-    public static async Task SendOneAsync(
+    /// <returns>Why the record was not confirmed, or null.</returns>
+    public static async Task<ClusterLogException?> SendOneAsync(
         LaneContext lane, Producer producer, Entry entry, CancellationToken cancellationToken)
     {
         try
         {
             OnStored(lane.Ledger, entry, await producer.ProduceAsync(ToRecord(lane.Topic, entry), cancellationToken));
+            return null;
         }
         catch (ClusterLogException error)
         {
             var outcome = error.IsOutcomeUnknown ? Outcome.Unknown : Outcome.Failed;
             lane.Ledger.Answer(entry, outcome, $"{error.Code}: {error.Message}");
+            return error;
         }
     }
 

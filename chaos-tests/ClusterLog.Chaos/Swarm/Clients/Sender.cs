@@ -6,6 +6,7 @@ using ClusterLog.Checking.Histories;
 namespace ClusterLog.Chaos.Swarm.Clients;
 
 /// <summary>Draws one sender's records, and sends them through its client until the lane drains.</summary>
+/// <remarks>It must get one more record confirmed after the faults, unless a rule lets the brokers refuse it.</remarks>
 internal sealed class Sender(LaneContext lane, SenderKind kind, int seed)
 {
     private const int BatchRecordsMax = 5;
@@ -16,6 +17,7 @@ internal sealed class Sender(LaneContext lane, SenderKind kind, int seed)
     private readonly Random _random = new(seed);
     private Entry[] _batch = [];
     private Entry? _repeatable;
+    private bool _isAfterFaults;
 
     // Records name only the partitions that the client is known to have heard of.
     private int _partitions = lane.Partitions;
@@ -23,6 +25,8 @@ internal sealed class Sender(LaneContext lane, SenderKind kind, int seed)
     public LaneContext Lane => lane;
 
     public Ledger Ledger => lane.Ledger;
+
+    public SenderKind Kind => kind;
 
     public string Topic => lane.Topic;
 
@@ -38,7 +42,7 @@ internal sealed class Sender(LaneContext lane, SenderKind kind, int seed)
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        while (!lane.Draining.IsCompleted && !cancellationToken.IsCancellationRequested)
+        while (!IsDone() && !cancellationToken.IsCancellationRequested)
         {
             try
             {
@@ -57,13 +61,20 @@ internal sealed class Sender(LaneContext lane, SenderKind kind, int seed)
                 await lane.WaitAsync(500, CancellationToken.None);
             }
         }
+
+        if (!IsDone())
+        {
+            var text = $"{kind.Name} gets no record confirmed after the faults";
+            Ledger.Report(new Violation(Violation.Stalled, text, _batch.FirstOrDefault()));
+        }
     }
 
     /// <summary>The client answers each record of a batch in the ledger before it asks for the next batch.</summary>
     public async IAsyncEnumerable<Entry[]> BatchesAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        while (!lane.Draining.IsCompleted)
+        while (!IsDone())
         {
+            _isAfterFaults = lane.Draining.IsCompleted;
             _repeatable = Array.Find(_batch, IsRepeatable) ?? _repeatable;
             _partitions = Math.Max(_partitions, _batch.Max(static entry => entry.Position?.Partition + 1) ?? 0);
             var count = _random.Next(1, BatchRecordsMax + 1);
@@ -71,6 +82,12 @@ internal sealed class Sender(LaneContext lane, SenderKind kind, int seed)
             yield return _batch;
             await lane.WaitAsync(_random.Next(50, 200), cancellationToken);
         }
+    }
+
+    private bool IsDone()
+    {
+        var hasResumed = _isAfterFaults && _batch.Any(static entry => entry.IsConfirmed);
+        return lane.Draining.IsCompleted && (hasResumed || Ledger.Read(ledger => Refusals.MayRefuse(ledger, this)));
     }
 
     private static bool IsRepeatable(Entry entry) =>

@@ -4,6 +4,7 @@ using Amazon.Runtime;
 using Amazon.SQS;
 using Amazon.SQS.Model;
 using ClusterLog.Chaos.Swarm.Ledgers;
+using ClusterLog.Chaos.Workloads.Gateways;
 
 namespace ClusterLog.Chaos.Swarm.Clients;
 
@@ -74,5 +75,5 @@ internal static class SqsClients
     }
 
     private static AmazonSQSClient Connect(Site.Broker broker) =>
-        new(AwsConnection.Credentials, AwsConnection.Configure(new AmazonSQSConfig(), broker));
+        new(AwsConnection.AnyCredentials, AwsConnection.Configure(new AmazonSQSConfig(), broker.Aws));
 }

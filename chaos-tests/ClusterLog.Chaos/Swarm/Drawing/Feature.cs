@@ -16,7 +16,7 @@ internal sealed record Feature(FeatureKind Kind, string Name, double Chance, par
     /// <summary>The name without a value.</summary>
     public string Setting => Name.Split('=')[0];
 
-    public bool IsOfCluster => Kind is FeatureKind.Broker or FeatureKind.Fault;
+    public bool IsOfCluster => Kind is FeatureKind.Broker or FeatureKind.Release or FeatureKind.Fault;
 
     public static string IdOf(FeatureKind kind, string name) => $"{kind}:{name}";
 

@@ -1,10 +1,13 @@
 namespace ClusterLog.Chaos.Swarm.Drawing;
 
-/// <summary>What a <see cref="Feature"/> is. The first two apply to the cluster, and the others to one lane.</summary>
+/// <summary>What a <see cref="Feature"/> is. The first three apply to the cluster, and the others to one lane.</summary>
 internal enum FeatureKind
 {
     /// <summary>A broker setting.</summary>
     Broker,
+
+    /// <summary>The brokers start with the last release, and are upgraded.</summary>
+    Release,
 
     /// <summary>A nemesis.</summary>
     Fault,

@@ -7,9 +7,14 @@ namespace ClusterLog.Chaos.Swarm.Drawing;
 /// <summary>Everything that a seed can draw. not-drawn.txt lists the rest of the product, with reasons.</summary>
 internal static class FeatureTable
 {
+    /// <summary>The feature level stays that of the last release until the faults have ended.</summary>
+    public const string HeldUpgrade = "upgrade=held";
+
     public static IReadOnlyList<Feature> All { get; } =
     [
         .. SettingFeatures.OfBrokers,
+        new(FeatureKind.Release, "upgrade=plain", Chance: 0.05),
+        new(FeatureKind.Release, HeldUpgrade, Chance: 0.05),
 
         // Faults are drawn as a storm, since some of them exclude others.
         .. NemesisTable.All.Select(static nemesis => new Feature(FeatureKind.Fault, nemesis.Name, Chance: 0)),

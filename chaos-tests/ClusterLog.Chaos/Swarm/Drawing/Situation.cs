@@ -22,6 +22,9 @@ internal sealed record Situation(int Seed, IReadOnlyList<Choice> Choices)
     public IEnumerable<int> Lanes =>
         Choices.Select(static choice => choice.Lane).Where(static lane => lane != Choice.Cluster).Distinct().Order();
 
+    /// <summary>An upgrade counts, since it restarts the brokers.</summary>
+    public bool HasFaults => Choices.Any(static choice => choice.Kind is FeatureKind.Fault or FeatureKind.Release);
+
     public IReadOnlyList<Choice> Of(int lane) => [.. Choices.Where(choice => choice.Lane == lane)];
 
     public IReadOnlyList<Choice> Of(FeatureKind kind) => [.. Choices.Where(choice => choice.Kind == kind)];

@@ -83,7 +83,12 @@ internal sealed class SituationDraw
         }
 
         var value = feature.Values.Length == 0 ? "" : feature.Values[_random.Next(feature.Values.Length)];
-        var at = feature.Kind == FeatureKind.Command ? _random.Next(1_000, Situation.DurationMs - 4_000) : 0;
+        var at = feature.Kind switch
+        {
+            FeatureKind.Command => _random.Next(1_000, Situation.DurationMs - 4_000),
+            FeatureKind.Release => _random.Next(1_000, Situation.DurationMs / 2),
+            _ => 0,
+        };
         _choices.Add(new Choice(lane, feature.Kind, feature.Name, value, at, _random.Next()));
         foreach (var needed in feature.Needs)
         {

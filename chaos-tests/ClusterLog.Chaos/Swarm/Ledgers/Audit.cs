@@ -47,7 +47,7 @@ internal sealed class Audit(LedgerView ledger, Observation seen)
             wrongs.AddRange(FindDuplicates(entry));
         }
 
-        if (!_explanations.MayForget)
+        if (!_explanations.HasForgotten)
         {
             wrongs.AddRange(ledger.Accounts.SelectMany(new KeyOrder(ledger, seen).FindReordered));
         }
@@ -140,7 +140,7 @@ internal sealed class Audit(LedgerView ledger, Observation seen)
     {
         // No sender repeats a record by itself, except in ways that brokers deduplicate. A redrive can produce a copy.
         var mayBeForwardedAgain = entry.IsForwarded && _rules.HasFaults;
-        var mayRepeat = mayBeForwardedAgain || _rules.Has(Effect.Redrives) || _explanations.MayForget;
+        var mayRepeat = mayBeForwardedAgain || _rules.Has(Effect.Redrives) || _rules.MayForget;
         if (seen.Stored.GetValueOrDefault(entry.Id) > 1 && !mayRepeat)
         {
             yield return new(Violation.Duplicated, "a record is in the topic twice", entry);
@@ -161,6 +161,6 @@ internal sealed class Audit(LedgerView ledger, Observation seen)
         // Ids are compared within a partition, and a restart forgets those beyond retention.bytes.
         var isSamePartition = entry.Key is not null && !_rules.Has(Effect.Resizes);
         var mayForgetIds = _rules.HasFaults && _rules.TopicValues("retention.bytes").Any();
-        return isInWindow && isSamePartition && !mayForgetIds && !_explanations.MayForget;
+        return isInWindow && isSamePartition && !mayForgetIds && !_rules.MayForget;
     }
 }

@@ -15,10 +15,15 @@ internal sealed class Explanations(LedgerView ledger, Observation seen)
     private const int SmallBytesMax = 512;
 
     private readonly Rules _rules = ledger.Rules;
+    private readonly TopicLimits _limits = new(ledger);
     private readonly ILookup<string?, Entry> _byKey = ledger.Entries.ToLookup(static entry => entry.Key);
 
-    /// <summary>Whether records that were acknowledged from memory may be lost, and their offsets be reused.</summary>
-    public bool MayForget => _rules.HasFaults && _rules.TopicValues("durability").Contains("memory");
+    /// <summary>
+    /// Whether a power loss has taken a record that a client knew of. Its offset is then reused, which readers that
+    /// were past it do not notice.
+    /// </summary>
+    public bool HasForgotten { get; } = ledger.Rules.MayForget && ledger.Entries.Any(
+        entry => (entry.IsConfirmed || entry.Receipts.Count > 0) && !seen.Stored.ContainsKey(entry.Id));
 
     /// <summary>Why the topic need not hold a record.</summary>
     public Explanation? WhyDeleted(Entry entry)
@@ -40,7 +45,7 @@ internal sealed class Explanations(LedgerView ledger, Observation seen)
             return new("not entitled");
         }
 
-        if (MayForget)
+        if (HasForgotten)
         {
             return new("durability=memory");
         }
@@ -151,7 +156,7 @@ internal sealed class Explanations(LedgerView ledger, Observation seen)
 
     private Explanation? WhyRemoved(Entry entry, TimeSpan agesFrom, TimeSpan goneAt)
     {
-        if (MayForget)
+        if (_rules.MayForget && entry.SentAt < _rules.PowerLossesEnd)
         {
             return new("durability=memory");
         }
@@ -173,7 +178,7 @@ internal sealed class Explanations(LedgerView ledger, Observation seen)
             return new("compaction");
         }
 
-        return WhyBeyondLimit(goneAt - agesFrom);
+        return _limits.WhyDeleted(entry, age: goneAt - agesFrom);
     }
 
     // A full subscription gets room as its workers go on, but a full topic need not.
@@ -188,29 +193,6 @@ internal sealed class Explanations(LedgerView ledger, Observation seen)
             && (ledger.Entries.Any(static other => other.IsDueAfterRun)
                 || ledger.Queues.Any(static queue => queue.Refusal is not null));
         return isTooLarge || staysFull || depths.Any(name => _rules.TopicValues(name).Any());
-    }
-
-    private Explanation? WhyBeyondLimit(TimeSpan age)
-    {
-        if (age < -ClockTolerance)
-        {
-            return null;
-        }
-
-        var ignoresRetention = _rules.Topic.GetValueOrDefault("cleanup") is "compact" or "none"
-            && _rules.TopicValues("cleanup").All(static cleanup => cleanup is "compact" or "none");
-        if (!ignoresRetention && age >= Rules.Shortest(_rules.TopicValues("retention.time")) - ClockTolerance)
-        {
-            return new("retention.time", IsCounted: true);
-        }
-
-        if (!ignoresRetention && _rules.TopicValues("retention.bytes").Any())
-        {
-            return new("retention.bytes", IsCounted: true);
-        }
-
-        var dropsOldest = _rules.TopicValues("overflow").Contains("drop-oldest");
-        return dropsOldest ? new("the topic's overflow=drop-oldest", IsCounted: true) : null;
     }
 
     private bool Supersedes(Entry later, Entry entry)

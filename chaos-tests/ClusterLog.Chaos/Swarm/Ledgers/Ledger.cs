@@ -126,6 +126,15 @@ internal sealed class Ledger(Rules rules, Func<TimeSpan> now)
         }
     });
 
+    /// <summary>No record that is sent from now on may be lost with a broker's power.</summary>
+    public void EndPowerLosses() => Change(() =>
+    {
+        if (rules.PowerLossesEnd > Now)
+        {
+            rules.PowerLossesEnd = Now;
+        }
+    });
+
     /// <summary>Adds a line to the lane's timeline.</summary>
     public void Note(string text) => Change(() =>
     {

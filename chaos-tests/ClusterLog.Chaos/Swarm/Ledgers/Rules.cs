@@ -16,6 +16,12 @@ internal sealed class Rules
     /// <summary>Whether the run has any fault.</summary>
     public bool HasFaults { get; init; }
 
+    /// <summary>Until when a broker may lose power. Zero if none does.</summary>
+    public TimeSpan PowerLossesEnd { get; set; }
+
+    /// <summary>Whether records that were acknowledged from memory may be lost.</summary>
+    public bool MayForget => PowerLossesEnd > TimeSpan.Zero && TopicValues("durability").Contains("memory");
+
     /// <summary>Each value that a topic setting has had, or may have had. Empty for the default.</summary>
     public IEnumerable<string> TopicValues(string name) => Values(Topic, name, Effect.AltersTopic, account: null);
 
@@ -39,9 +45,18 @@ internal sealed class Rules
 
     public bool Has(Effect effect, Account? account = null) => Find(effect, account) is not null;
 
+    /// <summary>The lowest of some counts or sizes such as <c>100</c> or <c>32KiB</c>, or null.</summary>
+    public static long? Lowest(IEnumerable<string> limits) => limits.Select(static text => (long?)ParseSize(text)).Min();
+
     /// <summary>The shortest of some durations such as <c>300ms</c> or <c>8s</c>, or null if there is none.</summary>
     public static TimeSpan? Shortest(IEnumerable<string> durations) =>
         durations.Select(static text => (TimeSpan?)ParseDuration(text)).Min();
+
+    private static long ParseSize(string text)
+    {
+        var number = long.Parse(text.Replace("KiB", "", StringComparison.Ordinal), CultureInfo.InvariantCulture);
+        return text.EndsWith("KiB", StringComparison.Ordinal) ? number << 10 : number;
+    }
 
     private static TimeSpan ParseDuration(string text)
     {

@@ -2,7 +2,6 @@ using ClusterLog.Chaos.Swarm.Clients;
 using ClusterLog.Chaos.Swarm.Commands;
 using ClusterLog.Chaos.Swarm.Drawing;
 using ClusterLog.Chaos.Swarm.Ledgers;
-using ClusterLog.Checking.Histories;
 using ClusterLog.Client;
 
 namespace ClusterLog.Chaos.Swarm.Running;
@@ -39,7 +38,7 @@ internal sealed class LaneRun : IAsyncDisposable
         _observer = new LaneObserver(lane, _client);
     }
 
-    private Ledger Ledger => _lane.Ledger;
+    public Ledger Ledger => _lane.Ledger;
 
     /// <summary>Starts the clients, and completes when the operators' commands are done.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -64,13 +63,13 @@ internal sealed class LaneRun : IAsyncDisposable
         _lane.BeginDraining();
         Ledger.Note("faults and commands have ended");
 
-        // A sender can be held back by a depth limit.
-        _stopSending.CancelAfter(2 * LaneContext.RequestTimeout);
-        await Task.WhenAll(_senders).WaitAsync(StandstillMax, _lane.Time, cancellationToken);
+        var mayBeHeld = Ledger.Read(Refusals.MayBeFull);
+        _stopSending.CancelAfter(mayBeHeld ? 2 * LaneContext.RequestTimeout : StandstillMax);
+        await Task.WhenAll(_senders).WaitAsync(2 * StandstillMax, _lane.Time, cancellationToken);
         var (seen, violations) = await DrainAsync(cancellationToken);
         if (violations.Count == 0)
         {
-            await ProbeWritesAsync(cancellationToken);
+            await WriteCheck.RunAsync(_lane, _client, StandstillMax, cancellationToken);
             (seen, violations) = await DrainAsync(cancellationToken);
         }
 
@@ -152,40 +151,6 @@ internal sealed class LaneRun : IAsyncDisposable
 
             await _lane.WaitAsync(1_000, cancellationToken);
         }
-    }
-
-    /// <summary>Each partition must take a record again, or refuse it for a reason.</summary>
-    private async Task ProbeWritesAsync(CancellationToken cancellationToken)
-    {
-        // With overflow=hold, a full partition answers nothing.
-        if (Ledger.Read(static ledger => ledger.Rules.TopicValues("overflow").Contains("hold")
-            || ledger.Queues.Any(queue => ledger.Rules.QueueValues(queue, "overflow").Contains("hold"))))
-        {
-            return;
-        }
-
-        await using var producer = _client.CreateProducer(new() { DeliveryTimeout = LaneContext.RequestTimeout / 2 });
-        var count = (await _client.Admin.DescribeTopicAsync(_lane.Topic, cancellationToken)).Partitions.Count;
-        await Task.WhenAll(Enumerable.Range(0, count).Select(async partition =>
-        {
-            var started = Ledger.Now;
-            Entry probe;
-            do
-            {
-                probe = Ledger.Add(id => new Entry(id, "probe", $"{id} probe", Ledger.Now)
-                {
-                    Key = $"probe-{id}",
-                    Partition = partition,
-                });
-                await NativeClients.SendOneAsync(_lane, producer, probe, cancellationToken);
-            }
-            while (probe.Outcome == Outcome.Unknown && Ledger.Now - started < StandstillMax);
-
-            if (probe.Outcome == Outcome.Unknown)
-            {
-                Ledger.Report(new Violation(Violation.Stalled, "a partition takes no writes", probe));
-            }
-        }));
     }
 
     private async Task<List<Violation>> RunLastReadersAsync(Observation before, CancellationToken cancellationToken)

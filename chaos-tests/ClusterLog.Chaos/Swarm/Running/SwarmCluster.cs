@@ -5,6 +5,7 @@ using ClusterLog.Chaos.Nemeses;
 using ClusterLog.Chaos.Runs;
 using ClusterLog.Chaos.Schedules;
 using ClusterLog.Chaos.Swarm.Clients;
+using ClusterLog.Chaos.Swarm.Commands;
 using ClusterLog.Chaos.Swarm.Drawing;
 using ClusterLog.Client;
 
@@ -19,6 +20,8 @@ internal sealed class SwarmCluster(Situation situation, SwarmSettings settings, 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     private readonly ConcurrentQueue<string> _complaints = [];
+    private readonly Choice? _upgrade = situation.Of(FeatureKind.Release).SingleOrDefault();
+    private ClusterSettings? _current;
     private Cluster? _cluster;
     private Cluster? _standby;
 
@@ -37,11 +40,24 @@ internal sealed class SwarmCluster(Situation situation, SwarmSettings settings, 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         var drawn = await ListDrawnSettingsAsync();
-        _cluster = Create(SituationDraw.Brokers, settings.PortBase, BrokerFolder, drawn);
+        _current = Describe(SituationDraw.Brokers, settings.PortBase, BrokerFolder, drawn);
+        var first = _current;
+        if (_upgrade is not null)
+        {
+            // The last release does not know every setting, so the drawn ones come with the upgrade.
+            string[] key = KeyFile is null ? [] : [$"{SettingFeatures.EncryptionKey}={KeyFile}"];
+            first = Describe(SituationDraw.Brokers, settings.PortBase, BrokerFolder, key) with
+            {
+                Program = settings.Previous,
+            };
+        }
+
+        _cluster = new Cluster(first, clock, time, OnExit);
         if (situation.Of(FeatureKind.Reader).Any(static reader => reader.Name == ClientTable.Link))
         {
             var portBase = settings.PortBase + (SwarmSettings.Ports / 2);
-            _standby = Create(brokers: 1, portBase, StandbyFolder, ["Links.AllowedSources=127.0.0.1"]);
+            var standby = Describe(brokers: 1, portBase, StandbyFolder, ["Links.AllowedSources=127.0.0.1"]);
+            _standby = new Cluster(standby, clock, time, OnExit);
         }
 
         await Task.WhenAll(
@@ -49,22 +65,33 @@ internal sealed class SwarmCluster(Situation situation, SwarmSettings settings, 
     }
 
     /// <summary>Injects the faults, heals them, and waits until the cluster has recovered.</summary>
+    /// <remarks>An upgrade comes first, since faults would only show those of the last release.</remarks>
     public async Task StrikeAsync(Action<string> say, CancellationToken cancellationToken)
     {
-        var faults = situation.Of(FeatureKind.Fault).Select(static choice => new PlannedFault(
-            Storm: 0,
-            choice.AtMs,
-            choice.Name,
-            Broker: 1 + (int)((uint)choice.Draw % SituationDraw.Brokers),
-            int.Parse(choice.Value, CultureInfo.InvariantCulture),
-            choice.Draw));
-        var schedule = new Schedule(situation.Seed, SituationDraw.Brokers, Storms: 1, CalmMs: 0, [.. faults]);
-        using var log = new FaultLog(new RunFolder(settings.Folder));
-        var run = new ScheduleRun(_cluster!, schedule, log, clock, time, say);
-        foreach (var complaint in await run.RunAsync(cancellationToken))
+        if (_upgrade is null)
         {
-            _complaints.Enqueue(complaint);
+            await InjectFaultsAsync(say, cancellationToken);
+            return;
         }
+
+        await Task.Delay(TimeSpan.FromMilliseconds(_upgrade.AtMs), time, cancellationToken);
+        if (_upgrade.Name == FeatureTable.HeldUpgrade)
+        {
+            await RunUpgradeCommandAsync("hold", cancellationToken);
+        }
+
+        say("the upgrade begins");
+        if (await _cluster!.RollOutAsync(_current!, cancellationToken) is { } complaint)
+        {
+            throw new IOException($"during the upgrade, {complaint}");
+        }
+
+        say("all brokers are upgraded");
+        await InjectFaultsAsync(say, cancellationToken);
+
+        // A lane's command can have set a hold too.
+        await RunUpgradeCommandAsync("finalize", cancellationToken);
+        say("the upgrade is finalized");
     }
 
     /// <summary>What has been wrong with the cluster, or still is.</summary>
@@ -88,6 +115,33 @@ internal sealed class SwarmCluster(Situation situation, SwarmSettings settings, 
         await (_cluster?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
 
+    private async Task InjectFaultsAsync(Action<string> say, CancellationToken cancellationToken)
+    {
+        var faults = situation.Of(FeatureKind.Fault).Select(static choice => new PlannedFault(
+            Storm: 0,
+            choice.AtMs,
+            choice.Name,
+            Broker: 1 + (int)((uint)choice.Draw % SituationDraw.Brokers),
+            int.Parse(choice.Value, CultureInfo.InvariantCulture),
+            choice.Draw));
+        var schedule = new Schedule(situation.Seed, SituationDraw.Brokers, Storms: 1, CalmMs: 0, [.. faults]);
+        using var log = new FaultLog(new RunFolder(settings.Folder));
+        var run = new ScheduleRun(_cluster!, schedule, log, clock, time, say);
+        foreach (var complaint in await run.RunAsync(cancellationToken))
+        {
+            _complaints.Enqueue(complaint);
+        }
+    }
+
+    private async Task RunUpgradeCommandAsync(string verb, CancellationToken cancellationToken)
+    {
+        var result = await new Cli(time).RunAsync(Site, ["cluster", "upgrade", verb], input: "", cancellationToken);
+        if (result.ExitCode != 0)
+        {
+            throw new IOException($"cluster upgrade {verb}: {result}");
+        }
+    }
+
     private async Task<List<string>> ListDrawnSettingsAsync()
     {
         var drawn = new List<string>();
@@ -106,10 +160,10 @@ internal sealed class SwarmCluster(Situation situation, SwarmSettings settings, 
         return drawn;
     }
 
-    private Cluster Create(int brokers, int portBase, string folder, IEnumerable<string> particular)
+    private ClusterSettings Describe(int brokers, int portBase, string folder, IEnumerable<string> particular)
     {
         var store = Directory.CreateDirectory(Path.Combine(folder, "store"));
-        var cluster = new ClusterSettings(brokers, portBase, folder, situation.Seed)
+        return new ClusterSettings(brokers, portBase, folder, situation.Seed)
         {
             Program = settings.Server,
             HasKafka = true,
@@ -127,7 +181,6 @@ internal sealed class SwarmCluster(Situation situation, SwarmSettings settings, 
                 .. particular,
             ],
         };
-        return new Cluster(cluster, clock, time, OnExit);
     }
 
     // A broker whose disk fails ends with 1 and is started again. Nothing else may end one.

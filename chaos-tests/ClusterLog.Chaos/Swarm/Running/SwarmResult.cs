@@ -19,7 +19,9 @@ internal sealed record SwarmResult(
     /// </summary>
     public string Describe()
     {
-        var faults = Situation.Of(FeatureKind.Fault).Select(static fault => fault.Name).DefaultIfEmpty("no faults");
+        var faults = Situation.Of(FeatureKind.Release).Concat(Situation.Of(FeatureKind.Fault))
+            .Select(static fault => fault.Name)
+            .DefaultIfEmpty("no faults");
         var text = new StringBuilder()
             .Append(IsClean ? "ok    " : "FAILED")
             .Append($" seed {Situation.Seed}: {Lanes.Sum(static lane => lane.Confirmed):N0} records, ")
@@ -42,10 +44,11 @@ internal sealed record SwarmResult(
         }
 
         var server = Settings.Server is null ? "" : $" --server {Settings.Server}";
+        var previous = Settings.Previous is null ? "" : $" --previous {Settings.Previous}";
         var cluster = Settings.Existing is { } site ? $" --bootstrap {string.Join(',', site.Bootstrap)}" : "";
         return text
             .Append($"\n  Commands, faults and clients' errors: {Settings.TimelineFile}")
-            .Append($"\n  To replay, and with --shrink to minimize: chaos-tests/run swarm{server}{cluster}")
+            .Append($"\n  To replay, and with --shrink to minimize: chaos-tests/run swarm{server}{previous}{cluster}")
             .Append($" --situation {Settings.SituationFile}")
             .ToString();
     }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using ClusterLog.Chaos.Nemeses;
 using ClusterLog.Chaos.Runs;
 using ClusterLog.Chaos.Swarm.Clients;
 using ClusterLog.Chaos.Swarm.Commands;
@@ -22,7 +23,10 @@ internal sealed class SwarmRun(Situation situation, SwarmSettings settings, Time
     private TimeSpan Now => TimeSpan.FromMicroseconds(_clock.Now);
 
     // Somebody else's cluster can have faults at any time.
-    private bool HasFaults => settings.Existing is not null || situation.Of(FeatureKind.Fault).Count > 0;
+    private bool HasFaults => settings.Existing is not null || situation.HasFaults;
+
+    private bool LosesPower => settings.Existing is not null
+        || situation.Of(FeatureKind.Fault).Any(static fault => NemesisTable.PowerLosses.Contains(fault.Name));
 
     public async Task<SwarmResult> RunAsync(CancellationToken cancellationToken)
     {
@@ -69,6 +73,11 @@ internal sealed class SwarmRun(Situation situation, SwarmSettings settings, Time
             cluster?.StrikeAsync(Say, cancellationToken) ?? Task.CompletedTask,
             .. _lanes.Select(lane => lane.RunAsync(cancellationToken)),
         ]);
+        if (cluster is not null)
+        {
+            _lanes.ForEach(static lane => lane.Ledger.EndPowerLosses());
+        }
+
         _results = await Task.WhenAll(_lanes.Select(lane => lane.FinishAsync(cancellationToken)));
         _violations.AddRange(_results.SelectMany(static lane => lane.Violations));
         Say("the lanes are judged");
@@ -93,7 +102,13 @@ internal sealed class SwarmRun(Situation situation, SwarmSettings settings, Time
         var choices = situation.Of(number);
         var setup = new LaneSetup($"{prefix}{number}", choices);
         await setup.CreateAsync(site, cancellationToken);
-        var rules = new Rules { Topic = setup.TopicSettings, Queue = setup.QueueSettings, HasFaults = HasFaults };
+        var rules = new Rules
+        {
+            Topic = setup.TopicSettings,
+            Queue = setup.QueueSettings,
+            HasFaults = HasFaults,
+            PowerLossesEnd = LosesPower ? TimeSpan.MaxValue : TimeSpan.Zero,
+        };
         var lane = new LaneContext
         {
             Topic = $"{prefix}{number}",

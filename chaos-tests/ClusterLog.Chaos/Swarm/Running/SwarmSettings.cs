@@ -12,6 +12,9 @@ internal sealed record SwarmSettings(string Folder, int PortBase)
     /// <summary>The brokers' program, if it is not the one that was built with the harness.</summary>
     public string? Server { get; init; }
 
+    /// <summary>The last release's program, with which an upgrade begins.</summary>
+    public string? Previous { get; init; }
+
     /// <summary>A running cluster to use instead of starting one.</summary>
     public Site? Existing { get; init; }
 

@@ -5,11 +5,9 @@ using Amazon.SQS.Model;
 namespace ClusterLog.Chaos.Workloads.Gateways;
 
 /// <summary>AWSSDK.SQS on a standard queue. It has fixed credentials and a loopback endpoint, and contacts nothing else.</summary>
-internal sealed class SqsQueueClient(GatewayTargets targets, string queue) : HttpClientFactory, IQueueClient
+internal sealed class SqsQueueClient(GatewayTargets targets, string queue) : IQueueClient
 {
     private string _url = "";
-
-    static SqsQueueClient() => Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
 
     public string Protocol => "SQS";
 
@@ -42,14 +40,7 @@ internal sealed class SqsQueueClient(GatewayTargets targets, string queue) : Htt
         }
     }
 
-    public override HttpClient CreateHttpClient(IClientConfig clientConfig) =>
-        new(new SocketsHttpHandler { UseProxy = false, SslOptions = targets.Trust ?? new() }) { Timeout = TimeSpan.FromSeconds(10) };
-
-    private AmazonSQSClient Connect(int broker) => new(new BasicAWSCredentials(targets.Key.Id, targets.Key.Secret), new AmazonSQSConfig
-    {
-        ServiceURL = $"{(targets.Trust is null ? "http" : "https")}://{targets.Brokers[broker].Aws}",
-        AuthenticationRegion = "us-east-1",
-        MaxErrorRetry = 0,
-        HttpClientFactory = this,
-    });
+    private AmazonSQSClient Connect(int broker) => new(
+        new BasicAWSCredentials(targets.Key.Id, targets.Key.Secret),
+        AwsConnection.Configure(new AmazonSQSConfig(), $"{targets.Brokers[broker].Aws}", targets.Trust));
 }

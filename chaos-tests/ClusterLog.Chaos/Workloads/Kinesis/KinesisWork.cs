@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Text;
 using Amazon.Kinesis;
 using Amazon.Kinesis.Model;
-using Amazon.Runtime;
 using ClusterLog.Chaos.Workloads.Gateways;
 using ClusterLog.Checking.Histories;
 
@@ -12,7 +11,7 @@ namespace ClusterLog.Chaos.Workloads.Kinesis;
 /// Puts numbered records with AWSSDK.Kinesis, and reads each shard with GetRecords and with SubscribeToShard. Each
 /// client moves to a random broker after an error and every 30 seconds. It contacts nothing but the brokers.
 /// </summary>
-internal sealed class KinesisWork(RunContext run, GatewayTargets targets) : HttpClientFactory
+internal sealed class KinesisWork(RunContext run, GatewayTargets targets)
 {
     private const int Shards = 2;
     private const int BatchSize = 10;
@@ -27,16 +26,8 @@ internal sealed class KinesisWork(RunContext run, GatewayTargets targets) : Http
     private string _consumer = "";
     private long _sent;
 
-    static KinesisWork() => Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
-
     public static IWorkload Start(RunContext run, GatewayTargets targets) => new AdminWork(
         run, "Kinesis", (_, finishing, token) => new KinesisWork(run, targets).RunAsync(finishing, token));
-
-    public override HttpClient CreateHttpClient(IClientConfig clientConfig) =>
-        new(new SocketsHttpHandler { UseProxy = false, SslOptions = targets.Trust ?? new() })
-        {
-            Timeout = TimeSpan.FromSeconds(10),
-        };
 
     private static string BodyOf(Record record) => Encoding.UTF8.GetString(record.Data.ToArray());
 
@@ -153,13 +144,8 @@ internal sealed class KinesisWork(RunContext run, GatewayTargets targets) : Http
         int who, Func<AmazonKinesisClient, CancellationToken, Task> attempt, CancellationToken stop) =>
         GatewayRetry.RunAsync(run, "Kinesis", 100 + who, targets.Brokers.Count, async (broker, token) =>
         {
-            var config = new AmazonKinesisConfig
-            {
-                ServiceURL = $"{(targets.Trust is null ? "http" : "https")}://{targets.Brokers[broker].Aws}",
-                AuthenticationRegion = "us-east-1",
-                MaxErrorRetry = 0,
-                HttpClientFactory = this,
-            };
+            var address = $"{targets.Brokers[broker].Aws}";
+            var config = AwsConnection.Configure(new AmazonKinesisConfig(), address, targets.Trust);
             using var client = new AmazonKinesisClient(targets.Key.Id, targets.Key.Secret, config);
             await attempt(client, token);
         }, stop);

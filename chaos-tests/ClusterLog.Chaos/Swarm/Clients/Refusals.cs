@@ -1,0 +1,28 @@
+using ClusterLog.Chaos.Swarm.Drawing;
+using ClusterLog.Chaos.Swarm.Ledgers;
+
+namespace ClusterLog.Chaos.Swarm.Clients;
+
+/// <summary>The rules by which healthy brokers may refuse all records of a sender.</summary>
+internal static class Refusals
+{
+    private static readonly string[] Depths = ["depth.records", "depth.bytes", "depth.age"];
+
+    public static bool MayRefuse(LedgerView ledger, Sender sender)
+    {
+        var rules = ledger.Rules;
+
+        // Such a topic needs keys, and takes no ids, delays or key hashes.
+        var isCompacted = rules.TopicValues("cleanup").Any(
+            static cleanup => cleanup.StartsWith("compact", StringComparison.Ordinal));
+        var hasSeveralPartitions = rules.Has(Effect.Grows) || rules.Has(Effect.Resizes);
+        return MayBeFull(ledger)
+            || isCompacted
+            || (sender.Has(Traits.Transactions) && rules.TopicValues("durability").Contains("memory"))
+            || (sender.Kind.NeedsQueue && !ledger.Queues.Any(queue => queue.Name == sender.Topic))
+            || (sender.Kind.Name == ClientTable.Redis && hasSeveralPartitions);
+    }
+
+    public static bool MayBeFull(LedgerView ledger) => Depths.Any(name =>
+        ledger.Rules.TopicValues(name).Any() || ledger.Queues.Any(queue => ledger.Rules.QueueValues(queue, name).Any()));
+}
