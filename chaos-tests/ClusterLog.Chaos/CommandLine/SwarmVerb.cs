@@ -132,7 +132,7 @@ internal static class SwarmVerb
     {
         FeatureKind.Broker or FeatureKind.Release or FeatureKind.Fault => true,
         FeatureKind.Reader => choice.Name is ClientTable.Link or ClientTable.Backup or ClientTable.Push,
-        FeatureKind.Command => CommandTable.All.Single(step => step.Name == choice.Name).IsClusterWide,
+        FeatureKind.Command => CommandTable.Find(choice).IsClusterWide,
         _ => false,
     };
 }

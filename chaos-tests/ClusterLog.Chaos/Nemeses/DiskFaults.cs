@@ -35,8 +35,12 @@ internal static class DiskFaults
     public static async Task LoseWalAsync(Strike strike)
     {
         var (damaged, others) = (strike.Cluster[strike.Broker], strike.Others(strike.Broker));
+        var topic = await ProbeTopic.CreateAsync(strike, ProbeTopic.Partitions);
         await using var behind = await strike.Cluster[others[0]].TakeDownAsync(inOrder: false);
         strike.Began($"broker {strike.Broker}, while broker {others[0]} is behind and broker {others[1]} is down");
+
+        // Once the other two take writes, the workload gets some time to write too.
+        await topic.WriteAsync($"with broker {others[0]} down");
         await strike.WaitAsync(TimeSpan.FromSeconds(3));
         await using var witness = await strike.Cluster[others[1]].TakeDownAsync(inOrder: false);
         await using (await damaged.TakeDownAsync(inOrder: false))
@@ -51,9 +55,11 @@ internal static class DiskFaults
             await strike.WaitAsync(TimeSpan.FromMilliseconds(200));
         }
 
-        // Long enough for an election.
-        await strike.WaitAsync(TimeSpan.FromSeconds(5));
-        await strike.LastAsync();
+        // Long enough for them to load their logs, and for an election.
+        await strike.WaitAsync(TimeSpan.FromSeconds(10));
+        await witness.DisposeAsync();
+        await strike.Cluster.WaitUntilWellAsync(StartMax, strike.Cancelled);
+        await topic.DeleteAsync("after all brokers were back");
     }
 
     /// <summary>

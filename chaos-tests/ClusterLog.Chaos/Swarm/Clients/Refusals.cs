@@ -11,13 +11,11 @@ internal static class Refusals
     public static bool MayRefuse(LedgerView ledger, Sender sender)
     {
         var rules = ledger.Rules;
-
-        // Such a topic needs keys, and takes no ids, delays or key hashes.
-        var isCompacted = rules.TopicValues("cleanup").Any(
-            static cleanup => cleanup.StartsWith("compact", StringComparison.Ordinal));
         var hasSeveralPartitions = rules.Has(Effect.Grows) || rules.Has(Effect.Resizes);
+
+        // A compacted topic needs keys, and takes none of the key hashes that some gateways add.
         return MayBeFull(ledger)
-            || isCompacted
+            || rules.MayCompact
             || (sender.Has(Traits.Transactions) && rules.TopicValues("durability").Contains("memory"))
             || (sender.Kind.NeedsQueue && !ledger.Queues.Any(queue => queue.Name == sender.Topic))
             || (sender.Kind.Name == ClientTable.Redis && hasSeveralPartitions);

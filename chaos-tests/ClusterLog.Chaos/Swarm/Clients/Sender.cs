@@ -14,10 +14,14 @@ internal sealed class Sender(LaneContext lane, SenderKind kind, int seed)
     private const int LargeBytesMax = 12_000;
     private const string PinnedKey = "pinned";
 
+    private const Traits DeliveryTraits =
+        Traits.Delays | Traits.LongDelays | Traits.Priorities | Traits.Ttls | Traits.Ids | Traits.RoutingKeys;
+
     private readonly Random _random = new(seed);
     private Entry[] _batch = [];
     private Entry? _repeatable;
     private bool _isAfterFaults;
+    private Traits _withheld;
 
     // Records name only the partitions that the client is known to have heard of.
     private int _partitions = lane.Partitions;
@@ -32,7 +36,7 @@ internal sealed class Sender(LaneContext lane, SenderKind kind, int seed)
 
     public string TransactionalId => $"{lane.Topic}-{kind.Name}";
 
-    public bool Has(Traits trait) => (lane.Traits & (kind.Traits | Traits.Large)).HasFlag(trait);
+    public bool Has(Traits trait) => (lane.Traits & (kind.Traits | Traits.Large) & ~_withheld).HasFlag(trait);
 
     public Site.Broker PickBroker() => lane.Site.Brokers[_random.Next(lane.Site.Brokers.Count)];
 
@@ -78,6 +82,10 @@ internal sealed class Sender(LaneContext lane, SenderKind kind, int seed)
             _repeatable = Array.Find(_batch, IsRepeatable) ?? _repeatable;
             _partitions = Math.Max(_partitions, _batch.Max(static entry => entry.Position?.Partition + 1) ?? 0);
             var count = _random.Next(1, BatchRecordsMax + 1);
+
+            // Otherwise a compacted topic would refuse nearly every batch, and have nothing to compact.
+            var isPlain = Ledger.Read(static ledger => ledger.Rules.MayCompact) && _random.Next(4) > 0;
+            _withheld = isPlain ? DeliveryTraits : Traits.None;
             _batch = [.. Enumerable.Range(0, count).Select(_ => Ledger.Add(Draw))];
             yield return _batch;
             await lane.WaitAsync(_random.Next(50, 200), cancellationToken);

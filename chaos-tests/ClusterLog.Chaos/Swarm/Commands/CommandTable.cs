@@ -107,6 +107,8 @@ internal static class CommandTable
     public static IEnumerable<string> Lines =>
         [.. All.SelectMany(static step => step.AllLines), .. Inspections, .. CopyReaders.Commands, "push set"];
 
+    public static Step Find(Choice command) => All.Single(step => step.Name == command.Name);
+
     private static string[] Assignments(IEnumerable<Feature> settings) =>
     [
         .. settings.Where(static setting => setting.Name != SettingFeatures.Partitions).SelectMany(static setting =>

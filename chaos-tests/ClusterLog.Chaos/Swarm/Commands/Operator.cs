@@ -12,9 +12,9 @@ namespace ClusterLog.Chaos.Swarm.Commands;
 /// <param name="groups">The lane's consumer groups.</param>
 internal sealed class Operator(LaneContext lane, Choice choice, IReadOnlyList<Account> groups)
 {
-    private const int UndoAttemptsMax = 20;
+    private const int AttemptsMax = 20;
 
-    private readonly Step _step = CommandTable.All.Single(step => step.Name == choice.Name);
+    private readonly Step _step = CommandTable.Find(choice);
     private readonly Random _random = new(choice.Draw);
     private readonly Dictionary<string, string> _placeholders = [];
     private Account? _target;
@@ -24,7 +24,7 @@ internal sealed class Operator(LaneContext lane, Choice choice, IReadOnlyList<Ac
     private string Value =>
         choice.Value.Replace(SettingFeatures.TopicPlaceholder, lane.Topic, StringComparison.Ordinal);
 
-    private IEnumerable<string> Lines => _step.Name == CommandTable.Inspect ? [choice.Value] : _step.Lines;
+    private IEnumerable<string> Lines => _step.LinesFor(choice);
 
     /// <returns>False if the step was refused, or had nothing to act on.</returns>
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
@@ -58,11 +58,11 @@ internal sealed class Operator(LaneContext lane, Choice choice, IReadOnlyList<Ac
         }
 
         IReadOnlyList<Account> candidates;
-        if (Lines.Any(static line => line.Contains("{queue}", StringComparison.Ordinal)))
+        if (_step.NeedsQueue(choice))
         {
             candidates = lane.Ledger.Read(static ledger => ledger.Queues.ToList());
         }
-        else if (Lines.Any(static line => line.Contains("{group}", StringComparison.Ordinal)))
+        else if (_step.NeedsGroup(choice))
         {
             candidates = groups;
         }
@@ -77,15 +77,8 @@ internal sealed class Operator(LaneContext lane, Choice choice, IReadOnlyList<Ac
 
     private async Task<bool> TryFillPlaceholdersAsync(CancellationToken cancellationToken)
     {
-        Client.TopicDescription topic;
-        try
+        if (await TryDescribeAsync(cancellationToken) is not { } topic)
         {
-            await using var client = lane.NewClient("operator");
-            topic = await client.Admin.DescribeTopicAsync(lane.Topic, cancellationToken);
-        }
-        catch (ClusterLogException error)
-        {
-            lane.Ledger.Note($"{choice.Name} is left out, because the topic cannot be described: {error.Message}");
             return false;
         }
 
@@ -102,6 +95,25 @@ internal sealed class Operator(LaneContext lane, Choice choice, IReadOnlyList<Ac
         _placeholders["{offset}"] = $"{_entry?.Position?.Offset}";
         _placeholders["{value}"] = Value;
         return true;
+    }
+
+    private async Task<Client.TopicDescription?> TryDescribeAsync(CancellationToken cancellationToken)
+    {
+        await using var client = lane.NewClient("operator");
+        for (var attempt = 0; attempt < AttemptsMax; attempt++)
+        {
+            try
+            {
+                return await client.Admin.DescribeTopicAsync(lane.Topic, cancellationToken);
+            }
+            catch (ClusterLogException error)
+            {
+                lane.Ledger.Note($"{choice.Name} waits, because the topic cannot be described: {error.Message}");
+                await lane.WaitAsync(500, cancellationToken);
+            }
+        }
+
+        return null;
     }
 
     private async Task<Outcome> RunLinesAsync(CancellationToken cancellationToken)
@@ -124,7 +136,7 @@ internal sealed class Operator(LaneContext lane, Choice choice, IReadOnlyList<Ac
 
     private async Task UndoAsync(string line, CancellationToken cancellationToken)
     {
-        for (var attempt = 0; attempt < UndoAttemptsMax; attempt++)
+        for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
             await lane.WaitAsync(1_000 + _random.Next(2_000), cancellationToken);
             if ((await RunAsync(line, Effect.None, input: "", cancellationToken)).Outcome != Outcome.Unknown)

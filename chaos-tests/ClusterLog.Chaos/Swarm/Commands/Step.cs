@@ -31,4 +31,13 @@ internal sealed record Step(string Name, double Chance, Effect Effect, params st
     {
         Needs = Effect is Effect.Cancels or Effect.Reschedules ? ["Trait:LongDelays", "Sender:native"] : [],
     };
+
+    public string[] LinesFor(Choice choice) => Name == CommandTable.Inspect ? [choice.Value] : Lines;
+
+    public bool NeedsQueue(Choice choice) => Mentions(choice, "{queue}");
+
+    public bool NeedsGroup(Choice choice) => Mentions(choice, "{group}");
+
+    private bool Mentions(Choice choice, string placeholder) =>
+        LinesFor(choice).Any(line => line.Contains(placeholder, StringComparison.Ordinal));
 }

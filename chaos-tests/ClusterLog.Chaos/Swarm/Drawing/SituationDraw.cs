@@ -1,6 +1,9 @@
 using System.Globalization;
 using ClusterLog.Chaos.Nemeses;
 using ClusterLog.Chaos.Schedules;
+using ClusterLog.Chaos.Swarm.Clients;
+using ClusterLog.Chaos.Swarm.Commands;
+using ClusterLog.Chaos.Swarm.Ledgers;
 
 namespace ClusterLog.Chaos.Swarm.Drawing;
 
@@ -30,6 +33,7 @@ internal sealed class SituationDraw
             draw.DrawSubset(lane, FeatureTable.All.Where(static feature => !feature.IsOfCluster));
             draw.DrawAtLeastOne(lane, FeatureKind.Sender);
             draw.DrawAtLeastOne(lane, FeatureKind.Reader);
+            draw.RemoveIdle(lane);
         }
 
         var ordered = draw._choices.OrderBy(static choice => choice.Lane).ThenBy(static choice => choice.Kind);
@@ -72,6 +76,30 @@ internal sealed class SituationDraw
         while (!_choices.Exists(choice => choice.Lane == lane && choice.Kind == kind))
         {
             DrawSubset(lane, candidates);
+        }
+    }
+
+    /// <summary>Removes what has no queue or group to act on, so that the report does not count it as tried.</summary>
+    private void RemoveIdle(int lane)
+    {
+        var readers = ClientTable.Readers.Where(reader => IsDrawn(FeatureKind.Reader, reader.Name)).ToList();
+        var hasGroup = readers.Exists(static reader => reader.IsGroup);
+        var hasQueue = readers.Exists(static reader => reader.Style == ReadingStyle.Queue)
+            || ClientTable.Senders.Any(sender => sender.NeedsQueue && IsDrawn(FeatureKind.Sender, sender.Name));
+        _choices.RemoveAll(choice => choice.Lane == lane && IsIdle(choice));
+
+        bool IsDrawn(FeatureKind kind, string name) =>
+            _choices.Exists(choice => choice.Lane == lane && choice.Kind == kind && choice.Name == name);
+
+        bool IsIdle(Choice choice)
+        {
+            if (choice.Kind != FeatureKind.Command)
+            {
+                return choice.Kind == FeatureKind.Queue && !hasQueue;
+            }
+
+            var step = CommandTable.Find(choice);
+            return (step.NeedsQueue(choice) && !hasQueue) || (step.NeedsGroup(choice) && !hasGroup);
         }
     }
 

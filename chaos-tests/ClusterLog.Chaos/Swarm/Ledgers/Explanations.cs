@@ -171,9 +171,7 @@ internal sealed class Explanations(LedgerView ledger, Observation seen)
             return new(command.Text);
         }
 
-        var cleanups = _rules.TopicValues("cleanup").ToList();
-        if (cleanups.Exists(static cleanup => cleanup.StartsWith("compact", StringComparison.Ordinal))
-            && _byKey[entry.Key].Any(other => Supersedes(other, entry)))
+        if (_rules.MayCompact && _byKey[entry.Key].Any(other => Supersedes(other, entry)))
         {
             return new("compaction");
         }

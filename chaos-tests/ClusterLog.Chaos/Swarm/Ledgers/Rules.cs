@@ -22,6 +22,9 @@ internal sealed class Rules
     /// <summary>Whether records that were acknowledged from memory may be lost.</summary>
     public bool MayForget => PowerLossesEnd > TimeSpan.Zero && TopicValues("durability").Contains("memory");
 
+    public bool MayCompact =>
+        TopicValues("cleanup").Any(static cleanup => cleanup.StartsWith("compact", StringComparison.Ordinal));
+
     /// <summary>Each value that a topic setting has had, or may have had. Empty for the default.</summary>
     public IEnumerable<string> TopicValues(string name) => Values(Topic, name, Effect.AltersTopic, account: null);
 

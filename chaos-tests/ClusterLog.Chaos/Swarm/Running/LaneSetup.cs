@@ -121,7 +121,7 @@ internal sealed class LaneSetup(string topic, IReadOnlyList<Choice> choices)
     }
 
     /// <summary>
-    /// After each refusal it removes one of the drawn settings: if possible one that the error names.
+    /// After each refusal it removes one of the drawn settings: if possible the first that the error names.
     /// </summary>
     private async Task<Dictionary<string, string>> CreateWithMostAsync(
         IEnumerable<Choice> wanted, Dictionary<string, string> defaults, Func<Dictionary<string, string>, Task> create)
@@ -144,12 +144,14 @@ internal sealed class LaneSetup(string topic, IReadOnlyList<Choice> choices)
             }
             catch (ClusterLogException error) when (!error.IsTransient && drawn.Count > 0)
             {
-                var named = drawn.Find(
-                    choice => error.Message.Contains(choice.ToSetting().Key, StringComparison.Ordinal));
+                var named = drawn.Where(choice => IndexIn(error, choice) >= 0).MinBy(choice => IndexIn(error, choice));
                 var blamed = named ?? drawn[^1];
                 drawn.Remove(blamed);
                 refused.Add((blamed, error.Message));
             }
         }
     }
+
+    private static int IndexIn(ClusterLogException error, Choice setting) =>
+        error.Message.IndexOf(setting.ToSetting().Key, StringComparison.Ordinal);
 }
