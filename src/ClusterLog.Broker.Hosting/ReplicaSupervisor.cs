@@ -53,9 +53,7 @@ internal sealed class ReplicaSupervisor(
             // The scrub begins when the storage opens, so it can be here first.
             if (storage.HomeOf(GroupId.Metadata)?.Failure is null && storage.IsQuarantined(GroupId.Metadata))
             {
-                var damage = storage.DamageOf(GroupId.Metadata);
-                throw new RestartNeededException(
-                    $"Restart the broker to repair its replica of the metadata log: {damage}");
+                throw RestartToRepair($"{storage.DamageOf(GroupId.Metadata)}");
             }
 
             var log = storage.TryOpenLog(GroupId.Metadata)
@@ -80,8 +78,7 @@ internal sealed class ReplicaSupervisor(
     {
         if (replica.Group == GroupId.Metadata)
         {
-            storage.OnceQuarantineIsDurable(replica.Group, () => fail(
-                new RestartNeededException($"Restart the broker to repair its replica of the metadata log: {damage}")));
+            storage.OnceQuarantineIsDurable(replica.Group, () => fail(RestartToRepair(damage)));
         }
         else
         {
@@ -97,8 +94,7 @@ internal sealed class ReplicaSupervisor(
     {
         if (storage.Failure is null)
         {
-            fail(new RestartNeededException(
-                $"Restart the broker to repair its replica of the metadata log: {reason.Message}"));
+            fail(RestartToRepair(reason.Message));
         }
     }
 
@@ -113,4 +109,7 @@ internal sealed class ReplicaSupervisor(
             _manager?.OnDamaged(replica, reason);
         }
     }
+
+    private static RestartNeededException RestartToRepair(string damage) =>
+        new($"Restart the broker to repair its replica of the metadata log: {damage}");
 }
