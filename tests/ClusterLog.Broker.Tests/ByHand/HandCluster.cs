@@ -39,6 +39,9 @@ internal sealed class HandCluster : IDisposable
 
     public BrokerMetrics Metrics { get; }
 
+    /// <summary>The scope of the meters behind <see cref="Metrics"/>.</summary>
+    public TestMeters Meters => _meters;
+
     public RaftOptions Raft { get; init; } = new() { QuietGroups = false };
 
     /// <summary>The feature level that shards go by.</summary>

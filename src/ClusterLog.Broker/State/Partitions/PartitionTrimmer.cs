@@ -113,10 +113,12 @@ internal sealed class PartitionTrimmer(Partition partition) : IPartitionFeature
         partition.Ids?.OnTrimming(start);
         if (start > StartOffset)
         {
+            var unopened = new UnopenedWork(partition);
             StartOffset = start;
             Remote = Remote?.TrimTo(KeptFrom);
             _isTrimDue = true;
             partition.ExistingQueues?.OnTrimmed(start);
+            unopened.CountDeleted();
             partition.Ages.Times?.TrimTo(start);
             ExpiredTo = ExpiredTo > start ? ExpiredTo : 0;
         }
@@ -128,7 +130,9 @@ internal sealed class PartitionTrimmer(Partition partition) : IPartitionFeature
         if (end > StartOffset)
         {
             ExpiredTo = expire.Subscription == LogIndex.Zero ? Math.Max(ExpiredTo, end) : ExpiredTo;
+            var unopened = new UnopenedWork(partition);
             partition.Queues.Expire(expire.Subscription, OffsetRanges.Intersect(expire.Ranges, [(StartOffset, end)]));
+            unopened.CountDeleted();
         }
     }
 

@@ -90,9 +90,9 @@ internal sealed partial class QueueTable
 
     private QueueOutcome Change(LogIndex index, QueueChange change, long now, in QueueBounds bounds)
     {
-        if (change is OpenChange open && !_queues.ContainsKey(open.Subscription))
+        if (change is OpenChange open)
         {
-            Add(new PartitionQueue(open.Subscription, open.Start));
+            Open(open, bounds.StartOffset);
         }
 
         if (Find(change.Subscription) is not { } queue)
@@ -104,10 +104,6 @@ internal sealed partial class QueueTable
         var outcome = new QueueOutcome(ErrorCode.None, []);
         switch (change)
         {
-            case OpenChange:
-                // Of one that was open already nothing lies there.
-                queue.TrimTo(bounds.StartOffset);
-                break;
             case CloseChange:
                 _queues.Remove(queue.Subscription);
                 break;
@@ -147,6 +143,18 @@ internal sealed partial class QueueTable
 
         queue.Rates.Add(Note(queue), now);
         return outcome;
+    }
+
+    private void Open(OpenChange open, long start)
+    {
+        if (Find(open.Subscription) is { } queue)
+        {
+            queue.TrimTo(start);
+            return;
+        }
+
+        // UnopenedWork has counted what was deleted until now.
+        Add(new PartitionQueue(open.Subscription, Math.Max(open.Start, start)));
     }
 
     private void Forget()
