@@ -104,8 +104,9 @@ internal sealed class Broker : IAsyncDisposable
 
     private async Task BeginAsync()
     {
-        var process = await ChildStarter.StartAsync(
-            Place.Log, BrokerCommand.Environment(Place, Settings.Seed), BrokerCommand.Arguments(Place, _wayIn, Settings));
+        var arguments = BrokerCommand.Arguments(Place, _wayIn, Settings);
+        var environment = BrokerCommand.Environment(Place, Settings.Seed);
+        var process = await ChildStarter.StartAsync(Place.Log, environment, arguments);
         _process = process;
         _watching = Task.WhenAll(_watching, WatchAsync(process));
     }

@@ -14,7 +14,9 @@ internal sealed class FullLinks(Strike strike, long bytesPerSecond)
     private const int TrialsMax = 3;
 
     // The load keeps 24 MiB unacknowledged: with three brokers, 4 to 8 s of every link.
-    private const int BulkWriters = 384;
+    // Several clients share it, so that a limit per connection does not hold it back.
+    private const int BulkClients = 8;
+    private const int WritersPerClient = 48;
     private const int BulkRecordBytes = 64 << 10;
 
     // With the default, most of those bytes would wait in the producer, not in the brokers.
@@ -75,9 +77,6 @@ internal sealed class FullLinks(Strike strike, long bytesPerSecond)
     private async Task<(List<string> Elections, TimeSpan LongestWait, double BulkRate)> LoadAsync(
         string bulkTopic, string smallTopic)
     {
-        // On connections of its own, so that backpressure on the load does not hold up the small writes.
-        await using var bulkClient = strike.Cluster.NewClient();
-        await using var bulk = bulkClient.CreateProducer(new() { RequestsInFlightPerPartitionMax = BatchesInFlight });
         await using var small = strike.Cluster.Client.CreateProducer();
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(strike.Cancelled);
         var value = new byte[BulkRecordBytes];
@@ -86,8 +85,8 @@ internal sealed class FullLinks(Strike strike, long bytesPerSecond)
         var brokers = strike.Cluster.Members;
         using var narrow = strike.Links.Impose(brokers, brokers, new LinkTrouble { BytesPerSecond = bytesPerSecond });
         var started = strike.Elapsed;
-        var bulkWrites = Task.WhenAll(Enumerable.Range(0, BulkWriters).Select(writer => WriteBulkAsync(
-            bulk, new(bulkTopic, value) { Partition = writer % ProbeTopic.Partitions }, stopping.Token)));
+        var bulkWrites = Task.WhenAll(
+            Enumerable.Range(0, BulkClients).Select(_ => RunBulkClientAsync(bulkTopic, value, stopping.Token)));
         var smallWrites = Task.WhenAll(Enumerable.Range(0, ProbeTopic.Partitions).Select(partition => WriteSmallAsync(
             small, new(smallTopic, new byte[100]) { Partition = partition }, stopping.Token)));
         try
@@ -106,6 +105,15 @@ internal sealed class FullLinks(Strike strike, long bytesPerSecond)
         {
             throw new FaultCheckException($"a write failed while the links were full: {error.Message}", error);
         }
+    }
+
+    // On connections of its own, so that backpressure on the load does not hold up the small writes.
+    private async Task RunBulkClientAsync(string topic, byte[] value, CancellationToken stopping)
+    {
+        await using var client = strike.Cluster.NewClient();
+        await using var producer = client.CreateProducer(new() { RequestsInFlightPerPartitionMax = BatchesInFlight });
+        await Task.WhenAll(Enumerable.Range(0, WritersPerClient).Select(writer => WriteBulkAsync(
+            producer, new(topic, value) { Partition = writer % ProbeTopic.Partitions }, stopping)));
     }
 
     private async Task WriteBulkAsync(Producer producer, ProducerRecord record, CancellationToken stopping)

@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Chaos.Nemeses;
 
@@ -14,6 +15,7 @@ internal sealed class ProbeTopic
     private const int RecordBytes = 64 << 10;
 
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan DrainMax = TimeSpan.FromSeconds(60);
 
     private readonly Strike _strike;
 
@@ -26,10 +28,9 @@ internal sealed class ProbeTopic
     public static async Task<ProbeTopic> CreateAsync(Strike strike, int records = InitialRecords)
     {
         var topic = new ProbeTopic(strike);
-        var replicas = strike.Cluster.Founders.Count;
         await topic.CheckAsync("could not be created before the fault", async () =>
         {
-            await topic.Admin.CreateTopicAsync(topic.Name, Partitions, replicas, cancellationToken: strike.Cancelled);
+            await topic.CreateOnAllFoundersAsync();
             await topic.ProduceAsync(records);
         });
         return topic;
@@ -50,6 +51,26 @@ internal sealed class ProbeTopic
             "could not be described",
             async () => groups = (await Admin.GetClusterStatusAsync(_strike.Cancelled)).Groups);
         return groups.Where(group => group.Topic == Name).ToDictionary(static group => group.GroupId);
+    }
+
+    private async Task CreateOnAllFoundersAsync()
+    {
+        var replicas = _strike.Cluster.Founders.Count;
+        var deadline = _strike.Elapsed + DrainMax;
+        while (true)
+        {
+            try
+            {
+                await Admin.CreateTopicAsync(Name, Partitions, replicas, cancellationToken: _strike.Cancelled);
+                return;
+            }
+            catch (ClusterLogException error)
+                when (error.Code == ErrorCode.InvalidReplicaCount && _strike.Elapsed < deadline)
+            {
+                // An operator of the swarm test is draining a broker for a few seconds.
+                await _strike.WaitAsync(TimeSpan.FromMilliseconds(500));
+            }
+        }
     }
 
     private async Task ProduceAsync(int records)

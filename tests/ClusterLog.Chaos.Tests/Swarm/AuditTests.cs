@@ -180,6 +180,20 @@ public sealed class AuditTests
     }
 
     [Fact]
+    public void Retention_OfWorkWithoutAWorker_MustBeCounted()
+    {
+        _rules.Topic["retention.time"] = "3s";
+        _queue.Refusal = "nobody works on it";
+        Open(_queue);
+        Send(isStored: false);
+        Send();
+        _now = TimeSpan.FromSeconds(10);
+
+        Assert.Empty(Judge());
+        Assert.Equal((1, 2), _ledger.Read(ledger => new Audit(ledger, Observe()).CountDeletedWork()));
+    }
+
+    [Fact]
     public void LongDelay_MustStayScheduledAndUndelivered()
     {
         Open(_queue);

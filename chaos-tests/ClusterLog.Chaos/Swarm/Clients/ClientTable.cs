@@ -86,6 +86,7 @@ internal static class ClientTable
         new($"{Redis}-group", 0.05, ReadingStyle.Queue, RedisClients.WorkAsync),
         new("pubsub-pull", 0.12, ReadingStyle.Queue, PubSubClients.WorkAsync),
         new(Push, 0.06, ReadingStyle.Queue, PushEndpoint.ServeAsync) { CanLeave = false },
+        new("no-worker", 0.15, ReadingStyle.Queue, static (_, _) => throw new RefusedException("Nobody works on it.")),
 
         new("native-until-end", 0.15, ReadingStyle.End, NativeClients.ReadToEndAsync) { IsNative = true },
         new("kafka-until-end", 0.25, ReadingStyle.End, KafkaReaders.ReadToEndAsync),

@@ -22,5 +22,6 @@ internal static class Refusals
     }
 
     public static bool MayBeFull(LedgerView ledger) => Depths.Any(name =>
-        ledger.Rules.TopicValues(name).Any() || ledger.Queues.Any(queue => ledger.Rules.QueueValues(queue, name).Any()));
+        ledger.Rules.TopicValues(name).Any()
+        || ledger.Queues.Any(queue => ledger.Rules.QueueValues(queue, name).Any()));
 }

@@ -1,6 +1,6 @@
 namespace ClusterLog.Chaos.Swarm.Drawing;
 
-/// <summary>What a <see cref="Feature"/> is. The first three apply to the cluster, and the others to one lane.</summary>
+/// <summary>What a <see cref="Feature"/> is. The first three apply to the cluster, and the rest to a lane.</summary>
 internal enum FeatureKind
 {
     /// <summary>A broker setting.</summary>

@@ -69,12 +69,7 @@ internal sealed class Audit(LedgerView ledger, Observation seen)
 
         foreach (var queue in ledger.Queues)
         {
-            if (queue.Refusal is null)
-            {
-                // A forwarded record may not have arrived yet.
-                min += ledger.Confirmed.Count(
-                    entry => !entry.IsForwarded && _explanations.WhyNotWorked(entry, queue)?.IsCounted == true);
-            }
+            min += ledger.Confirmed.Count(entry => MustBeCounted(entry, queue));
 
             // A record can expire again after each replay.
             var rounds = 1 + _rules.Operations.Count(static done => done.Effect is Effect.Replays or Effect.Redrives);
@@ -82,6 +77,13 @@ internal sealed class Audit(LedgerView ledger, Observation seen)
         }
 
         return (min, max);
+    }
+
+    private bool MustBeCounted(Entry entry, Account queue)
+    {
+        // A forwarded record may not have arrived yet. Without a worker, only a record that is gone has surely expired.
+        var isCertain = !entry.IsForwarded && (queue.Refusal is null || !seen.Stored.ContainsKey(entry.Id));
+        return isCertain && _explanations.WhyNotWorked(entry, queue)?.IsCounted == true;
     }
 
     private bool CanDeleteWork(Account queue)

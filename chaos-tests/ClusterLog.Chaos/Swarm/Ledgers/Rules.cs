@@ -49,7 +49,8 @@ internal sealed class Rules
     public bool Has(Effect effect, Account? account = null) => Find(effect, account) is not null;
 
     /// <summary>The lowest of some counts or sizes such as <c>100</c> or <c>32KiB</c>, or null.</summary>
-    public static long? Lowest(IEnumerable<string> limits) => limits.Select(static text => (long?)ParseSize(text)).Min();
+    public static long? Lowest(IEnumerable<string> limits) =>
+        limits.Select(static text => (long?)ParseSize(text)).Min();
 
     /// <summary>The shortest of some durations such as <c>300ms</c> or <c>8s</c>, or null if there is none.</summary>
     public static TimeSpan? Shortest(IEnumerable<string> durations) =>

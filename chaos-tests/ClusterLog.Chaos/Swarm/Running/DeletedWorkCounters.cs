@@ -1,6 +1,5 @@
 using System.Globalization;
 using ClusterLog.Chaos.Swarm.Clients;
-using ClusterLog.Chaos.Swarm.Ledgers;
 
 namespace ClusterLog.Chaos.Swarm.Running;
 
@@ -17,7 +16,7 @@ internal static class DeletedWorkCounters
         "clusterlog_broker_queue_discarded_total",
     ];
 
-    public static async Task<Violation?> CompareAsync(
+    public static async Task<(bool Agrees, string Figures)> CompareAsync(
         Site site, IReadOnlyList<LaneResult> lanes, TimeProvider time, CancellationToken cancellationToken)
     {
         var min = lanes.Sum(static lane => lane.DeletedWork.Min);
@@ -30,14 +29,9 @@ internal static class DeletedWorkCounters
             counted = await SumAsync(http, site, cancellationToken);
         }
 
-        if (counted >= min && counted <= max)
-        {
-            return null;
-        }
-
         var ofLanes = string.Join(", ", lanes.Select(static lane => lane.DeletedWork.Min));
         var text = $"the brokers counted {counted} deleted records of work; expected {min} ({ofLanes}) to {max}";
-        return new Violation(Violation.Miscounted, text);
+        return (counted >= min && counted <= max, text);
     }
 
     private static async Task<double> SumAsync(HttpClient http, Site site, CancellationToken cancellationToken)

@@ -63,6 +63,7 @@ internal sealed class LaneRun : IAsyncDisposable
         _lane.BeginDraining();
         Ledger.Note("faults and commands have ended");
 
+        // A sender that a depth limit holds back need not get another record confirmed.
         var mayBeHeld = Ledger.Read(Refusals.MayBeFull);
         _stopSending.CancelAfter(mayBeHeld ? 2 * LaneContext.RequestTimeout : StandstillMax);
         await Task.WhenAll(_senders).WaitAsync(2 * StandstillMax, _lane.Time, cancellationToken);

@@ -81,10 +81,14 @@ internal sealed class SwarmRun(Situation situation, SwarmSettings settings, Time
         _results = await Task.WhenAll(_lanes.Select(lane => lane.FinishAsync(cancellationToken)));
         _violations.AddRange(_results.SelectMany(static lane => lane.Violations));
         Say("the lanes are judged");
-        if (!HasFaults && _violations.Count == 0
-            && await DeletedWorkCounters.CompareAsync(site, _results, time, cancellationToken) is { } miscount)
+        if (!HasFaults)
         {
-            _violations.Add(miscount);
+            var (agrees, figures) = await DeletedWorkCounters.CompareAsync(site, _results, time, cancellationToken);
+            Say(figures);
+            if (!agrees)
+            {
+                _violations.Add(new Violation(Violation.Miscounted, figures));
+            }
         }
 
         if (cluster is not null)
