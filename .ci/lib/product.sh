@@ -46,6 +46,19 @@ scenario() {
   PORT_BASE=$((port_base + $2)) timeout "$1" "$python" chaos-tests/run "${@:3}"
 }
 
+# check_chaos NAME SECONDS PORT_OFFSET VERB [OPTION]...: the faults are random, so a violation can be explained only
+# from this run's report, which is kept.
+check_chaos() {
+  local report=$scratch/$4 kept
+  check "$1" scenario "${@:2}" --report "$report" && return
+  kept=$(mktemp -d) && mv "$report" "$kept" && note "The report of the chaos run is kept in $kept/$4"
+}
+
+# check_swarm NAME SECONDS PORT_OFFSET [OPTION]...
+check_swarm() {
+  check_chaos "$1" "$2" "$3" swarm --server "$precompiled/ClusterLog.PowerLoss.dll" "${@:4}"
+}
+
 # upgrade VERSION KIND PORT_OFFSET
 upgrade() {
   local python=$python commit
