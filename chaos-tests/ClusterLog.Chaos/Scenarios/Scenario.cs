@@ -5,6 +5,7 @@ internal sealed record Scenario(string Name, string Summary, Func<Stage, Task> R
 {
     public static IReadOnlyList<Scenario> All { get; } =
     [
+        new("random-faults", "Kills, pauses or stops one to three brokers, without waiting for recovery.", CrashScenarios.RandomFaultsAsync),
         new("power-loss", "All brokers lose power at once, repeatedly.", static stage => CrashScenarios.PowerLossAsync(stage, alters: false)),
         new("power-loss-altered", "The same, right after durability changes from memory to disk.",
             static stage => CrashScenarios.PowerLossAsync(stage, alters: true))
