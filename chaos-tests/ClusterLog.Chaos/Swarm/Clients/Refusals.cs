@@ -6,8 +6,6 @@ namespace ClusterLog.Chaos.Swarm.Clients;
 /// <summary>The rules by which healthy brokers may refuse all records of a sender.</summary>
 internal static class Refusals
 {
-    private static readonly string[] Depths = ["depth.records", "depth.bytes", "depth.age"];
-
     public static bool MayRefuse(LedgerView ledger, Sender sender)
     {
         var rules = ledger.Rules;
@@ -21,7 +19,6 @@ internal static class Refusals
             || (sender.Kind.Name == ClientTable.Redis && hasSeveralPartitions);
     }
 
-    public static bool MayBeFull(LedgerView ledger) => Depths.Any(name =>
-        ledger.Rules.TopicValues(name).Any()
-        || ledger.Queues.Any(queue => ledger.Rules.QueueValues(queue, name).Any()));
+    public static bool MayBeFull(LedgerView ledger) =>
+        ledger.Rules.TopicHasDepth || ledger.Queues.Any(ledger.Rules.QueueHasDepth);
 }

@@ -182,15 +182,14 @@ internal sealed class Explanations(LedgerView ledger, Observation seen)
     // A full subscription gets room as its workers go on, but a full topic need not.
     private bool CanRefuseForever(Entry entry)
     {
-        string[] depths = ["depth.records", "depth.bytes", "depth.age"];
         var isTooLarge = entry.Body.Length > SmallBytesMax && _rules.TopicValues("max.record.bytes").Any();
-        var hasDepth = ledger.Queues.Any(queue => depths.Any(name => _rules.QueueValues(queue, name).Any()));
+        var hasDepth = ledger.Queues.Any(_rules.QueueHasDepth);
 
         // Records that are not due count toward a subscription's depth, and so do those that nobody works on.
         var staysFull = hasDepth
             && (ledger.Entries.Any(static other => other.IsDueAfterRun)
                 || ledger.Queues.Any(static queue => queue.Refusal is not null));
-        return isTooLarge || staysFull || depths.Any(name => _rules.TopicValues(name).Any());
+        return isTooLarge || staysFull || _rules.TopicHasDepth;
     }
 
     private bool Supersedes(Entry later, Entry entry)

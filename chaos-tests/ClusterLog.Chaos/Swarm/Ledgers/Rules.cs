@@ -5,6 +5,8 @@ namespace ClusterLog.Chaos.Swarm.Ledgers;
 /// <summary>The settings and commands that a lane has chosen, and the brokers have not refused.</summary>
 internal sealed class Rules
 {
+    private static readonly string[] Depths = ["depth.records", "depth.bytes", "depth.age"];
+
     /// <summary>The settings that the topic was created with.</summary>
     public Dictionary<string, string> Topic { get; init; } = [];
 
@@ -24,6 +26,10 @@ internal sealed class Rules
 
     public bool MayCompact =>
         TopicValues("cleanup").Any(static cleanup => cleanup.StartsWith("compact", StringComparison.Ordinal));
+
+    public bool TopicHasDepth => Depths.Any(name => TopicValues(name).Any());
+
+    public bool QueueHasDepth(Account queue) => Depths.Any(name => QueueValues(queue, name).Any());
 
     /// <summary>Each value that a topic setting has had, or may have had. Empty for the default.</summary>
     public IEnumerable<string> TopicValues(string name) => Values(Topic, name, Effect.AltersTopic, account: null);
