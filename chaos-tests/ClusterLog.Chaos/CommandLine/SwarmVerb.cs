@@ -10,10 +10,12 @@ namespace ClusterLog.Chaos.CommandLine;
 /// <summary><c>swarm</c>: situations that seeds draw, each judged by a ledger of its records.</summary>
 internal static class SwarmVerb
 {
+    private const int SeedMax = 1_000_000_000;
+
     private static readonly Option<int> Seed = new("--seed")
     {
-        Description = "The first seed; by chance when left out",
-        DefaultValueFactory = static _ => RandomNumberGenerator.GetInt32(1_000_000_000),
+        Description = "The first seed; when left out, a random one that draws faults",
+        DefaultValueFactory = static _ => SituationDraw.FindSeedWithFaults(RandomNumberGenerator.GetInt32(SeedMax)),
     };
 
     private static readonly Option<int> Runs = RunVerb.Number("--runs", "How many consecutive seeds", 1, 1, 1_000_000);
@@ -111,6 +113,11 @@ internal static class SwarmVerb
             }
         }
 
+        if (replayed is not null && replayed.Of(FeatureKind.Release).Any(IsWanted) && parsed.GetValue(Previous) is null)
+        {
+            throw new FormatException("The situation has an upgrade. Give --previous, or --without Release:");
+        }
+
         var duration = TimeSpan.FromMinutes(parsed.GetValue(Minutes));
         var started = TimeProvider.System.GetTimestamp();
         var numbers = duration == TimeSpan.Zero
@@ -121,11 +128,13 @@ internal static class SwarmVerb
             var seed = unchecked(parsed.GetValue(Seed) + number);
             var whole = replayed ?? SituationDraw.Draw(seed, parsed.GetValue(Lanes));
             var allowed = whole.Choices
-                .Where(choice => !prefixes.Any(prefix => choice.Id.StartsWith(prefix, StringComparison.Ordinal)))
+                .Where(IsWanted)
                 .Where(choice => choice.Kind != FeatureKind.Release || parsed.GetValue(Previous) is not null)
                 .Where(choice => !isExisting || !NeedsOwnCluster(choice));
             return whole with { Choices = [.. allowed] };
         });
+
+        bool IsWanted(Choice choice) => !prefixes.Any(prefix => choice.Id.StartsWith(prefix, StringComparison.Ordinal));
     }
 
     private static bool NeedsOwnCluster(Choice choice) => choice.Kind switch

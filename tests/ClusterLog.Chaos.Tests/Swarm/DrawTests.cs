@@ -29,6 +29,10 @@ public sealed class DrawTests : IDisposable
     });
 
     [Fact]
+    public void FindSeedWithFaults_AnyStart_DrawsFaults() => Assert.All(Enumerable.Range(0, 30), start =>
+        Assert.NotEmpty(SituationDraw.Draw(SituationDraw.FindSeedWithFaults(start), 4).Of(FeatureKind.Fault)));
+
+    [Fact]
     public void Draw_300Seeds_TriesNearlyAllPairs()
     {
         var coverage = new PairCoverage();
@@ -82,6 +86,17 @@ public sealed class DrawTests : IDisposable
         var error = Assert.Throws<InvalidDataException>(() => Situation.Read(_file));
 
         Assert.Contains("line 2", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Read_TwoUpgrades_NamesTheSecond()
+    {
+        var upgrade = new Choice(Choice.Cluster, FeatureKind.Release, FeatureTable.HeldUpgrade);
+        new Situation(1, [upgrade, upgrade]).Write(_file);
+
+        var error = Assert.Throws<InvalidDataException>(() => Situation.Read(_file));
+
+        Assert.Contains("line 3", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

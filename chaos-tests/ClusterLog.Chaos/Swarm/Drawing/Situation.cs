@@ -65,6 +65,11 @@ internal sealed record Situation(int Seed, IReadOnlyList<Choice> Choices)
                 throw new InvalidDataException($"{path}, line {number}: a fault's value must be milliseconds.");
             }
 
+            if (choice.Kind == FeatureKind.Release && choices.Exists(static other => other.Kind == FeatureKind.Release))
+            {
+                throw new InvalidDataException($"{path}, line {number}: a situation can have only one upgrade.");
+            }
+
             choices.Add(choice);
         }
 

@@ -40,6 +40,18 @@ internal sealed class SituationDraw
         return new Situation(seed, [.. ordered]);
     }
 
+    /// <summary>The first seed from <paramref name="start"/> on whose situation has a fault.</summary>
+    public static int FindSeedWithFaults(int start)
+    {
+        var seed = start;
+        while (Draw(seed, lanes: 0).Of(FeatureKind.Fault).Count == 0)
+        {
+            seed++;
+        }
+
+        return seed;
+    }
+
     private void DrawSubset(int lane, IEnumerable<Feature> features)
     {
         // Of two values of a setting the first one wins, so the order must not favor any.
