@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using ClusterLog.Cli.Records;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
 using ClusterLog.Client.Records;
@@ -81,6 +82,11 @@ internal static class DeadLetterText
         Line("Failed", letter.Timestamp.ToString("u", CultureInfo.InvariantCulture));
         Line("Failures", Failures(letter));
         Line("Reason", Header(letter, "reason"));
+        if (TypeHeader.Read(letter.Headers) is { } type)
+        {
+            Line("Type", type);
+        }
+
         Line("Key", TextOf(letter.Key));
         foreach (var header in LetterHeaders.OfOriginal(letter))
         {

@@ -22,7 +22,7 @@ internal sealed class JsonRecordReader(JsonObjectReader objects, ProducerRecord 
     private static readonly string[] RecordFields =
     [
         "key", "keyBase64", "value", "valueBase64", "headers", "timestamp", "partition", "priority", "deliverAt", "expireAt",
-        "routingKey", "messageId", "offset", "topic",
+        "type", "routingKey", "messageId", "offset", "topic",
         "keyJson", "keySchema", "keyError", "valueJson", "valueSchema", "valueError",
     ];
 
@@ -97,9 +97,26 @@ internal sealed class JsonRecordReader(JsonObjectReader objects, ProducerRecord 
 
     private IReadOnlyList<RecordHeader>? Headers(JsonElement json)
     {
-        if (json.Field("headers") is not { } field)
+        var own = OwnHeaders(json);
+        if (json.Text("type") is { } type)
+        {
+            own = WithType(own, type);
+        }
+
+        if (own is null)
         {
             return template.Headers;
+        }
+
+        var defaults = template.Headers?.ExceptBy(own.Select(header => header.Name), header => header.Name);
+        return [.. own, .. defaults ?? []];
+    }
+
+    private static List<RecordHeader>? OwnHeaders(JsonElement json)
+    {
+        if (json.Field("headers") is not { } field)
+        {
+            return null;
         }
 
         if (field.ValueKind != JsonValueKind.Array || field.EnumerateArray().Any(item => item.ValueKind != JsonValueKind.Object))
@@ -107,8 +124,29 @@ internal sealed class JsonRecordReader(JsonObjectReader objects, ProducerRecord 
             throw json.Invalid("headers", """an array such as [{"name": "a", "value": "1"}]""");
         }
 
-        RecordHeader[] own = [.. field.EnumerateArray().Select(Header)];
-        return [.. own, .. template.Headers?.ExceptBy(own.Select(header => header.Name), header => header.Name) ?? []];
+        return [.. field.EnumerateArray().Select(Header)];
+    }
+
+    private static List<RecordHeader> WithType(List<RecordHeader>? headers, string type)
+    {
+        if (type.Length == 0)
+        {
+            throw new FormatException("the field 'type' must not be empty");
+        }
+
+        if (headers is null || !TypeHeader.IsIn(headers))
+        {
+            return TypeHeader.Set(headers, type);
+        }
+
+        // `consume` prints both. Preferring one would silently drop an edit of the other.
+        if (TypeHeader.Read(headers) != type)
+        {
+            throw new FormatException(
+                $"the field 'type' and the header '{MessageTypes.Header}' differ. Change both, or remove one");
+        }
+
+        return headers;
     }
 
     private static RecordHeader Header(JsonElement json)

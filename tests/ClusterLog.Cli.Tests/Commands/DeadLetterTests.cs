@@ -70,6 +70,29 @@ public sealed class DeadLetterTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Show_TypedLetter_PrintsTheTypeAsText()
+    {
+        var first = _cluster.DeadLetters[0];
+        _cluster.DeadLetters[0] = first with { Headers = [RecordHeader.Text("ce_type", "a\u001b"), .. first.Headers] };
+
+        Assert.Contains("\nType:     a\\u001b\n", await RunAsync("dlq", "show", "mails"), StringComparison.Ordinal);
+        var json = await RunAsync("dlq", "peek", "mails", "-o", "json");
+        Assert.Contains("\"type\":\"a\\u001B\"", json, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Edit_WithType_ReplacesOnlyThatHeader()
+    {
+        await RunAsync("dlq", "edit", "mails", "orders/1@5", "--type", "new");
+
+        RecordHeader[] headers = [RecordHeader.Text("ce_type", "old"), RecordHeader.Text("tenant", "8")];
+        var copy = _cluster.RedriveOptions!.EditCopy!(new("orders", "v5"u8.ToArray()) { Headers = headers });
+        Assert.Equal(
+            ["tenant=8", "ce_type=new"],
+            copy.Headers!.Select(header => $"{header.Name}={Encoding.UTF8.GetString(header.Value!.Value.Span)}"));
+    }
+
+    [Fact]
     public async Task Edit_OfAGroupsLetter_RedrivesOnlyThatOneAsAChangedCopy()
     {
         Assert.Equal(
@@ -82,7 +105,7 @@ public sealed class DeadLetterTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("dlq edit mails orders/1@3", "Give --value or --key")]
+    [InlineData("dlq edit mails orders/1@3", "Give --value, --key or --type")]
     [InlineData("dlq edit mails orders/1@4 --value x", "No dead letter of mails is waiting for 'orders/1@4'")]
     public async Task Edit_WithBadInput_ChangesNothing(string line, string expected)
     {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using ClusterLog.Cli.Connection;
 using ClusterLog.Cli.Output;
+using ClusterLog.Cli.Records;
 using ClusterLog.Client;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
@@ -57,21 +58,22 @@ internal static class SingleLetterCommands
         var position = new Argument<string>("POSITION") { Description = PositionHelp, HelpName = "POSITION" };
         var value = Options.Text("--value", "TEXT", "The copy's value. Default: unchanged");
         var key = Options.Text("--key", "TEXT", "The copy's key. Default: unchanged");
+        var type = Options.Text("--type", "NAME", "The copy's type name. Default: unchanged");
         var command = new CliCommand(
             "edit",
             "Redrive one dead letter as a changed copy",
             new("Correct a value", "clusterlog dlq edit mails mails/0@17 --value '{\"to\":\"a@example.com\"}'"),
             new("Correct a key", "clusterlog dlq edit billing orders/0@17 --group --key order-7"))
         {
-            source.Name, position, source.IsGroup, value, key,
+            source.Name, position, source.IsGroup, value, key, type,
         };
         command.Details = "A subscription's copy goes to the original's topic, so every reader of that topic gets it. "
             + "A group's copy goes only to the group. An inbox takes the copy for the original.";
         command.Validators.Add(result =>
         {
-            if (result.GetResult(value) is null && result.GetResult(key) is null)
+            if (result.GetResult(value) is null && result.GetResult(key) is null && result.GetResult(type) is null)
             {
-                result.AddError("Give --value or --key. To deliver letters unchanged, use `dlq redrive`.");
+                result.AddError("Give --value, --key or --type. To deliver letters unchanged, use `dlq redrive`.");
             }
         });
         command.SetAction(async (parse, cancellationToken) =>
@@ -80,7 +82,7 @@ internal static class SingleLetterCommands
             await using var cluster = context.Connect();
             var name = await source.ResolveAsync(parse, cluster, cancellationToken);
             var letter = await FindAsync(context, cluster, name, parse.GetValue(position), cancellationToken);
-            var options = EditOptions(letter, parse.GetValue(key), parse.GetValue(value));
+            var options = EditOptions(letter, parse.GetValue(key), parse.GetValue(value), parse.GetValue(type));
 
             // Not cancelled: stopping between its two steps would deliver the copy and keep the letter.
             var result = await cluster.RedriveAsync(name, options, CancellationToken.None);
@@ -102,7 +104,7 @@ internal static class SingleLetterCommands
         return command;
     }
 
-    private static RedriveOptions EditOptions(ConsumedRecord letter, string? key, string? value) =>
+    private static RedriveOptions EditOptions(ConsumedRecord letter, string? key, string? value, string? type) =>
         RedriveOptions.Of(letter) with
         {
             Copies = true,
@@ -111,6 +113,11 @@ internal static class SingleLetterCommands
                 if (key is not null)
                 {
                     copy = copy with { Key = Encoding.UTF8.GetBytes(key) };
+                }
+
+                if (type is not null)
+                {
+                    copy = copy with { Headers = TypeHeader.Set(copy.Headers, type) };
                 }
 
                 return value is null ? copy : copy with { Value = Encoding.UTF8.GetBytes(value) };

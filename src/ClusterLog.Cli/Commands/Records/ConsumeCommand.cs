@@ -35,10 +35,11 @@ internal static class ConsumeCommand
         var rack = new Option<string?>("--rack") { Description = "Read from replicas in this rack where possible", HelpName = "NAME" };
         var decode = new DecodeOptions();
         var where = WhereOption.Create(group);
+        var type = NewType(group);
         var command = new CliCommand("consume", "Print the records of a topic, one per line", Examples)
         {
             topic, group, from, last, until, follow, partition, max, reset, separator, metadata, rack,
-            decode.Decode, decode.NoDecode, where,
+            decode.Decode, decode.NoDecode, where, type,
         };
         command.Validators.Add(result => Validate(result, group, from, partition, follow, until));
         command.Validators.Add(result => ValidateLast(result, last, from, group));
@@ -64,6 +65,7 @@ internal static class ConsumeCommand
                 {
                     Last = parse.GetValue(last),
                     Where = parse.GetValue(where),
+                    Type = parse.GetValue(type),
                     StartOffset = PositionOption.OffsetOf(parse, from),
                 }.RunAsync(cancellationToken);
         });
@@ -126,6 +128,19 @@ internal static class ConsumeCommand
         };
         until.CompletionSources.Add(UntilEnd);
         return until;
+    }
+
+    private static Option<string?> NewType(Option group)
+    {
+        var type = Options.Text("--type", "NAME", "Print only the records of exactly this type, such as order.placed");
+        type.Validators.Add(result =>
+        {
+            if (result.GetResult(group) is not null)
+            {
+                result.AddError("--type cannot be combined with --group, which would commit the skipped records.");
+            }
+        });
+        return type;
     }
 
     private static Option<OffsetResetPolicy> NewReset() => Options.Choice(

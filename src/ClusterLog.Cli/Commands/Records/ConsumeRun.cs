@@ -1,5 +1,6 @@
 using ClusterLog.Cli.Connection;
 using ClusterLog.Cli.Output;
+using ClusterLog.Cli.Records;
 using ClusterLog.Client;
 using ClusterLog.Client.Administration;
 using ClusterLog.Protocol;
@@ -33,6 +34,9 @@ internal sealed class ConsumeRun
 
     /// <summary>Selects the records to print; null for all.</summary>
     public RecordPredicate? Where { get; init; }
+
+    /// <summary>The type name that a printed record must have; null for any.</summary>
+    public string? Type { get; init; }
 
     /// <summary>Prints until the end that was asked for, or until the token fires.</summary>
     public async Task<int> RunAsync(CancellationToken cancellationToken)
@@ -93,6 +97,11 @@ internal sealed class ConsumeRun
     private IAsyncEnumerable<ConsumedRecord> Read(ICluster cluster, TopicTail? tail, CancellationToken token)
     {
         var source = cluster.ConsumeAsync(_options with { FromOffsets = tail?.Starts }, token);
+        if (Type is not null)
+        {
+            source = source.Where(record => TypeHeader.Read(record.Headers) == Type);
+        }
+
         if (tail is null || !_options.UntilEnd)
         {
             return source;

@@ -21,6 +21,9 @@ internal sealed class ProduceRecordOptions
     private readonly Option<string?> _key =
         Options.Text("--key", "KEY", "Key for every record that has none of its own").WithAlias("-k");
 
+    private readonly Option<string?> _type = Options.Text(
+        "--type", "NAME", $"Type name, such as order.placed. It is stored in the header {MessageTypes.Header}");
+
     private readonly Option<bool> _tombstone = new("--tombstone", "-Z")
     {
         Description = "Send empty values as null, which deletes their keys from a compacted topic. With --key and no input, "
@@ -51,8 +54,8 @@ internal sealed class ProduceRecordOptions
     /// <summary>The options, in the order of the help.</summary>
     public IReadOnlyList<Option> All =>
     [
-        _format, _key, _separator, _headers, _tombstone, _partition, _keepPartitions, _priority, _delay, _expiry, _routingKey,
-        _messageId, _messageIdFrom, .. _encode.All,
+        _format, _key, _separator, _type, _headers, _tombstone, _partition, _keepPartitions, _priority, _delay, _expiry,
+        _routingKey, _messageId, _messageIdFrom, .. _encode.All,
     ];
 
     /// <summary>Builds the request.</summary>
@@ -76,6 +79,11 @@ internal sealed class ProduceRecordOptions
         if (parse.GetValue(_key) is { } key)
         {
             template = template with { Key = Encoding.UTF8.GetBytes(key) };
+        }
+
+        if (parse.GetValue(_type) is { } type)
+        {
+            template = template with { Headers = TypeHeader.Set(template.Headers, type) };
         }
 
         // A CR left in the line would make an empty value non-empty, or change a record's id.
@@ -105,6 +113,8 @@ internal sealed class ProduceRecordOptions
             not InputFormat.Json when Has(_tombstone) && !Has(_key) && !Has(_separator) => "--tombstone needs --key or --key-separator.",
             _ when Has(_keepPartitions) && Has(_partition) => "Use either --keep-partitions or --partition.",
             _ when Has(_messageId) && Has(_messageIdFrom) => "Use either --message-id or --message-id-from.",
+            _ when Has(_type) && TypeHeader.IsIn(parse.GetValue(_headers)) =>
+                $"Use either --type or --header {MessageTypes.Header}=NAME. They set the same header.",
             _ => null,
         };
     }
