@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using ClusterLog.Client;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Web.Records;
 
 namespace ClusterLog.Web.Api;
 
@@ -17,7 +18,8 @@ internal sealed record NewRecord(
     int? DelayMs = null,
     byte Priority = 0,
     string? RoutingKey = null,
-    string? MessageId = null)
+    string? MessageId = null,
+    string? Type = null)
 {
     private const string ExpectedTime = "an ISO 8601 time in a string, such as \"2030-01-31T12:00:00Z\"";
 
@@ -34,8 +36,7 @@ internal sealed record NewRecord(
             ? throw new ArgumentException($"{path} needs value or valueBase64. A null value is a tombstone.")
             : encodesValue ? JsonOf(Value, ValueBase64, $"{path}.value")
             : BytesOf(TextOf(Value, path), ValueBase64, $"{path}.value"),
-        Headers = Array.ConvertAll(
-            Require.Items(Headers ?? [], $"{path}.headers", min: 0), one => new RecordHeader(one.Name, BytesOf(one.Value, one.ValueBase64, $"{path}.headers[].value"))),
+        Headers = TypeHeader.Add(ToHeaders(path), Type, $"{path}.type"),
         Partition = Partition is { } partition ? Require.Range(partition, 0, int.MaxValue, $"{path}.partition") : null,
         Timestamp = TimeOf(Timestamp, $"{path}.timestamp"),
         DeliverAt = TimeOf(DeliverAt, $"{path}.deliverAt"),
@@ -62,6 +63,10 @@ internal sealed record NewRecord(
         (_, null) => Encoding.UTF8.GetBytes(text),
         _ => throw new ArgumentException($"Give only one of {name} and {name}Base64."),
     };
+
+    private RecordHeader[] ToHeaders(string path) => Array.ConvertAll(
+        Require.Items(Headers ?? [], $"{path}.headers", min: 0),
+        header => new RecordHeader(header.Name, BytesOf(header.Value, header.ValueBase64, $"{path}.headers[].value")));
 
     // For a schema, a string keeps its quotes.
     private static ReadOnlyMemory<byte>? JsonOf(JsonElement json, byte[]? binary, string name) =>

@@ -7,6 +7,7 @@ using ClusterLog.Gateways.Responses;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Schemas;
 using ClusterLog.Protocol.Text;
+using ClusterLog.Web.Records;
 
 namespace ClusterLog.Web.Api;
 
@@ -33,6 +34,9 @@ internal sealed class RecordJson(DecodedRecord decoded)
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BinaryPayload? ValueBase64 => BinaryOf(Source.Value);
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TextPayload? Type => TextOf(TypeHeader.Read(Source));
 
     public IEnumerable<StoredHeader> Headers => Source.Headers.Select(static header =>
         new StoredHeader(new(Encoding.UTF8.GetBytes(header.Name)), TextOf(header.Value), BinaryOf(header.Value)));

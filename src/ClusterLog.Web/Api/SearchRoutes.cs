@@ -31,6 +31,7 @@ internal static class SearchRoutes
         string? key,
         string? header,
         string? text,
+        string? type,
         int? partition,
         string from = "earliest",
         string format = "jsonl",
@@ -45,7 +46,7 @@ internal static class SearchRoutes
         RecordFilter filter;
         try
         {
-            filter = new(key, header, text, where);
+            filter = new(key, header, text, where, type);
         }
         catch (FormatException error)
         {

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using System.Text.Unicode;
 using ClusterLog.Client;
 using ClusterLog.Client.Administration;
@@ -11,20 +12,23 @@ namespace ClusterLog.Web.Records;
 /// <param name="Header">A header's name, or <c>name=text</c> where the text is part of its value.</param>
 /// <param name="Text">Part of the key, the value or any header's value.</param>
 /// <param name="Where">A <see cref="RecordPredicate"/>, in which case does matter.</param>
+/// <param name="Type">The whole type name, in which case matters too.</param>
 internal sealed record RecordFilter(
-    string? Key = null, string? Header = null, string? Text = null, string? Where = null)
+    string? Key = null, string? Header = null, string? Text = null, string? Where = null, string? Type = null)
 {
     private const int WindowChars = 8 << 10;
 
     private readonly RecordPredicate? _where = string.IsNullOrWhiteSpace(Where) ? null : new(Where);
     private readonly string[] _header = (Header ?? "").Split('=', 2);
+    private readonly byte[] _type = Encoding.UTF8.GetBytes(Type ?? "");
 
-    public bool IsEmpty => string.IsNullOrEmpty(Key + Header + Text + Where);
+    public bool IsEmpty => string.IsNullOrEmpty(Key + Header + Text + Where + Type);
 
     public bool MatchesDecoded(DecodedRecord record) => Matches(record.Readable) && _where?.Matches(record) != false;
 
     public bool Matches(ConsumedRecord record) =>
-        Contains(record.Key, Key)
+        (_type.Length == 0 || TypeHeader.Read(record).GetValueOrDefault().Span.SequenceEqual(_type))
+        && Contains(record.Key, Key)
         && (string.IsNullOrEmpty(Header) || record.Headers.Any(Matches))
         && (Contains(record.Value, Text) || Contains(record.Key, Text) || record.Headers.Any(header => Contains(header.Value, Text)));
 

@@ -40,7 +40,7 @@ test('markup in keys, values, headers and reasons stays text through redrive and
   await post(cluster, 'subscriptions', { name: 'markup', topic: 'markup' });
   const record = { key: markup('key'), value: markup('value'), headers: [{ name: markup('name'), value: markup('header') }] };
   for (const reason of [markup('reason'), markup('reason'), 'plain']) {
-    await post(cluster, 'topics/markup/records', { records: [record] });
+    await post(cluster, 'topics/markup/records', { records: [{ ...record, type: markup('type') }] });
     const { items } = await post(cluster, 'subscriptions/markup/receive', { waitMs: 20_000 });
     await post(cluster, 'subscriptions/markup/nack', { receipts: [items[0].receipt], action: 'reject', reason });
   }
@@ -48,6 +48,7 @@ test('markup in keys, values, headers and reasons stays text through redrive and
   await logIn('/topics/view?name=markup&record=0-0');
   await expectText('key', 'value', 'name', 'header');
   await page.goto('/dead-letters/view?name=markup');
+  await expect(page.locator('td.type').first()).toHaveText(markup('type'));
   await expect(page.getByText('3 dead letters')).toBeVisible();
   await expectText('key', 'value', 'reason');
   await page.getByRole('link', { name: 'Inspect #1' }).click();
@@ -69,5 +70,6 @@ test('markup in keys, values, headers and reasons stays text through redrive and
   await expect(page.getByText('No dead letters')).toBeVisible();
   await page.goto('/queues/view?name=markup&tab=ready');
   await expect(page.getByRole('link', { name: 'offset' })).toHaveText([/offset 1/, /offset 2/]);
+  await expect(page.locator('td.type')).toHaveText([markup('type'), markup('type')]);
   await expect(page.getByRole('group', { name: 'Depth' }).locator('strong')).toHaveText('2');
 });

@@ -1,5 +1,5 @@
 import { post } from '../support/api.js';
-import { confirmByName, expect, follow, row, submit, test } from '../support/fixtures.js';
+import { confirmByName, expect, follow, row, screenshot, submit, test } from '../support/fixtures.js';
 
 const numbered = (count) => ({
   records: Array.from({ length: count }, (_, i) => ({ key: `key-${i}.`, value: `value-${i}.`, headers: [{ name: 'n', value: `h${i}.` }] })),
@@ -67,6 +67,42 @@ test('create, produce to, search, tail, configure and delete a topic', async ({ 
   await confirmByName(page, 'Delete topic', 'browsed.json');
   await expect(page).toHaveURL('/topics');
   await expect(() => expect(cluster.cli('topic list')).resolves.not.toContain('browsed.json')).toPass();
+});
+
+test('a type is set, listed as text and searched exactly', async ({ page, cluster, logIn }) => {
+  const dialog = page.getByRole('dialog');
+  const types = page.locator('td.type');
+  const markup = '<b>order</b>';
+  await post(cluster, 'topics', { name: 'typed', partitions: 1 });
+  await post(cluster, 'topics/typed/records', numbered(1));
+  await logIn('/topics');
+  await follow(page, 'typed');
+  await expect(page.locator('td.value')).toHaveCount(1);
+  await expect(types).toHaveCount(0);
+
+  await post(cluster, 'topics/typed/records', { records: [{ value: 'longer', type: `${markup}.paid` }] });
+  await submit(page, {}, 'Produce record');
+  await submit(dialog, { Type: markup, Value: 'from the form' }, 'Produce');
+  await expect(dialog).toBeHidden();
+  await expect(types).toHaveText([markup, `${markup}.paid`, '']);
+  await row(page, 'from the form').getByRole('button').press('Enter');
+  await expect(page.locator('dt:text-is("Type") + dd')).toHaveText(markup);
+  await screenshot(page, 'typed-records');
+
+  await submit(page, { 'Type is': markup }, 'Search');
+  await expect(types).toHaveText([markup]);
+  await expect(page.getByRole('link', { name: 'CSV' })).toHaveAttribute('href', /type=%3Cb%3Eorder/);
+});
+
+test('the CLI combines a type with a condition, in which `type` is still a header', async ({ cluster }) => {
+  await cluster.start();
+  await post(cluster, 'topics', { name: 'typed.cli', partitions: 1 });
+  await cluster.cli('produce typed.cli --type a', '1\n2\n');
+  await cluster.cli('produce typed.cli --header type=a', '3\n');
+
+  expect(await cluster.cli('consume typed.cli --type a --where value>1')).toBe('2\n');
+  expect(await cluster.cli("consume typed.cli --where ce_type='a'")).toBe('1\n2\n');
+  expect(await cluster.cli("consume typed.cli --where type='a'")).toBe('3\n');
 });
 
 test('an offset reset applies what its preview showed', async ({ page, cluster, logIn }) => {

@@ -29,6 +29,7 @@ public sealed partial class RecordBrowser
 
     [SupplyParameterFromQuery] private string? From { get; set; }
     [SupplyParameterFromQuery] private string? Partition { get; set; }
+    [SupplyParameterFromQuery] private string? Type { get; set; }
     [SupplyParameterFromQuery] private string? Key { get; set; }
     [SupplyParameterFromQuery] private string? Header { get; set; }
     [SupplyParameterFromQuery] private string? Text { get; set; }
@@ -42,6 +43,7 @@ public sealed partial class RecordBrowser
     {
         From = From ?? "",
         Partition = Partition ?? "",
+        Type = Type ?? "",
         Key = Key ?? "",
         Header = Header ?? "",
         Text = Text ?? "",
@@ -110,6 +112,7 @@ public sealed partial class RecordBrowser
             ["format"] = format,
             ["from"] = _downloadFrom,
             ["partition"] = Partition,
+            ["type"] = Type,
             ["key"] = Key,
             ["header"] = Header,
             ["text"] = Text,
@@ -121,7 +124,7 @@ public sealed partial class RecordBrowser
         (_wantsRestart, _wantsPage, _search, _tail, _rows) = (false, true, null, null, []);
         StateHasChanged();
         var (reader, spans) = await DescribeAsync(cancellationToken);
-        var filter = new RecordFilter(query.Key, query.Header, query.Text, query.Where);
+        var filter = new RecordFilter(query.Key, query.Header, query.Text, query.Where, query.Type);
         if (IsLive)
         {
             _tail = new(spans, added => new(reader.ReadDecodedAsync, added, filter, isNewestFirst: true, Time));
@@ -178,7 +181,7 @@ public sealed partial class RecordBrowser
         (string Name, string Value)[] query =
         [
             ("from", _form.From), ("partition", _form.Partition), ("key", _form.Key), ("header", _form.Header), ("text", _form.Text),
-            ("where", _form.Where), ("live", isLive ? "1" : ""), ("record", ""),
+            ("type", _form.Type), ("where", _form.Where), ("live", isLive ? "1" : ""), ("record", ""),
         ];
         Navigation.NavigateTo(Navigation.GetUriWithQueryParameters(
             query.ToDictionary(static one => one.Name, static object? (one) => one.Value is "" ? null : one.Value)));
@@ -202,6 +205,7 @@ public sealed partial class RecordBrowser
     {
         public string From { get; set; } = "";
         public string Partition { get; set; } = "";
+        public string Type { get; set; } = "";
         public string Key { get; set; } = "";
         public string Header { get; set; } = "";
         public string Text { get; set; } = "";
