@@ -82,13 +82,7 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
     public async Task NewGroup_ThatReadsParentsFirst_WaitsWithoutACommitAndSkipsNothing()
     {
         var name = await CreateGrownAsync();
-        using var admin = cluster.Admin();
-        ConfigEntry entry = new()
-        {
-            Name = "consumer.parents.first", Value = "true", IncrementalOperation = AlterConfigOpType.Set,
-        };
-        ConfigResource group = new() { Type = ResourceType.Group, Name = name };
-        await admin.IncrementalAlterConfigsAsync(new() { [group] = [entry] });
+        await SetParentsFirstAsync(name, "true");
         using var consumer = Subscribe(name, "cooperative-sticky");
 
         var first = consumer.Consume(Patience);
@@ -98,6 +92,19 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
         Assert.Equal(new ParentWait(0, new(1)), await WaitOfAsync(name, 1));
         consumer.Commit(first);
         Assert.Equal(("parent", "child"), (first.Message.Value, consumer.Consume(Patience).Message.Value));
+    }
+
+    [Fact]
+    public async Task GroupWithoutCommits_WhoseWaitEnds_IsRebalancedToGetTheChild()
+    {
+        var name = await CreateGrownAsync();
+        await SetParentsFirstAsync(name, "true");
+        using var consumer = Subscribe(name, "cooperative-sticky");
+        Assert.Equal("parent", consumer.Consume(Patience).Message.Value);
+
+        await SetParentsFirstAsync(name, "false");
+
+        Assert.Equal("child", consumer.Consume(Patience)?.Message.Value);
     }
 
     [Theory]
@@ -340,6 +347,17 @@ public sealed class GrowthTests(GrowthTests.QuickBroker cluster) : IClassFixture
     private async Task<ParentWait?> WaitOfAsync(string name, int partition) =>
         (await Admin.DescribeGroupAsync(name, Cancelled)).Partitions
             .SingleOrDefault(one => one.Partition.Partition == partition)?.Wait;
+
+    private async Task SetParentsFirstAsync(string name, string value)
+    {
+        using var admin = cluster.Admin();
+        ConfigEntry entry = new()
+        {
+            Name = "consumer.parents.first", Value = value, IncrementalOperation = AlterConfigOpType.Set,
+        };
+        ConfigResource group = new() { Type = ResourceType.Group, Name = name };
+        await admin.IncrementalAlterConfigsAsync(new() { [group] = [entry] });
+    }
 
     private async Task<List<ParentWait?>> WaitsOfSubscriptionAsync(string name) =>
         [.. (await Admin.DescribeSubscriptionAsync(name, Cancelled)).Partitions.Select(one => one.Wait)];

@@ -2,6 +2,7 @@ using ClusterLog.Broker.State.Groups.Kafka;
 using ClusterLog.Broker.State.Machines;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Messages;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Groups.Growth;
 
@@ -15,7 +16,7 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
     private const int RebalancesMax = 3;
 
     private readonly HashSet<string> _grown = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, Dictionary<string, Tracked>> _groups = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Dictionary<string, TrackedTopic>> _groups = new(StringComparer.Ordinal);
     private readonly HashSet<string> _due = new(StringComparer.Ordinal);
 
     /// <summary>The groups for which a member's commit can change anything.</summary>
@@ -110,6 +111,18 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
         return _groups.GetValueOrDefault(group)?.ToDictionary(one => one.Key, one => one.Value.Waits);
     }
 
+    /// <summary>The partitions to remove from the assignment that a classic group's leader has sent.</summary>
+    public Dictionary<string, HashSet<int>>? Withhold(string group)
+    {
+        var waits = WaitsOf(group, coordinator.Metadata);
+        foreach (var tracked in TrackedOf(group))
+        {
+            tracked.MayBeEdited = tracked.Waits.Waiting.Count > 0;
+        }
+
+        return waits?.ToDictionary(static topic => topic.Key, static topic => topic.Value.Waiting.Keys.ToHashSet());
+    }
+
     /// <summary>Whether a classic group has to rebalance, to get or to give up partitions.</summary>
     public bool NeedsRebalance(string group) => _groups.Count > 0 && TrackedOf(group).Any(one => one.NeedsRebalance);
 
@@ -140,7 +153,7 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
         && group.Members.Values.Any(member => member.Info.Subscription.Includes(topic))
         && (group.Classic is null || group.Members.Values.All(static member => PauseRules.IsStandard(member.Info)));
 
-    private IEnumerable<Tracked> TrackedOf(string group) =>
+    private IEnumerable<TrackedTopic> TrackedOf(string group) =>
         _groups.GetValueOrDefault(group)?.Values.AsEnumerable() ?? [];
 
     /// <param name="before">Null if this leader has not seen the topic before.</param>
@@ -155,6 +168,10 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
             var unsure = progress.Children.Where(child => !progress.HasOffsets || progress.GrantOf(child) is null);
             tracked.Starts.Add(unsure);
             tracked.Waits.ReleaseAssigned(progress);
+
+            // A coordinator of release 0.4.0 withholds partitions from groups without commits too.
+            tracked.MayBeEdited = _seen.FeatureLevel < FeatureLevel.ExactGrowth
+                || GroupSettings.Of(_seen, group.Name).ReadsParentsFirst;
             tracked.RebalancesLeft = RebalancesMax;
         }
         else if (before.Id == topic.Id && before.Partitions.Length < topic.Partitions.Length)
@@ -164,7 +181,7 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
         }
     }
 
-    private Tracked Track(GroupProgress progress)
+    private TrackedTopic Track(GroupProgress progress)
     {
         var topic = progress.Topic;
         if (!_groups.TryGetValue(progress.Group.Name, out var topics))
@@ -210,7 +227,7 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
         }
     }
 
-    private void Update(Tracked tracked, GroupProgress progress)
+    private void Update(TrackedTopic tracked, GroupProgress progress)
     {
         var group = progress.Group;
         if (tracked.Waits.Update(progress, Now))
@@ -233,7 +250,7 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
             _waiting.Add(group.Name);
         }
 
-        var isMissing = tracked.RebalancesLeft > 0 && !progress.IsLeftAlone
+        var isMissing = tracked.RebalancesLeft > 0 && (!progress.IsLeftAlone || tracked.MayBeEdited)
             && progress.Children.Any(child => !withheld.Contains(child) && !progress.Owners.ContainsKey(child));
         tracked.NeedsRebalance = group is { Classic.Phase: ClassicPhase.Stable, IsPaused: false }
             && (isMissing || withheld.Any(progress.Owners.ContainsKey));
@@ -266,19 +283,5 @@ internal sealed class GroupGate(GroupCoordinator coordinator, GroupServices serv
 
             coordinator.Replica.CallSoon();
         });
-    }
-
-    /// <summary>One group's state in one grown topic.</summary>
-    private sealed class Tracked(TopicInfo topic, TopicWaits waits)
-    {
-        public TopicInfo Topic { get; set; } = topic;
-
-        public TopicWaits Waits => waits;
-
-        public ChildStarts Starts { get; } = new();
-
-        public int RebalancesLeft { get; set; }
-
-        public bool NeedsRebalance { get; set; }
     }
 }

@@ -59,9 +59,8 @@ internal sealed class ClassicCoordinator(GroupCoordinator coordinator, SessionTa
         }
         else if (group!.Classic!.Phase == ClassicPhase.Syncing && group.Members[claim.MemberId].Number == group.Classic.Leader)
         {
-            if (coordinator.Gate.WaitsOf(name, coordinator.Metadata) is { } waits)
+            if (coordinator.Gate.Withhold(name) is { } withheld)
             {
-                var withheld = waits.ToDictionary(topic => topic.Key, topic => topic.Value.Waiting.Keys.ToHashSet());
                 assignments = ImmutableArray.CreateRange(
                     assignments, one => (one.Item1, AssignmentFilter.Without(one.Item2, withheld)));
             }
