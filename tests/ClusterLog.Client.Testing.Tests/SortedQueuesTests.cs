@@ -33,7 +33,7 @@ public sealed class SortedQueuesTests
         var options = new WorkerOptions { KeyBatches = true };
         await using var cluster = await TestCluster.StartAsync(new() { Topics = ["orders"] }, Cancelled);
         await using var client = await SubscribeAsync(cluster, ("order", "key"));
-        await ProduceAsync(client, Record("a1", "a"), Record("a2", "a"), Record("a3", "a"));
+        await ProduceAsync(client, Record("a1", "a"), Record("a2", "a") with { Priority = 9 }, Record("a3", "a"));
         await using var worker = client.OpenWorker("work", options);
         await using var plain = client.OpenWorker("work");
         var batch = await worker.ReceiveAsync(10, cancellationToken: Cancelled);

@@ -15,6 +15,9 @@ internal sealed class LeaseDecoder(FrameLoan? loan = null)
 
     private readonly BatchDecoder _decoder = new(countsRecords: false) { Borrows = loan is not null };
 
+    /// <summary>Whether to keep the order of offsets, as an answer with several records of one key needs.</summary>
+    public bool KeepsOrder { get; init; }
+
     /// <summary>The records by offset, but the most urgent first; the answer's batches are used up. Omits what cannot be decoded.</summary>
     public IReadOnlyList<LeasedRecord> Decode(ReceiveResponse answer, out ClusterLogException? error)
     {
@@ -60,7 +63,8 @@ internal sealed class LeaseDecoder(FrameLoan? loan = null)
 
         // Answers have them by offset, also those that were chosen for their priority.
         // Of suspects, the likeliest culprit goes last.
-        return new LeasedRecordList(records.Exists(static one => one.Value.Record.Priority > 0 || one.Value.IsSuspect)
+        var sorts = !KeepsOrder && records.Exists(static one => one.Value.Record.Priority > 0 || one.Value.IsSuspect);
+        return new LeasedRecordList(sorts
             ? [.. records.OrderByDescending(static one => one.Value.Record.Priority).ThenBy(static one => one.Value.IsSuspect ? one.Value.Failures : 0)]
             : records);
     }

@@ -13,7 +13,7 @@ internal sealed partial class PollLoop
     // A broker may not have heard of a new topic or subscription yet. With the default pauses this is some four seconds.
     private const int UnknownFailuresMax = 8;
 
-    private readonly LeaseDecoder _decoder = new();
+    private readonly LeaseDecoder _decoder;
 
     private void Take(LeasePoll poll)
     {

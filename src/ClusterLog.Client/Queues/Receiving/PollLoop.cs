@@ -38,6 +38,7 @@ internal sealed partial class PollLoop : IAsyncDisposable
     {
         (_access, _subscription, _options) = (access, subscription, options);
         (_keeper, _leases, _readers) = (keeper, keeper.Leases, readers);
+        _decoder = new LeaseDecoder { KeepsOrder = options.KeyBatches };
         _topics = new PolledTopics(access, subscription, _signal.Set);
         _reservations = new Reservations(access, subscription, isConsumer: options.Priority is not null);
         _stopping = CancellationTokenSource.CreateLinkedTokenSource(access.Stopping);
