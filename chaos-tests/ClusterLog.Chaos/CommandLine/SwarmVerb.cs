@@ -109,11 +109,19 @@ internal static class SwarmVerb
         {
             if (!FeatureTable.All.Any(feature => feature.Id.StartsWith(prefix, StringComparison.Ordinal)))
             {
-                throw new FormatException($"--without: no feature begins with '{prefix}'. pairs.txt lists them all.");
+                var kinds = string.Join(":, ", Enum.GetNames<FeatureKind>());
+                throw new FormatException($"--without: no feature begins with '{prefix}'. They begin with {kinds}:");
             }
         }
 
-        if (replayed is not null && replayed.Of(FeatureKind.Release).Any(IsWanted) && parsed.GetValue(Previous) is null)
+        var kept = replayed?.Choices.Select(static one => one.Id) ?? FeatureTable.All.Select(static one => one.Id);
+        if (!kept.Any(id => id.StartsWith($"{FeatureKind.Sender}:", StringComparison.Ordinal) && IsWanted(id)))
+        {
+            throw new FormatException("No sender is left, so the runs would test nothing.");
+        }
+
+        var upgrades = replayed?.Of(FeatureKind.Release).Any(choice => IsWanted(choice.Id)) is true;
+        if (upgrades && parsed.GetValue(Previous) is null)
         {
             throw new FormatException("The situation has an upgrade. Give --previous, or --without Release:");
         }
@@ -128,13 +136,13 @@ internal static class SwarmVerb
             var seed = unchecked(parsed.GetValue(Seed) + number);
             var whole = replayed ?? SituationDraw.Draw(seed, parsed.GetValue(Lanes));
             var allowed = whole.Choices
-                .Where(IsWanted)
+                .Where(choice => IsWanted(choice.Id))
                 .Where(choice => choice.Kind != FeatureKind.Release || parsed.GetValue(Previous) is not null)
                 .Where(choice => !isExisting || !NeedsOwnCluster(choice));
             return whole with { Choices = [.. allowed] };
         });
 
-        bool IsWanted(Choice choice) => !prefixes.Any(prefix => choice.Id.StartsWith(prefix, StringComparison.Ordinal));
+        bool IsWanted(string id) => !prefixes.Any(prefix => id.StartsWith(prefix, StringComparison.Ordinal));
     }
 
     private static bool NeedsOwnCluster(Choice choice) => choice.Kind switch

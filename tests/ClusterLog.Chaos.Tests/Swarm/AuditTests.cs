@@ -153,6 +153,18 @@ public sealed class AuditTests
         Assert.Empty(Judge());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void FinishedRecord_ThatIsStillOnDisk_IsOwedUnlessReadById(bool readsById)
+    {
+        _rules.Topic["cleanup"] = "acked";
+        Open(_queue, new Account("reader", "r", ReadingStyle.Stream) { ReadsById = readsById });
+        Deliver(_queue, Send());
+
+        Assert.Equal(readsById ? [] : [Violation.Undelivered], Judge());
+    }
+
     [Fact]
     public void Reject_WithoutItsDeadLetter_IsUndelivered()
     {

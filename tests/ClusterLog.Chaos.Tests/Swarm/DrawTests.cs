@@ -79,6 +79,7 @@ public sealed class DrawTests : IDisposable
     [InlineData("""{"lane":1,"kind":"Sender","name":"pigeon"}""")]
     [InlineData("""{"lane":0,"kind":"Sender","name":"native"}""")]
     [InlineData("""{"lane":0,"kind":"Fault","name":"kill","value":"long"}""")]
+    [InlineData("""{"lane":1,"kind":"Topic","name":"partitions","value":"three"}""")]
     public void Read_ABadLine_NamesIt(string line)
     {
         File.WriteAllLines(_file, ["""{"seed":1}""", line]);

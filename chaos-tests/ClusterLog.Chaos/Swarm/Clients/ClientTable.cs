@@ -71,7 +71,7 @@ internal static class ClientTable
         },
         new("http-fetch", 0.08, ReadingStyle.Stream, HttpClients.FetchAsync),
         new("kinesis-poll", 0.08, ReadingStyle.Stream, KinesisClients.PollAsync),
-        new($"{Redis}-read", 0.05, ReadingStyle.Stream, RedisClients.ReadAsync),
+        new($"{Redis}-read", 0.05, ReadingStyle.Stream, RedisClients.ReadAsync) { ReadsById = true },
 
         new(NativeWorker, 0.4, ReadingStyle.Queue, NativeClients.WorkAsync)
         {

@@ -17,6 +17,9 @@ internal sealed record ReaderKind(
     /// <inheritdoc cref="Account.IsNative"/>
     public bool IsNative { get; init; }
 
+    /// <inheritdoc cref="Account.ReadsById"/>
+    public bool ReadsById { get; init; }
+
     /// <summary>Whether it can disconnect and come back.</summary>
     public bool CanLeave { get; init; } = true;
 

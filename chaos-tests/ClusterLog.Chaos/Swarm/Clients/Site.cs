@@ -27,7 +27,8 @@ internal sealed record Site(IReadOnlyList<string> Bootstrap, string Kafka, IRead
     private static string Beside(string address, int distance)
     {
         var colon = address.LastIndexOf(':');
-        if (colon <= 0 || !ushort.TryParse(address[(colon + 1)..], CultureInfo.InvariantCulture, out var port))
+        var isHost = colon > 0 && Uri.CheckHostName(address[..colon].Trim('[', ']')) != UriHostNameType.Unknown;
+        if (!isHost || !ushort.TryParse(address[(colon + 1)..], CultureInfo.InvariantCulture, out var port))
         {
             throw new FormatException($"expected HOST:PORT, found '{address}'");
         }

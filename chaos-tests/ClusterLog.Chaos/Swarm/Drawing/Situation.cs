@@ -60,9 +60,10 @@ internal sealed record Situation(int Seed, IReadOnlyList<Choice> Choices)
                 throw new InvalidDataException($"{path}, line {number}: {choice.Id} cannot have this lane or time.");
             }
 
-            if (choice.Kind == FeatureKind.Fault && !int.TryParse(choice.Value, out _))
+            var isNumeric = choice.Kind == FeatureKind.Fault || choice.Name == SettingFeatures.Partitions;
+            if (isNumeric && !int.TryParse(choice.Value, out _))
             {
-                throw new InvalidDataException($"{path}, line {number}: a fault's value must be milliseconds.");
+                throw new InvalidDataException($"{path}, line {number}: the value of {choice.Id} must be a number.");
             }
 
             if (choice.Kind == FeatureKind.Release && choices.Exists(static other => other.Kind == FeatureKind.Release))
@@ -84,7 +85,10 @@ internal sealed record Situation(int Seed, IReadOnlyList<Choice> Choices)
         }
         catch (JsonException error)
         {
-            throw new InvalidDataException($"{path}, line {number}: {error.Message}", error);
+            var expected = number == 1
+                ? """a seed, as in {"seed":1}"""
+                : """a choice, as in {"lane":1,"kind":"Sender","name":"native"}""";
+            throw new InvalidDataException($"{path}, line {number}: expected {expected}.", error);
         }
     }
 

@@ -14,6 +14,9 @@ internal sealed class Account(string client, string name, ReadingStyle style)
     /// <summary>Whether it reads through the native protocol, which keeps keys in order across a growth.</summary>
     public bool IsNative { get; init; }
 
+    /// <summary>Whether it reads by record id, and so misses a finished record before the disk is rewritten.</summary>
+    public bool ReadsById { get; init; }
+
     /// <summary>Why the brokers do not serve it. It is then entitled to nothing.</summary>
     public string? Refusal { get; set; }
 

@@ -26,16 +26,8 @@ internal sealed class Explanations(LedgerView ledger, Observation seen)
         entry => (entry.IsConfirmed || entry.Receipts.Count > 0) && !seen.Stored.ContainsKey(entry.Id));
 
     /// <summary>Why the topic need not hold a record.</summary>
-    public Explanation? WhyDeleted(Entry entry)
-    {
-        var isAcked = _rules.TopicValues("cleanup").Contains("acked");
-        if (isAcked && IsDoneEverywhere(entry))
-        {
-            return new("cleanup=acked");
-        }
-
-        return WhyRemoved(entry, agesFrom: entry.SentAt, entry.GoneAt ?? seen.At);
-    }
+    public Explanation? WhyDeleted(Entry entry) =>
+        WhyFreed(entry) ?? WhyRemoved(entry, agesFrom: entry.SentAt, entry.GoneAt ?? seen.At);
 
     /// <summary>Why a reader need not have got a record, or need not have finished it.</summary>
     public Explanation? WhyNotOwed(Entry entry, Account account)
@@ -66,7 +58,12 @@ internal sealed class Explanations(LedgerView ledger, Observation seen)
         }
 
         var mayBeGone = account.Style == ReadingStyle.Copy || !seen.Stored.ContainsKey(entry.Id);
-        return mayBeGone ? WhyDeleted(entry) : null;
+        if (mayBeGone)
+        {
+            return WhyDeleted(entry);
+        }
+
+        return account.ReadsById ? WhyFreed(entry) : null;
     }
 
     /// <summary>Why a subscription need not hold a record any more.</summary>
@@ -118,6 +115,9 @@ internal sealed class Explanations(LedgerView ledger, Observation seen)
         var isRed = entry.RoutingKey?.StartsWith("red.", StringComparison.Ordinal) == true;
         return isSet("routing.keys") && !isRed ? new("routing.keys") : null;
     }
+
+    private Explanation? WhyFreed(Entry entry) =>
+        _rules.TopicValues("cleanup").Contains("acked") && IsDoneEverywhere(entry) ? new("cleanup=acked") : null;
 
     private Explanation? WhyFinished(Entry entry, Account queue)
     {

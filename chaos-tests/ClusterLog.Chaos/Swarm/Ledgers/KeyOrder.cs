@@ -33,7 +33,7 @@ internal sealed class KeyOrder(LedgerView ledger, Observation seen)
                 else if (before.Entry.Precedes(entry))
                 {
                     var text = $"{account} got a record before the earlier record {before.Entry.Id} of its key";
-                    yield return new(Violation.Reordered, text, entry);
+                    yield return new(Violation.Reordered, text, entry) { Other = before.Entry };
                 }
             }
         }

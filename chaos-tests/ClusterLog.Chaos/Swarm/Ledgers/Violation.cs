@@ -36,6 +36,9 @@ internal sealed record Violation(string Kind, string Text, Entry? Entry = null)
     /// <summary>The lane, or 0 for the cluster.</summary>
     public int Lane { get; init; }
 
+    /// <summary>A second record whose story is needed, such as the one that was overtaken.</summary>
+    public Entry? Other { get; init; }
+
     /// <summary>What happened to the record, line by line.</summary>
     public IReadOnlyList<string> Story { get; init; } = [];
 }

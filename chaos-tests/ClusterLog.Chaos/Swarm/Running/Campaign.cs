@@ -39,7 +39,7 @@ internal sealed class Campaign(SwarmSettings common, TimeProvider time, TextWrit
         }));
         await output.WriteLineAsync($"{_coverage.Summarize()}: {Path.Combine(common.Folder, "pairs.txt")}");
         await output.WriteLineAsync(
-            $"{_runs - _failures} of {_runs} runs were clean, in {_runTime.TotalMinutes:F0} minutes");
+            $"{_runs - _failures} of {_runs} runs were clean, in {_runTime.TotalMinutes:F1} minutes");
         return _failures == 0;
     }
 
@@ -76,7 +76,11 @@ internal sealed class Campaign(SwarmSettings common, TimeProvider time, TextWrit
             _runs++;
             _failures += result.IsClean ? 0 : 1;
             _runTime += result.Duration;
-            _coverage.Add(result.Situation, result.Lanes.SelectMany(static lane => lane.Refused));
+            if (result.Lanes.Count > 0)
+            {
+                _coverage.Add(result.Situation, result.Refused);
+            }
+
             using var report = new StreamWriter(Path.Combine(common.Folder, "pairs.txt"));
             _coverage.Write(report);
             output.WriteLine(result.Describe());

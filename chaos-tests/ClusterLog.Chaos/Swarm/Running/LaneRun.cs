@@ -189,11 +189,12 @@ internal sealed class LaneRun : IAsyncDisposable
         foreach (var same in audit.FindWrongs().Concat(debts).GroupBy(static violation => violation.Group))
         {
             var first = same.First();
+            var concerned = new[] { first.Entry, first.Other }.OfType<Entry>();
             violations.Add(first with
             {
                 Lane = _choices[0].Lane,
                 Text = same.Count() == 1 ? first.Text : $"{first.Text}, and {same.Count() - 1} more like it",
-                Story = first.Entry is null ? [] : Story.Tell(first.Entry, ledger, seen),
+                Story = [.. concerned.SelectMany(entry => Story.Tell(entry, ledger, seen))],
             });
         }
 

@@ -64,7 +64,12 @@ internal sealed class LaneSetup(string topic, IReadOnlyList<Choice> choices)
                     await client.Admin.CreateSubscriptionAsync(name, topic, options, cancellationToken);
                 }
 
-                Readers.Add((kind, new Account(kind.Name, name, kind.Style) { IsNative = kind.IsNative }, choice.Draw));
+                var account = new Account(kind.Name, name, kind.Style)
+                {
+                    IsNative = kind.IsNative,
+                    ReadsById = kind.ReadsById,
+                };
+                Readers.Add((kind, account, choice.Draw));
             }
             catch (Exception error) when (error is RefusedException or ClusterLogException { IsTransient: false })
             {

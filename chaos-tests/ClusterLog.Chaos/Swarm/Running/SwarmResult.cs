@@ -14,6 +14,9 @@ internal sealed record SwarmResult(
 {
     public bool IsClean => Violations.Count == 0;
 
+    /// <inheritdoc cref="LaneResult.Refused"/>
+    public IReadOnlyList<Choice> Refused => [.. Lanes.SelectMany(static lane => lane.Refused)];
+
     /// <summary>
     /// One line for a clean run. Otherwise also each violation, its record's story and how to replay it.
     /// </summary>
@@ -27,6 +30,12 @@ internal sealed record SwarmResult(
             .Append($" seed {Situation.Seed}: {Lanes.Sum(static lane => lane.Confirmed):N0} records, ")
             .Append($"{Lanes.Sum(static lane => lane.Deliveries):N0} deliveries, ")
             .Append($"{string.Join(", ", faults)}, {Duration.TotalSeconds:F0} s");
+        if (Refused.Count > 0)
+        {
+            // A replay that is clean because a setting was refused says nothing about its fault.
+            text.Append($"; refused: {string.Join(", ", Refused.Select(static choice => choice.Id).Distinct())}");
+        }
+
         if (IsClean)
         {
             return text.ToString();
