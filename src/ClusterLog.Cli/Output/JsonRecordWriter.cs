@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Unicode;
-using ClusterLog.Cli.Records;
 using ClusterLog.Cli.Terminal;
 using ClusterLog.Client;
 using ClusterLog.Client.Administration;
@@ -13,8 +12,8 @@ using ClusterLog.Protocol.Text;
 namespace ClusterLog.Cli.Output;
 
 /// <summary>
-/// A record as one JSON object on one line: partition, offset, timestamp, key, value and, if there are any, type,
-/// headers, priority, deliverAt, expireAt, routingKey and messageId.
+/// A record as one JSON object on one line: partition, offset, timestamp, key, value and, if there are any, headers, priority,
+/// deliverAt, expireAt, routingKey and messageId.
 /// Bytes that are no UTF-8 stand under keyBase64 and valueBase64 instead, so that no reader has to guess.
 /// </summary>
 internal sealed class JsonRecordWriter : IRecordWriter
@@ -63,11 +62,6 @@ internal sealed class JsonRecordWriter : IRecordWriter
             "timestamp", record.Timestamp.UtcDateTime.ToString(RecordTime.Format, CultureInfo.InvariantCulture));
         WriteBytes("key", "keyBase64", record.Key);
         WriteBytes("value", "valueBase64", record.Value);
-        if (TypeHeader.Read(record.Headers) is { } type)
-        {
-            _json.WriteString("type", type);
-        }
-
         WriteHeaders(record.Headers);
         WriteDelivery(record);
         WriteResult("key", key);

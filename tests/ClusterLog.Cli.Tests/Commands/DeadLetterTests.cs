@@ -77,7 +77,7 @@ public sealed class DeadLetterTests : IAsyncDisposable
 
         Assert.Contains("\nType:     a\\u001b\n", await RunAsync("dlq", "show", "mails"), StringComparison.Ordinal);
         var json = await RunAsync("dlq", "peek", "mails", "-o", "json");
-        Assert.Contains("\"type\":\"a\\u001B\"", json, StringComparison.Ordinal);
+        Assert.Contains("\"value\":\"a\\u001B\"", json, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -63,8 +63,9 @@ public sealed class RecordTypeTests
         var json = await SucceedAsync("consume T -o json");
         await SucceedAsync("produce Copy --format json", json);
 
-        var hasType = json.TrimEnd().Split('\n').Select(line => line.Contains("\"type\":", StringComparison.Ordinal));
-        Assert.Equal([true, true, true, false, true, true, false, false], hasType);
+        // Released versions, and scripts that rewrite headers, would fail on a field that repeats the header.
+        Assert.DoesNotContain("\"type\":", json, StringComparison.Ordinal);
+        Assert.Contains("""{"name":"ce_type","value":"a.b"}""", json, StringComparison.Ordinal);
         Assert.Equal(HeadersOf("T"), HeadersOf("Copy"));
     }
 
