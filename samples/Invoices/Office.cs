@@ -35,7 +35,7 @@ internal sealed class Office(IReadOnlyList<string> bootstrap)
             var builder = Host.CreateEmptyApplicationBuilder(null);
             builder.Services.AddSingleton<IHostLifetime, WithoutSignals>();
             builder.Configuration["ClusterLog:Bootstrap"] = string.Join(',', bootstrap);
-            builder.AddClusterLog().AddQueueHandler<int>(
+            builder.AddClusterLog().UseSerializer(MessageSerializer.StrictJson()).AddQueueHandler<int>(
                 Subscription, (number, context) => WriteAsync(number, crash, context.CancellationToken), options);
             using var host = builder.Build();
             await host.StartAsync(CancellationToken.None);

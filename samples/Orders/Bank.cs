@@ -25,4 +25,14 @@ internal sealed class Bank
 
         _payments[order.Number] = order.Total;
     }
+
+    public void Refund(int number)
+    {
+        if (!_payments.ContainsKey(number))
+        {
+            throw new InvalidOperationException($"Order {number} was never paid.");
+        }
+
+        _payments[number] = 0;
+    }
 }

@@ -12,9 +12,9 @@ internal sealed class Ledger(int expected)
 
     public bool HasEachOrderOnce => _entries.Count == expected && _entries.Distinct().Count() == expected;
 
-    public Task NoteAsync(string department, Order order)
+    public Task NoteAsync(string department, int order)
     {
-        _entries.Enqueue((department, order.Number));
+        _entries.Enqueue((department, order));
         if (_entries.Count >= expected)
         {
             _full.TrySetResult();

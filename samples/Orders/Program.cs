@@ -15,6 +15,7 @@ using OpenTelemetry;
 using Orders;
 
 const int Count = 1_000;
+const int Cancelled = 50;
 
 if (args is not ([] or ["--bootstrap", _]))
 {
@@ -37,22 +38,29 @@ if (builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"] is not null)
 var declared = builder.Configuration["Orders:Topic"];
 var topic = declared ?? $"orders-{Guid.NewGuid():N}";
 string[] departments = ["payment", "inventory", "analytics", "mail"];
-var ledger = new Ledger(departments.Length * Count);
+var ledger = new Ledger((departments.Length * Count) + Cancelled);
 var bank = new Bank();
 builder.Services.AddSingleton(ledger).AddSingleton(bank);
 
-// Each department is a consumer group, and so gets every order. Payment retries quickly.
+// Each department is a consumer group, and so gets every message. Payment handles both types, and retries quickly.
 var pause = TimeSpan.FromMilliseconds(20);
 var patient = new HandlerOptions { Workers = 8, Retry = new() { Attempts = 20, Backoff = pause, BackoffMax = pause } };
-builder.AddClusterLogClient("clusterlog", settings => settings.ConnectionString = address)
+var clusterLog = builder.AddClusterLogClient("clusterlog", settings => settings.ConnectionString = address)
+    .UseSerializer(MessageSerializer.StrictJson())
     .Declare(resources => resources.Topic(topic, partitions: 6))
     .AddGroupHandler<Order, Payment>($"{topic}-payment", topic, patient)
-    .AddGroupHandler<Order>($"{topic}-inventory", topic, (order, _) => ledger.NoteAsync("inventory", order))
-    .AddGroupHandler<Order>($"{topic}-analytics", topic, (order, _) => ledger.NoteAsync("analytics", order))
+    .AddGroupHandler<Cancellation, Payment>($"{topic}-payment", topic)
+    .AddGroupHandler<Order>($"{topic}-inventory", topic, (order, _) => ledger.NoteAsync("inventory", order.Number))
+    .AddGroupHandler<Order>($"{topic}-analytics", topic, (order, _) => ledger.NoteAsync("analytics", order.Number))
     .AddGroupHandler<Order>(
         // At most once: after a crash, customers would rather get no mail than two.
         new() { Group = $"{topic}-mail", Topics = [topic], CommitMode = CommitMode.BeforeProcessing },
-        (order, _) => ledger.NoteAsync("mail", order));
+        (order, _) => ledger.NoteAsync("mail", order.Number));
+
+// The others take no interest in cancellations, which would otherwise become dead letters.
+clusterLog.SkipUnknownTypes($"{topic}-inventory")
+    .SkipUnknownTypes($"{topic}-analytics")
+    .SkipUnknownTypes($"{topic}-mail");
 
 using var host = builder.Build();
 await host.StartAsync();
@@ -61,6 +69,8 @@ await host.StartAsync();
 var sender = host.Services.GetRequiredService<IMessageSender>();
 var orders = Enumerable.Range(1, Count).Select(Order.Invent);
 await Task.WhenAll(orders.Select(order => sender.SendAsync(topic, order, key: $"{order.Number}")));
+var cancellations = Enumerable.Range(1, Cancelled).Select(number => new Cancellation(number, "Too expensive"));
+await Task.WhenAll(cancellations.Select(message => sender.SendAsync(topic, message, key: $"{message.Number}")));
 
 var stopping = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
 await Task.WhenAny(ledger.Full, Task.Delay(TimeSpan.FromMinutes(2), stopping));

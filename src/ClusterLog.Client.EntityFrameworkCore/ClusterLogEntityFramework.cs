@@ -26,6 +26,7 @@ public static class ClusterLogEntityFramework
         options.Validate();
         builder.Services.ConfigureDbContext<TContext>(static context => context.UseClusterLogOutbox());
         builder.Services.ConfigureDbContext<TContext>(QuietPolling.Configure);
+        builder.Services.AddSingleton(new OutboxClient(typeof(TContext), builder.Key));
         builder.Services.AddHostedService(services => new OutboxRelay<TContext>(
             services, ClusterLogServices.Resolve<Producer>(services, builder.Key), options));
         return builder;
@@ -130,19 +131,33 @@ public static class ClusterLogEntityFramework
         options.Validate();
 
         // The hosted service finds its handler by type, so the type must identify the consumer.
-        if (builder.Services.Any(static service => service.ServiceType == typeof(Inbox<TContext, THandler>)))
+        var earlier = builder.Services.Where(static service => service.ServiceType == typeof(InboxUse<TContext>))
+            .Select(static service => (InboxUse<TContext>)service.ImplementationInstance!)
+            .ToList();
+        if (earlier.Exists(use => use.Handler == typeof(THandler) && use.Consumer != consumer))
         {
             throw new InvalidOperationException(
                 $"{typeof(THandler).Name} already has an inbox. Use another handler class for {consumer}.");
         }
 
+        builder.Services.AddSingleton(new InboxUse<TContext>(consumer, typeof(THandler), options));
         builder.Services.ConfigureDbContext<TContext>(QuietPolling.Configure);
         builder.Services.TryAddScoped<THandler>();
         builder.Services.TryAddSingleton(static _ => new RecordIdentities());
         builder.Services.AddScoped(services => new Inbox<TContext, THandler>(
             services, ClusterLogServices.Resolve<ClusterLogClient>(services, builder.Key), consumer));
-        builder.Services.AddSingleton<IHostedService>(
-            services => new InboxCleaner<TContext>(services, consumer, options));
+        if (!earlier.Exists(use => use.Consumer == consumer))
+        {
+            // The handlers of a consumer share its rows, so the longest retention counts.
+            builder.Services.AddSingleton<IHostedService>(services => new InboxCleaner<TContext>(
+                services,
+                consumer,
+                services.GetServices<InboxUse<TContext>>().Where(use => use.Consumer == consumer)
+                    .Select(static use => use.Options).MaxBy(static given => given.Retention)!));
+        }
+
         return builder;
     }
+
+    private sealed record InboxUse<TContext>(string Consumer, Type Handler, InboxOptions Options);
 }

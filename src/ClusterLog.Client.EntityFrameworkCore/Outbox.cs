@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using ClusterLog.Client.EntityFrameworkCore.Model;
 using ClusterLog.Client.EntityFrameworkCore.Saving;
+using ClusterLog.Client.Hosting.Sending;
 using ClusterLog.Client.Serializing;
 using ClusterLog.Client.Telemetry;
 using Microsoft.EntityFrameworkCore;
@@ -17,6 +18,7 @@ namespace ClusterLog.Client.EntityFrameworkCore;
 public sealed class Outbox
 {
     private readonly DbContext _context;
+    private readonly IServiceProvider? _services;
     private readonly TimeProvider _time;
 
     internal Outbox(DbContext context)
@@ -24,7 +26,8 @@ public sealed class Outbox
         ClusterLogModel.Require<OutboxRow>(context, nameof(ClusterLogModel.AddClusterLogOutbox));
         var options = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>();
         _context = context;
-        _time = options?.ApplicationServiceProvider?.GetService<TimeProvider>() ?? TimeProvider.System;
+        _services = options?.ApplicationServiceProvider;
+        _time = _services?.GetService<TimeProvider>() ?? TimeProvider.System;
     }
 
     private IQueryable<OutboxRow> Failed => _context.Set<OutboxRow>().Where(row => row.Error != null);
@@ -87,6 +90,25 @@ public sealed class Outbox
         {
             buffer.Return();
         }
+    }
+
+    /// <inheritdoc cref="AddMessageAsync{T}(ProducerRecord, T)"/>
+    /// <param name="key">Messages with the same key stay in order.</param>
+    public Task<string> AddMessageAsync<T>(string topic, T message, string? key = null) =>
+        AddMessageAsync(SendPipeline.RecordFor(topic, key), message);
+
+    /// <summary>
+    /// Adds a message like <see cref="Add(ProducerRecord)"/>, with the application's serializer and send middleware.
+    /// </summary>
+    /// <returns>The record's message id.</returns>
+    /// <exception cref="InvalidOperationException">The context is not from a host with ClusterLog.</exception>
+    public Task<string> AddMessageAsync<T>(ProducerRecord record, T message)
+    {
+        var services = _services
+            ?? throw new InvalidOperationException("This needs a context from the host's services. Use Add instead.");
+        var relay = services.GetServices<OutboxClient>().FirstOrDefault(one => one.Context.IsInstanceOfType(_context));
+        return ClusterLogServices.Resolve<SendPipeline>(services, relay?.Key)
+            .SendAsync(record, message, cause: null, (sent, _) => Task.FromResult(Add(sent)), CancellationToken.None);
     }
 
     /// <summary>Counts the committed records that are not sent yet.</summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -82,6 +83,9 @@ public static class ClusterLogConnections
         return clusterLog;
     }
 
+    [DynamicDependency(Trimming.Options, typeof(ClusterLogClientSettings))]
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "The properties are kept, and are simple.")]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "The properties are kept, and are simple.")]
     private static ClusterLogClientSettings ReadSettings(IConfiguration configuration, string name)
     {
         var settings = new ClusterLogClientSettings();

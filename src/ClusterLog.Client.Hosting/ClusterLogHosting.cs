@@ -1,4 +1,6 @@
 using ClusterLog.Client.Abstractions;
+using ClusterLog.Client.Hosting.Dispatching;
+using ClusterLog.Client.Hosting.Sending;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -57,8 +59,12 @@ public static class ClusterLogHosting
         services.TryAddKeyedSingleton<IMessageSender>(key, (provider, _) => new MessageSender(
             ClusterLogServices.Resolve<IClusterLogClient>(provider, key),
             ClusterLogServices.Resolve<IProducer>(provider, key),
-            MessageSerializer.Of(provider, key)));
-        return new ClusterLogBuilder(services, section, key);
+            ClusterLogServices.Resolve<SendPipeline>(provider, key)));
+        services.TryAddKeyedSingleton(key, (provider, _) => new SendPipeline(provider, key));
+        services.AddHostedService<UnusedSettings>();
+        var builder = new ClusterLogBuilder(services, section, key);
+        services.AddSingleton(builder);
+        return builder;
     }
 
     internal static HealthCheckRegistration HealthCheck(

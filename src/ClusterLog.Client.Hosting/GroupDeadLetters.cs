@@ -1,4 +1,5 @@
 using ClusterLog.Client.Groups;
+using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -31,7 +32,8 @@ internal sealed class GroupDeadLetters(IServiceProvider services, string? key, s
                 }
 
                 await sender.SendAsync(cancellationToken).ConfigureAwait(false);
-                HostingLog.DeadLettered(logger, failed.Error, failed.Record.Offset, failed.Record.Partition, _topic);
+                var printable = FailureText.Printable(failed.Error);
+                HostingLog.DeadLettered(logger, printable, failed.Record.Offset, failed.Record.Partition, _topic);
                 return;
             }
             catch (ClusterLogException error)

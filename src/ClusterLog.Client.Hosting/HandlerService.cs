@@ -1,12 +1,15 @@
 using ClusterLog.Client.Abstractions;
+using ClusterLog.Client.Hosting.Sending;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using OpenTelemetry;
+using OpenTelemetry.Context;
 
 namespace ClusterLog.Client.Hosting;
 
 /// <summary>The startup checks and shutdown sequence that hosted consumers and workers share.</summary>
-internal abstract class HandlerService(IServiceProvider services, string? key, Type? handlerType, string name)
+internal abstract class HandlerService(IServiceProvider services, string? key, string name)
     : BackgroundService, IHostedLifecycleService
 {
     private Task? _stopping;
@@ -14,6 +17,12 @@ internal abstract class HandlerService(IServiceProvider services, string? key, T
     public string Name => name;
 
     public string? Key => key;
+
+    /// <summary>The scoped services that handle records.</summary>
+    public IReadOnlyList<Type> Classes { private get; init; } = [];
+
+    /// <summary>Disposed when no handler runs any more.</summary>
+    public HandlerSends? Sends { private get; init; }
 
     public Exception? Failure => ExecuteTask?.Exception?.InnerException;
 
@@ -33,15 +42,13 @@ internal abstract class HandlerService(IServiceProvider services, string? key, T
             throw new InvalidOperationException($"Invalid options for {Name}: {error.Message}", error);
         }
 
-        if (handlerType is null)
-        {
-            return;
-        }
-
         // A handler with a missing dependency would otherwise fail, and dead-letter, every record.
-        var scope = CreateScope();
+        var scope = services.CreateAsyncScope();
         await using var disposal = scope.ConfigureAwait(false);
-        scope.ServiceProvider.GetRequiredService(handlerType);
+        foreach (var type in Classes)
+        {
+            scope.ServiceProvider.GetRequiredService(type);
+        }
     }
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -60,6 +67,29 @@ internal abstract class HandlerService(IServiceProvider services, string? key, T
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        // OpenTelemetry keeps baggage in a mutable holder, which all handlers would inherit from the host's start.
+        _ = Baggage.Current;
+        RuntimeContext.SetValue("otel.baggage", value: null);
+        try
+        {
+            await RunAsync(stoppingToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (Sends is not null)
+            {
+                await Sends.DisposeAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
+    protected abstract Task ProcessAsync(CancellationToken stoppingToken);
+
+    /// <exception cref="ArgumentException">An option is invalid.</exception>
+    protected abstract void Validate();
+
+    private async Task RunAsync(CancellationToken stoppingToken)
+    {
         while (!stoppingToken.IsCancellationRequested)
         {
             try
@@ -76,11 +106,4 @@ internal abstract class HandlerService(IServiceProvider services, string? key, T
             }
         }
     }
-
-    protected abstract Task ProcessAsync(CancellationToken stoppingToken);
-
-    /// <exception cref="ArgumentException">An option is invalid.</exception>
-    protected abstract void Validate();
-
-    protected AsyncServiceScope CreateScope() => services.CreateAsyncScope();
 }

@@ -16,6 +16,12 @@ internal static partial class HostingLog
         2503, LogLevel.Error, "{Partition} waits until its dead letter can be written to {Topic}: {Reason}")]
     public static partial void LetterDelayed(ILogger logger, TopicPartition partition, string topic, string reason);
 
+    [LoggerMessage(2504, LogLevel.Information, "Group {Group} skips messages of type {Type}, first seen in {Topic}")]
+    public static partial void Skipping(ILogger logger, string group, string type, string topic);
+
+    [LoggerMessage(2505, LogLevel.Warning, "The settings under {Section} are unused, because nothing here handles it")]
+    public static partial void UnusedSection(ILogger logger, string section);
+
     [LoggerMessage(
         2510,
         LogLevel.Warning,

@@ -1,13 +1,34 @@
+using System.Diagnostics;
+using ClusterLog.Client.Hosting.Sending;
+using ClusterLog.Client.Producing;
+using ClusterLog.Client.Requests;
+using ClusterLog.Client.Telemetry;
+
 namespace ClusterLog.Client.Hosting;
 
 /// <summary>What a handler gets with a message. A unit test can pass <c>new MessageContext()</c>.</summary>
 public sealed class MessageContext
 {
+    private const long SentBytesMax = 64 * 1024 * 1024;
+
+    private static readonly Task<bool> Done = Task.FromResult(true);
+
+    private readonly Lock _gate = new();
+    private List<SentMessage>? _sent;
+    private long _sentBytes;
+    private bool _isClosed;
+
     /// <summary>The stored record, with its topic, offset, headers and message id.</summary>
     public ConsumedRecord Record { get; init; } = new(new("", 0), default, default, null, null, []);
 
     /// <summary>The record's key as text; null if it has none.</summary>
     public string? Key => Record.Key is { } key ? Serializers.Text.Deserialize(key) : null;
+
+    /// <summary>The message that the handler gets, for middleware.</summary>
+    public object? Message { get; init; }
+
+    /// <summary>The name of the type that the record says it has; null if it has none.</summary>
+    public string? MessageType => Record.GetHeader(MessageTypes.Header);
 
     /// <summary>The delivery from a queue, with its counts of deliveries and failures; null in a group.</summary>
     public LeasedRecord? Lease { get; init; }
@@ -21,4 +42,127 @@ public sealed class MessageContext
 
     /// <summary>Cancelled when the partition or the lease is lost, or a timeout expires.</summary>
     public CancellationToken CancellationToken { get; init; }
+
+    /// <summary>What has been sent through this context, for a unit test to check.</summary>
+    public IReadOnlyList<SentMessage> Sent
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _sent ?? []];
+            }
+        }
+    }
+
+    /// <summary>Null in a unit test.</summary>
+    internal HandlerSends? Sends { get; init; }
+
+    /// <summary>Takes the sent records instead, as the outbox does for a handler with an inbox.</summary>
+    internal Action<ProducerRecord>? Redirect { get; init; }
+
+    internal Reply Reply { get; set; }
+
+    internal int SentCount => _sent?.Count ?? 0;
+
+    internal IReadOnlyList<ProducerRecord> Records => [.. Sent.Select(static sent => sent.Record)];
+
+    /// <inheritdoc cref="SendAsync{T}(ProducerRecord, T)"/>
+    /// <param name="key">Messages with the same key go to the same partition.</param>
+    public Task SendAsync<T>(string topic, T message, string? key = null) =>
+        SendAsync(SendPipeline.RecordFor(topic, key), message);
+
+    /// <summary>
+    /// Sends a message if this attempt succeeds, in one transaction with the ack or the offset of the handled message.
+    /// Completes when the message is buffered. An attempt can send up to 64 MiB. Thread safe.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The attempt has ended, or has sent too much.</exception>
+    public Task SendAsync<T>(ProducerRecord record, T message)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(record.Topic, nameof(record));
+        if (Sends is null)
+        {
+            return Add(record, message);
+        }
+
+        if (Redirect is null && Sends.Refusal is { } reason)
+        {
+            throw new InvalidOperationException($"This handler cannot send through its context, because {reason}.");
+        }
+
+        return Sends.Pipeline.SendAsync(record, message, this, (sent, _) => Add(sent, message), CancellationToken);
+    }
+
+    internal void DiscardSentAfter(int count)
+    {
+        lock (_gate)
+        {
+            if (_sent?.Count > count)
+            {
+                _sent.RemoveRange(count, _sent.Count - count);
+                _sentBytes = _sent.Sum(static sent => BytesOf(sent.Record));
+            }
+        }
+    }
+
+    internal void Close()
+    {
+        lock (_gate)
+        {
+            _isClosed = true;
+        }
+    }
+
+    private static long BytesOf(ProducerRecord record) =>
+        RecordHeaders.BytesMaxOf(record, RecordHeaders.ToWire(record.Headers, allowDuplicates: true));
+
+    private static ReadOnlyMemory<byte>? Copy(ReadOnlyMemory<byte>? bytes) =>
+        bytes is { } present ? present.ToArray() : default(ReadOnlyMemory<byte>?);
+
+    private Task<bool> Add(ProducerRecord record, object? message)
+    {
+        // The caller may reuse its memory, and its span will have ended by the commit.
+        var headers = record.Headers?.Select(static header => header with { Value = Copy(header.Value) }).ToList();
+        var caller = ClientTracing.IsOn ? Activity.Current : null;
+        record = record with { Key = Copy(record.Key), Headers = TraceHeaders.With(headers, caller) };
+        lock (_gate)
+        {
+            if (_isClosed)
+            {
+                throw new InvalidOperationException("The handler has returned, so its context cannot send any more.");
+            }
+
+            if (Redirect is not null)
+            {
+                Redirect(record);
+                return Done;
+            }
+
+            var bytes = _sentBytes + BytesOf(record);
+            if (bytes > SentBytesMax)
+            {
+                throw new InvalidOperationException("An attempt can send at most 64 MiB through its context.");
+            }
+
+            _sentBytes = bytes;
+            (_sent ??= []).Add(new SentMessage(record, message));
+            return Done;
+        }
+    }
+}
+
+/// <summary>A message that was sent through a <see cref="MessageContext"/>.</summary>
+public sealed class SentMessage
+{
+    internal SentMessage(ProducerRecord record, object? message)
+    {
+        Record = record;
+        Message = message;
+    }
+
+    /// <summary>Its topic, key and other properties.</summary>
+    public ProducerRecord Record { get; }
+
+    /// <summary>The message.</summary>
+    public object? Message { get; }
 }

@@ -1,6 +1,10 @@
 using System.Buffers;
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
+using System.Text.Json.Serialization;
+using ClusterLog.Client.Hosting.Formats;
+using ClusterLog.Client.Messages;
 using ClusterLog.Client.Serializing;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -9,16 +13,55 @@ namespace ClusterLog.Client.Hosting;
 /// <summary>The format of an application's messages; see <see cref="ClusterLogHandlers.UseSerializer"/>.</summary>
 public abstract class MessageSerializer
 {
+    private static MessageSerializer? _packed;
+
     private readonly ConcurrentDictionary<Type, object> _known = new();
+    private readonly ConcurrentDictionary<Type, object> _writers = new();
+    private readonly ConcurrentDictionary<(Type Declared, Type Named), object> _readers = new();
 
     /// <summary>MessagePack, as <see cref="Serializers.MessagePack{T}()"/> writes it.</summary>
-    public static MessageSerializer MessagePack { get; } = new PackedFormat();
+    public static MessageSerializer MessagePack
+    {
+        [RequiresUnreferencedCode(Serializers.NeedsReflection)]
+        [RequiresDynamicCode(Serializers.NeedsReflection)]
+        get => LazyInitializer.EnsureInitialized(ref _packed, static () => new PackedFormat());
+    }
 
-    private static MessageSerializer Default { get; } = Json();
+    internal static MessageSerializer Default { get; } = new JsonFormat(CreateDefaultJson);
 
-    /// <summary>JSON, which is the default. Strings and bytes are stored as they are.</summary>
+    /// <summary>
+    /// JSON in which a missing member gets its type's default value. This is the default, but prefer
+    /// <see cref="StrictJson()"/>. Strings and bytes are stored as they are.
+    /// </summary>
     /// <param name="options">Null for camel-case names.</param>
-    public static MessageSerializer Json(JsonSerializerOptions? options = null) => new JsonFormat(options);
+    [RequiresUnreferencedCode(Serializers.NeedsReflection)]
+    [RequiresDynamicCode(Serializers.NeedsReflection)]
+    public static MessageSerializer Json(JsonSerializerOptions? options = null) =>
+        new JsonFormat(() => LosslessJson.Of(options));
+
+    /// <summary>
+    /// JSON with camel-case names, in which a message becomes a dead letter if it lacks a member that has no declared
+    /// default, has null for a non-nullable member, or has a number that is no member of its enum.
+    /// </summary>
+    [RequiresUnreferencedCode(Serializers.NeedsReflection)]
+    [RequiresDynamicCode(Serializers.NeedsReflection)]
+    public static MessageSerializer StrictJson() => StrictJson(JsonSerializerOptions.Web);
+
+    /// <summary>Like <see cref="StrictJson()"/>, with the given options.</summary>
+    [RequiresUnreferencedCode(Serializers.NeedsReflection)]
+    [RequiresDynamicCode(Serializers.NeedsReflection)]
+    public static MessageSerializer StrictJson(JsonSerializerOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        return new JsonFormat(() => LosslessJson.Of(options, isStrict: true));
+    }
+
+    /// <summary>Like <see cref="StrictJson()"/>, with generated contracts. Works with Native AOT.</summary>
+    public static MessageSerializer StrictJson(JsonSerializerContext context)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        return new JsonFormat(() => new LosslessJson(context.Options, isStrict: true));
+    }
 
     /// <summary>Returns the serializer for a type. Thread safe.</summary>
     public ISerializer<T> For<T>() =>
@@ -28,63 +71,46 @@ public abstract class MessageSerializer
         (key is null ? services.GetService<MessageSerializer>() : services.GetKeyedService<MessageSerializer>(key))
         ?? Default;
 
-    internal ReadOnlyMemory<byte>? Write<T>(T message)
+    /// <summary>The record with the message as its value, and with the name of its type.</summary>
+    internal ProducerRecord Write<T>(in ProducerRecord record, T message)
     {
-        if (message is null)
+        if (message is null or Tombstone)
         {
-            return null;
+            return record with { Value = null };
         }
 
-        var bytes = Serialize(message);
-        Verify(message, bytes);
-        return bytes;
+        var output = new ArrayBufferWriter<byte>();
+        var writer = (ISerializer<T>)_writers.GetOrAdd(typeof(T), static (_, self) => self.CreateWriter<T>(), this);
+        writer.Serialize(message, output);
+        return record with { Value = output.WrittenMemory, Headers = TypeName.OfValue(message).AddTo(record.Headers) };
     }
+
+    /// <param name="named">T, or the one of <see cref="DerivedTypesOf"/> that the records say they have.</param>
+    internal Func<ReadOnlyMemory<byte>, T> ReaderOf<T>(Type named) =>
+        (Func<ReadOnlyMemory<byte>, T>)_readers.GetOrAdd(
+            (typeof(T), named), static (types, self) => self.CreateReader<T>(types.Named), this);
+
+    /// <inheritdoc cref="ReaderOf"/>
+    internal Func<ReadOnlyMemory<byte>, object?> CreateBoxingReader<T>(Type named)
+    {
+        var read = ReaderOf<T>(named);
+        return bytes => read(bytes);
+    }
+
+    /// <summary>The types whose messages can be read as a polymorphic type.</summary>
+    internal virtual IEnumerable<Type> DerivedTypesOf(Type type) => [];
 
     /// <summary>Creates the serializer for a type. Its result is cached.</summary>
     protected abstract ISerializer<T> Create<T>();
 
-    private protected virtual void Verify<T>(T message, ReadOnlyMemory<byte> bytes)
-    {
-    }
+    private protected virtual ISerializer<T> CreateWriter<T>() => KeyStableSerializer<T>.ForValues(For<T>());
 
-    private ReadOnlyMemory<byte> Serialize<T>(T message)
-    {
-        var output = new ArrayBufferWriter<byte>();
-        KeyStableSerializer<T>.ForValues(For<T>()).Serialize(message, output);
-        return output.WrittenMemory;
-    }
+    private protected virtual Func<ReadOnlyMemory<byte>, T> CreateReader<T>(Type named) => For<T>().Deserialize;
 
-    private sealed class JsonFormat(JsonSerializerOptions? options) : MessageSerializer
-    {
-        protected override ISerializer<T> Create<T>() => Serializers.FindPlain<T>() ?? Serializers.Json<T>(options);
-
-        private protected override void Verify<T>(T message, ReadOnlyMemory<byte> bytes)
-        {
-            if (Serializers.FindPlain<T>() is not null)
-            {
-                return;
-            }
-
-            ReadOnlyMemory<byte> again;
-            try
-            {
-                again = Serialize(For<T>().Deserialize(bytes));
-            }
-            catch (Exception error)
-            {
-                throw new NotSupportedException($"No handler could read this {typeof(T).Name}: {error.Message}", error);
-            }
-
-            // A message that differs from itself, such as by a property that reads the clock, proves nothing.
-            if (!JsonContracts.AreEqual(bytes, again) && JsonContracts.AreEqual(bytes, Serialize(message)))
-            {
-                throw JsonContracts.NotEqual(typeof(T));
-            }
-        }
-    }
-
-    private sealed class PackedFormat : MessageSerializer
-    {
-        protected override ISerializer<T> Create<T>() => Serializers.MessagePack<T>();
-    }
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Trimming turns reflection off.")]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Native AOT turns reflection off.")]
+    private static LosslessJson CreateDefaultJson() => JsonSerializer.IsReflectionEnabledByDefault
+        ? LosslessJson.Of(options: null)
+        : throw new InvalidOperationException(
+            "JSON by reflection is off. Call UseSerializer(MessageSerializer.StrictJson(MyContext.Default)).");
 }

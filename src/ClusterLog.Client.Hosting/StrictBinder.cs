@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Microsoft.Extensions.Configuration;
 
@@ -12,7 +13,8 @@ internal static class StrictBinder
     /// <summary>Overwrites the properties of <paramref name="options"/> that the section names, and returns it.</summary>
     /// <param name="subsections">Keys that belong to other options.</param>
     /// <exception cref="InvalidOperationException">A key is unknown or a value is malformed.</exception>
-    public static T Bind<T>(IConfigurationSection section, T options, params string[] subsections)
+    public static T Bind<[DynamicallyAccessedMembers(Trimming.Options)] T>(
+        IConfigurationSection section, T options, params string[] subsections)
         where T : class
     {
         if (!string.IsNullOrEmpty(section.Value))
@@ -20,7 +22,7 @@ internal static class StrictBinder
             throw Invalid(section, "expected a section, not a value");
         }
 
-        var type = options.GetType();
+        var type = typeof(T);
         foreach (var setting in section.GetChildren().Where(child => !subsections.Contains(child.Key, StringComparer.OrdinalIgnoreCase)))
         {
             var property = type.GetProperty(setting.Key, BindingFlags.Public | BindingFlags.Instance | BindingFlags.IgnoreCase)
@@ -34,6 +36,8 @@ internal static class StrictBinder
         return options;
     }
 
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Only simple values are converted.")]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Only simple values are converted.")]
     private static object? Read(IConfigurationSection setting, Type type, object? current)
     {
         if (type == typeof(RetryPolicy))
@@ -43,7 +47,7 @@ internal static class StrictBinder
 
         if (type == typeof(TlsOptions))
         {
-            return Bind(setting, current ?? new TlsOptions());
+            return Bind(setting, current as TlsOptions ?? new TlsOptions());
         }
 
         if (type == typeof(Credentials))

@@ -4,21 +4,13 @@ namespace ClusterLog.Client.Hosting;
 internal sealed class WorkerService(
     IServiceProvider services,
     string? key,
-    Type? handlerType,
     string subscription,
     WorkerOptions options,
-    Func<IServiceProvider, LeasedRecord, CancellationToken, Task> handle)
-    : HandlerService(services, key, handlerType, $"worker '{subscription}'")
+    Func<LeasedRecord, CancellationToken, Task> handle)
+    : HandlerService(services, key, $"worker '{subscription}'")
 {
     protected override Task ProcessAsync(CancellationToken stoppingToken) =>
-        Client.WorkAsync(subscription, HandleAsync, options, stoppingToken);
+        Client.WorkAsync(subscription, handle, options, stoppingToken);
 
     protected override void Validate() => options.Validate();
-
-    private async Task HandleAsync(LeasedRecord work, CancellationToken cancellationToken)
-    {
-        var scope = CreateScope();
-        await using var disposal = scope.ConfigureAwait(false);
-        await handle(scope.ServiceProvider, work, cancellationToken).ConfigureAwait(false);
-    }
 }

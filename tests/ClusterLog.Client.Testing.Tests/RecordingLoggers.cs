@@ -30,6 +30,8 @@ internal sealed class RecordingLoggers : ILoggerFactory, ILogger
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
+        // As a real logger does.
+        _ = exception?.ToString();
         var message = formatter(state, exception);
         Messages.Enqueue(message);
         Levels.Enqueue(logLevel);

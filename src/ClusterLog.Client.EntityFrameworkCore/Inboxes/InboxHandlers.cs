@@ -1,5 +1,6 @@
 using ClusterLog.Client.Hosting;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterLog.Client.EntityFrameworkCore.Inboxes;
 
@@ -26,13 +27,30 @@ internal sealed class InboxHandler<TContext, TMessage, THandler>(Inbox<TContext,
     where THandler : class, IHandler<TMessage>
 {
     public Task HandleAsync(TMessage message, MessageContext context) => inbox.HandleOnceAsync(
-        context.Record,
-        (handler, scope) => handler.HandleAsync(message, new()
+        context.Record, (handler, scope) => HandleAsync(handler, message, context, scope), context.CancellationToken);
+
+    private static async Task HandleAsync(
+        THandler handler, TMessage message, MessageContext outer, IServiceProvider scope)
+    {
+        var context = new MessageContext
         {
-            Record = context.Record,
-            Lease = context.Lease,
+            Message = message,
+            Record = outer.Record,
+            Lease = outer.Lease,
             Services = scope,
-            CancellationToken = context.CancellationToken,
-        }),
-        context.CancellationToken);
+            CancellationToken = outer.CancellationToken,
+            Sends = outer.Sends,
+
+            // The inbox skips a repeated message, so what it sends must be in the database's transaction.
+            Redirect = record => scope.GetRequiredService<TContext>().Outbox().Add(record),
+        };
+        try
+        {
+            await handler.HandleAsync(message, context).ConfigureAwait(false);
+        }
+        finally
+        {
+            context.Close();
+        }
+    }
 }

@@ -1,4 +1,3 @@
-using ClusterLog.Client.Abstractions;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Transactions;
 using ClusterLog.Protocol;
@@ -9,7 +8,7 @@ namespace ClusterLog.Client.Hosting.Transactions;
 /// A transaction on a borrowed producer, which it returns exactly once, after it has ended. An ended
 /// <see cref="Transaction"/> rejects records, so a late call cannot reach the next borrower's transaction.
 /// </summary>
-internal sealed class PooledTransaction : ITransaction, IFailableTransaction
+internal sealed class PooledTransaction : IBorrowedTransaction, IFailableTransaction
 {
     private readonly TaskCompletionSource _finished = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Transaction _inner;
@@ -28,6 +27,8 @@ internal sealed class PooledTransaction : ITransaction, IFailableTransaction
     }
 
     public TransactionOutcome? Outcome => _inner.Outcome;
+
+    public TransactionInputs Inputs => _inner.Inputs;
 
     public ValueTask EnqueueAsync(ProducerRecord record, CancellationToken cancellationToken = default) =>
         _inner.EnqueueAsync(record, cancellationToken);

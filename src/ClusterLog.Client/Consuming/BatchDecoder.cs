@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ClusterLog.Client.Messages;
 using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Batches;
@@ -150,7 +151,7 @@ internal sealed class BatchDecoder(string? group = null, bool countsRecords = tr
         var copied = new RecordHeader[headers.Length];
         for (var i = 0; i < headers.Length; i++)
         {
-            copied[i] = new RecordHeader(headers[i].Key, copies.Of(headers[i].Value));
+            copied[i] = new RecordHeader(TypeName.MarkConsumed(headers[i].Key), copies.Of(headers[i].Value));
         }
 
         return copied;

@@ -70,15 +70,15 @@ public sealed partial class ClusterLogClient
         ArgumentNullException.ThrowIfNull(handler);
         await RespondOrNullAsync(
             subscription,
-            async (request, token) => await handler(request, token).ConfigureAwait(false),
+            async (request, token) => new Reply(await handler(request, token).ConfigureAwait(false)),
             options,
             cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>As <see cref="RespondAsync"/>, for replies that may have no value.</summary>
+    /// <summary>As <see cref="RespondAsync"/>, for replies that may have headers, or no value.</summary>
     internal async Task RespondOrNullAsync(
         string subscription,
-        Func<LeasedRecord, CancellationToken, Task<ReadOnlyMemory<byte>?>> handler,
+        Func<LeasedRecord, CancellationToken, Task<Reply>> handler,
         WorkerOptions? options,
         CancellationToken cancellationToken)
     {

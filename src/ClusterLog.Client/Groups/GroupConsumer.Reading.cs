@@ -108,7 +108,11 @@ public sealed partial class GroupConsumer
 
             // What an enumeration has fetched and not handed out is fetched again, and so is what this leaves.
             Rewind();
-            using var run = new HandlerRun(_access, Options, _fetching, _assignment, _commitAhead, _monitor, handler, options);
+            using var run = new HandlerRun(
+                _access, Options, _fetching, _assignment, _commitAhead, _monitor, handler, options)
+            {
+                Outputs = new OutputCommitter(this, _committer),
+            };
             await run.RunAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (ObjectDisposedException) when (Volatile.Read(ref _disposed) != 0)

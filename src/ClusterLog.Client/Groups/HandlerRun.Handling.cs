@@ -1,4 +1,6 @@
+using ClusterLog.Client.Records;
 using ClusterLog.Client.Telemetry;
+using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Groups;
 
@@ -15,9 +17,13 @@ internal sealed partial class HandlerRun
         var offset = item.Record.Offset.Value;
         if (item.Records is { } records)
         {
-            if (item.Partition.TryStart(records, offset, _halting.IsCancellationRequested))
+            if (item.Waiting is not null || item.Partition.TryStart(records, offset, _halting.IsCancellationRequested))
             {
-                item.Partition.Settle(records, offset, await ProcessAsync(item, slot).ConfigureAwait(false));
+                var isFinished = await ProcessAsync(item, slot).ConfigureAwait(false);
+                if (item.Waiting is null)
+                {
+                    item.Partition.Settle(records, offset, isFinished);
+                }
             }
 
             return;
@@ -66,15 +72,23 @@ internal sealed partial class HandlerRun
             return true;
         }
 
-        for (var attempt = 1; ; attempt++)
+        for (var attempt = item.Waiting?.Attempt ?? 1; ; attempt++)
         {
-            using var span = ClientTracing.IsOn ? ClientTracing.StartHandling(item.Record, MessagingTags.Group, _consumer.Group) : null;
+            var output = item.Waiting?.Output;
+            item.Waiting = null;
+            using var span = ClientTracing.IsOn && output is null
+                ? ClientTracing.StartHandling(item.Record, MessagingTags.Group, _consumer.Group)
+                : null;
             try
             {
-                await ClientMeter.ProcessAsync(
-                    _handler, item.Record, item.Record.Topic, _consumer.Group, subscription: null, _access.Time, item.CancellationToken)
-                    .ConfigureAwait(false);
-                return true;
+                if (output is null)
+                {
+                    var handling = CallHandlerAsync(item);
+                    await handling.ConfigureAwait(false);
+                    output = await HandlerOutput.OfAsync(handling).ConfigureAwait(false);
+                }
+
+                return output is null || await CommitAsync(item, output, attempt).ConfigureAwait(false);
             }
             catch (Exception) when (item.CancellationToken.IsCancellationRequested)
             {
@@ -85,10 +99,7 @@ internal sealed partial class HandlerRun
             {
                 ClientTracing.Fail(span, error);
                 span?.Dispose();
-                var pause = _retry.PauseAfter(attempt, _access.Backoff.NextDouble());
-                GroupsLog.HandlerFailed(
-                    _access.Logger, error, _consumer.Group, item.Partition.Id, item.Record.Offset.Value, attempt, pause);
-                if (!await PauseAsync(pause, item).ConfigureAwait(false))
+                if (!await PauseAsync(item, FailureText.Printable(error), attempt).ConfigureAwait(false))
                 {
                     return false;
                 }
@@ -108,9 +119,40 @@ internal sealed partial class HandlerRun
         }
     }
 
-    /// <summary>Waits for the next attempt. False: somebody else is to make it.</summary>
-    private async Task<bool> PauseAsync(TimeSpan pause, WorkItem item)
+    private Task CallHandlerAsync(WorkItem item) => ClientMeter.ProcessAsync(
+        _handler, item.Record, item.Record.Topic, _consumer.Group, null, _access.Time, item.CancellationToken);
+
+    private async Task<bool> CommitAsync(WorkItem item, HandlerOutput output, int attempt)
     {
+        // Only keyed workers finish records out of order.
+        var turn = Outputs.WaitForTurnAsync(item);
+        if (!turn.IsCompleted && _keyed is not null)
+        {
+            item.Waiting = new WaitingOutput(output, attempt, turn);
+            return false;
+        }
+
+        if (!await turn.ConfigureAwait(false))
+        {
+            return false;
+        }
+
+        var outcome = await Outputs.CommitAsync(item, output).ConfigureAwait(false);
+        if (outcome == TransactionOutcome.Unknown && !item.CancellationToken.IsCancellationRequested)
+        {
+            // The error is transient, so the host joins the group again.
+            Fail(new ClusterLogException(ErrorCode.RequestTimedOut, "The outcome of a handler's sends is unknown."));
+        }
+
+        return outcome == TransactionOutcome.Committed || item.Redrive is { IsSettled: true };
+    }
+
+    /// <summary>Waits for the next attempt. False: somebody else is to make it.</summary>
+    private async Task<bool> PauseAsync(WorkItem item, Exception error, int attempt)
+    {
+        var pause = _retry.PauseAfter(attempt, _access.Backoff.NextDouble());
+        GroupsLog.HandlerFailed(
+            _access.Logger, error, _consumer.Group, item.Partition.Id, item.Record.Offset.Value, attempt, pause);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(_halting.Token, item.Partition.Ending);
         try
         {

@@ -38,6 +38,8 @@ internal sealed partial class HandlerRun : IDisposable
         _keyed = options.Workers is { } count ? new KeyedWorkers(count, monitor, HandleAsync) : null;
     }
 
+    public required OutputCommitter Outputs { private get; init; }
+
     /// <summary>
     /// Only OnFailed writes letters. With manual commits, a handler's return does not finish its record.
     /// </summary>
@@ -147,12 +149,16 @@ internal sealed partial class HandlerRun : IDisposable
     }
 
     /// <returns>Whether the record was processed.</returns>
-    private async Task<bool> HandleRedrivenAsync(GroupPartition partition, ConsumedRecord record)
+    private async Task<bool> HandleRedrivenAsync(GroupPartition partition, ConsumedRecord record, RedriveLease lease)
     {
         using var handling = CancellationTokenSource.CreateLinkedTokenSource(partition.Lost, _aborting.Token);
         using var slot = _monitor.Add();
         var outcome = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var item = new WorkItem(partition, Records: null, record, handling.Token) { Outcome = outcome };
+        var item = new WorkItem(partition, Records: null, record, handling.Token)
+        {
+            Outcome = outcome,
+            Redrive = lease,
+        };
         await TakeAsync(item, slot, _halting.Token).ConfigureAwait(false);
         return await outcome.Task.ConfigureAwait(false);
     }

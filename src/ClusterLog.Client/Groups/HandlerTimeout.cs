@@ -1,4 +1,5 @@
 using ClusterLog.Client.Metadata;
+using ClusterLog.Client.Records;
 using ClusterLog.Client.Telemetry;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
@@ -23,16 +24,18 @@ internal sealed class HandlerTimeout(
     }
 
     /// <exception cref="TimeoutException">The time is up. The handler's result is ignored: it may have returned because it was cancelled.</exception>
-    public async Task HandleAsync(ConsumedRecord record, CancellationToken cancellationToken)
+    public async Task<HandlerOutput?> HandleAsync(ConsumedRecord record, CancellationToken cancellationToken)
     {
         using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var token = attempt.Token;
         var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var running = Task.Run(
-            () =>
+            async () =>
             {
                 started.SetResult();
-                return handler(record, token);
+                var handling = handler(record, token);
+                await handling.ConfigureAwait(false);
+                return await HandlerOutput.OfAsync(handling).ConfigureAwait(false);
             },
             CancellationToken.None);
 
@@ -40,8 +43,7 @@ internal sealed class HandlerTimeout(
         await started.Task.ConfigureAwait(false);
         if (await EndsWithinAsync(running, timeout).ConfigureAwait(false))
         {
-            await running.ConfigureAwait(false);
-            return;
+            return await running.ConfigureAwait(false);
         }
 
         var error = Report(access, options, record.Partition, record.Offset.Value);

@@ -53,6 +53,12 @@ internal sealed class KeyedWorkers : IAsyncDisposable
     /// <summary>Waits until everything that was added is worked on.</summary>
     public async ValueTask DisposeAsync()
     {
+        // A record whose output waits for its turn comes back to the workers.
+        for (var taken = 0; taken < _workers.Length * WaitingPerWorkerMax; taken++)
+        {
+            await _room.WaitAsync().ConfigureAwait(false);
+        }
+
         _ready.Writer.TryComplete();
         await Task.WhenAll(_workers).ConfigureAwait(false);
         _room.Dispose();
@@ -66,9 +72,22 @@ internal sealed class KeyedWorkers : IAsyncDisposable
             for (var item = first; item is not null; item = TakeNext(item))
             {
                 await _work(item, slot).ConfigureAwait(false);
+                if (item.Waiting is { } waiting)
+                {
+                    // It keeps its key and its room. The earlier records may need this worker.
+                    _ = ResumeAsync(item, waiting.Turn);
+                    break;
+                }
+
                 _room.Release();
             }
         }
+    }
+
+    private async Task ResumeAsync(WorkItem item, Task turn)
+    {
+        await turn.ConfigureAwait(false);
+        _ready.Writer.TryWrite(item);
     }
 
     /// <summary>The next record of the same key. None: the key is free.</summary>

@@ -26,7 +26,8 @@ internal sealed class OffsetCommitter : IDisposable
     /// <returns>Those that were lost: nothing of them is kept.</returns>
     public Task<IReadOnlyCollection<GroupPartition>> CommitProcessedAsync(
         IReadOnlyCollection<GroupPartition> partitions, CancellationToken cancellationToken) => CommitAsync(
-            () => partitions.Select(static partition => new OffsetToKeep(partition, partition.Processed))
+            () => partitions.Where(static partition => !partition.IsInTransaction)
+                .Select(static partition => new OffsetToKeep(partition, partition.Processed))
                 .Where(static keep => keep.Partition.IsNews(keep.Offset)),
             cancellationToken);
 
@@ -55,6 +56,13 @@ internal sealed class OffsetCommitter : IDisposable
         // Not in turn: what the application is told of it may make it commit.
         await _assignment.LoseAsync(lost, "The coordinator rejected an offset commit.").ConfigureAwait(false);
         return lost;
+    }
+
+    /// <summary>Completes when the commit that is under way, if any, has ended.</summary>
+    public async Task WaitForCommitAsync(CancellationToken cancellationToken)
+    {
+        await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+        _turn.Release();
     }
 
     /// <summary>Commits what has been processed at intervals, until cancelled.</summary>

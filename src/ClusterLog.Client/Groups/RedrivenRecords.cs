@@ -15,7 +15,7 @@ internal sealed class RedrivenRecords(
     ClusterAccess access,
     string group,
     GroupAssignment assignment,
-    Func<GroupPartition, ConsumedRecord, Task<bool>> handleAsync)
+    Func<GroupPartition, ConsumedRecord, RedriveLease, Task<bool>> handleAsync)
 {
     private const int BatchMax = 100;
 
@@ -85,15 +85,16 @@ internal sealed class RedrivenRecords(
             foreach (var leased in byOwner[true])
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                if (FindPartition(leased) is var (partition, record)
-                    && await handleAsync(partition, record).ConfigureAwait(false))
+                var lease = new RedriveLease(worker, leased);
+                if (FindPartition(leased) is not var (partition, record)
+                    || !await handleAsync(partition, record, lease).ConfigureAwait(false))
+                {
+                    await PassOnAsync(worker, [leased]).ConfigureAwait(false);
+                }
+                else if (!lease.IsSettled)
                 {
                     // Not cancelled: a member that stops in order must not have the record handled twice.
                     await worker.AckAsync([leased], CancellationToken.None).ConfigureAwait(false);
-                }
-                else
-                {
-                    await PassOnAsync(worker, [leased]).ConfigureAwait(false);
                 }
             }
         }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
@@ -52,6 +53,16 @@ internal sealed class TypeName
         var isProxy = type.Assembly.IsDynamic && type.BaseType is not null;
         return isProxy ? Of(type.BaseType!) : new TypeName(type);
     });
+
+    public static TypeName OfValue<T>([DisallowNull] T value)
+    {
+        if (!typeof(T).IsValueType && value.GetType() != typeof(T))
+        {
+            return Of(value.GetType());
+        }
+
+        return Cache<T>.Name ??= Of(Nullable.GetUnderlyingType(typeof(T)) ?? typeof(T));
+    }
 
     /// <summary>The name for a header of a consumed record.</summary>
     public static string MarkConsumed(string header) => header == MessageTypes.Header ? ConsumedHeader : header;
@@ -120,5 +131,10 @@ internal sealed class TypeName
     {
         var names = type.GenericTypeArguments.Select(static argument => Of(argument).Name ?? Describe(argument));
         return type.IsConstructedGenericType ? $"<{string.Join(',', names)}>" : "";
+    }
+
+    private static class Cache<T>
+    {
+        public static TypeName? Name { get; set; }
     }
 }

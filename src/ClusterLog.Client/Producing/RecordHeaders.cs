@@ -17,12 +17,14 @@ internal static class RecordHeaders
         }
 
         var wire = new WireHeader[headers.Count];
-        var names = new HashSet<string>(StringComparer.Ordinal);
+
+        // Most typed messages have only their type.
+        var names = wire.Length == 1 ? null : new HashSet<string>(StringComparer.Ordinal);
         for (var i = 0; i < wire.Length; i++)
         {
             var (name, value) = headers[i];
             ArgumentNullException.ThrowIfNull(name, nameof(headers));
-            if (!allowDuplicates && !names.Add(name))
+            if (!allowDuplicates && names?.Add(name) is false)
             {
                 allowDuplicates = LetterHeaders.AreOfLetter(headers)
                     ? true

@@ -14,7 +14,30 @@ internal readonly record struct FailureText(string Line, string Details)
     public static FailureText None { get; } = new("", "");
 
     public static FailureText Of(Exception error, bool hasDetails) =>
-        new($"{error.GetType().Name}: {error.Message}", hasDetails ? Describe(error) : "");
+        new(LineOf(error), hasDetails ? Describe(error) : "");
+
+    public static string LineOf(Exception error) => $"{error.GetType().Name}: {MessageOf(error)}";
+
+    /// <summary>The exception for logs and traces, or a substitute if asking for its text fails.</summary>
+    public static Exception Printable(Exception error) =>
+        TryGet(() => error.Message) is null || TryGet(error.ToString) is null
+            ? new InvalidOperationException(Describe(error))
+            : error;
+
+    public static string MessageOf(Exception error) => TryGet(() => error.Message) ?? "(no message)";
+
+    private static string? TryGet(Func<string?> text)
+    {
+        try
+        {
+            return text();
+        }
+        catch (Exception)
+        {
+            // An application's exception can override these members, and must not stop the handlers by that.
+            return null;
+        }
+    }
 
     // All messages come first, so that truncation only costs the outermost frames.
     private static string Describe(Exception error)
@@ -23,8 +46,9 @@ internal readonly record struct FailureText(string Line, string Details)
         List<string?> traces = [];
         for (var one = error; one is not null && messages.Count < ChainLengthMax; one = one.InnerException)
         {
-            messages.Add($"{one.GetType()}: {one.Message[..Math.Min(one.Message.Length, MessageLengthMax)]}");
-            traces.Insert(0, one.StackTrace);
+            var message = MessageOf(one);
+            messages.Add($"{one.GetType()}: {message[..Math.Min(message.Length, MessageLengthMax)]}");
+            traces.Insert(0, TryGet(() => one.StackTrace));
         }
 
         var text = string.Join("\n ---> ", messages) + "\n"

@@ -1,5 +1,6 @@
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Queues;
+using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Requests;
@@ -9,7 +10,7 @@ internal sealed class Responder(
     ClusterAccess access,
     Producer producer,
     Worker worker,
-    Func<LeasedRecord, CancellationToken, Task<ReadOnlyMemory<byte>?>> handler)
+    Func<LeasedRecord, CancellationToken, Task<Reply>> handler)
 {
     // An exception may say anything, at any length.
     private const int ErrorLengthMax = 1_024;
@@ -20,24 +21,31 @@ internal sealed class Responder(
     private RetrySchedule? _schedule;
 
     /// <summary>Completes when the reply is delivered, or nobody waits for it.</summary>
-    public async Task HandleAsync(LeasedRecord request, CancellationToken cancellationToken)
+    /// <returns>What the handler has sent, if anything. The reply then follows its commit.</returns>
+    public async Task<HandlerOutput?> HandleAsync(LeasedRecord request, CancellationToken cancellationToken)
     {
         if (ReplyAddress.Read(request.Record) is not { } address)
         {
-            await handler(request, cancellationToken).ConfigureAwait(false);
-            return;
+            return (await handler(request, cancellationToken).ConfigureAwait(false)).Output;
         }
 
         var left = address.LeftAt(EarliestNow());
         if (left == TimeSpan.Zero)
         {
-            return;
+            return null;
         }
 
         using var limit = new CancellationTokenSource(left, access.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        var value = await handler(request, either.Token).ConfigureAwait(false);
-        await ReplyAsync(address, value, [], either.Token).ConfigureAwait(false);
+        var reply = await handler(request, either.Token).ConfigureAwait(false);
+        if (reply.Output is { } output)
+        {
+            output.OnCommitted = token => ReplyAsync(address, reply.Value, reply.Headers ?? [], token);
+            return output;
+        }
+
+        await ReplyAsync(address, reply.Value, reply.Headers ?? [], either.Token).ConfigureAwait(false);
+        return null;
     }
 
     /// <summary>What becomes of a request on which the handler has failed. It is done once its sender knows that.</summary>
@@ -62,7 +70,7 @@ internal sealed class Responder(
                 return SettleVerb.Fail;
             }
 
-            var reason = $"{error.GetType().Name}: {error.Message}";
+            var reason = FailureText.LineOf(error);
             var header = RecordHeader.Text(ReplyAddress.ErrorHeader, reason[..Math.Min(reason.Length, ErrorLengthMax)]);
             await ReplyAsync(address, null, [header], cancellationToken).ConfigureAwait(false);
             return SettleVerb.Ack;
@@ -79,7 +87,10 @@ internal sealed class Responder(
         access.Time.GetUtcNow().AddMilliseconds(Math.Min(0, access.Connections.Skew.Milliseconds));
 
     private Task<DeliveryReport> ReplyAsync(
-        ReplyAddress address, ReadOnlyMemory<byte>? value, RecordHeader[] headers, CancellationToken cancellationToken) =>
+        ReplyAddress address,
+        ReadOnlyMemory<byte>? value,
+        IReadOnlyList<RecordHeader> headers,
+        CancellationToken cancellationToken) =>
         producer.ProduceAsync(
             new ProducerRecord(address.Partition.Topic, value)
             {

@@ -9,7 +9,7 @@ namespace ClusterLog.Client.Serializing;
 [RequiresUnreferencedCode(Serializers.NeedsReflection)]
 internal sealed class CheckedFormatter<T>(IMessagePackFormatter<T> inner) : IMessagePackFormatter<T>
 {
-    // The library may leave these out.
+    // The library may leave these out, or their setter may change them.
     private readonly MemberInfo[] _readOnly = Array.FindAll(typeof(T).GetMembers(TypeMembers.Public), IsReadOnlyData);
 
     public void Serialize(ref MessagePackWriter writer, T value, MessagePackSerializerOptions options)
@@ -33,6 +33,7 @@ internal sealed class CheckedFormatter<T>(IMessagePackFormatter<T> inner) : IMes
     private static bool IsReadOnlyData(MemberInfo member) => member switch
     {
         _ when TypeMembers.IsIgnored(member) || IsConstructorParameter(member.Name) => false,
+        PropertyInfo { CanRead: true } one when TypeMembers.HasSetterWithLogic(one) => true,
         PropertyInfo one => one.GetSetMethod() is null && TypeMembers.FindBackingField(one) is not null,
         FieldInfo one => one.IsInitOnly,
         _ => false,
@@ -54,7 +55,7 @@ internal sealed class CheckedFormatter<T>(IMessagePackFormatter<T> inner) : IMes
         if (Array.Find(_readOnly, one => !BytesOf(one, value).SequenceEqual(BytesOf(one, copy))) is { } lost)
         {
             throw new NotSupportedException(
-                $"{typeof(T).Name}.{lost.Name} would be lost. Give it a public setter, or [IgnoreMember].");
+                $"{typeof(T).Name}.{lost.Name} would change. Give it a plain public setter, or [IgnoreMember].");
         }
     }
 }

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
+using System.Text;
 using System.Text.Encodings.Web;
-using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.Unicode;
 
@@ -46,10 +46,7 @@ internal static class JsonContracts
     public static Type[] ElementsOf(JsonTypeInfo contract) =>
         contract.Type.IsArray ? [contract.Type.GetElementType()!] : contract.Type.GenericTypeArguments;
 
-    /// <summary>The entries of a dictionary may be in another order.</summary>
-    public static bool AreEqual(ReadOnlyMemory<byte> one, ReadOnlyMemory<byte> other) =>
-        one.Span.SequenceEqual(other.Span) || JsonNode.DeepEquals(JsonNode.Parse(one.Span), JsonNode.Parse(other.Span));
-
-    public static NotSupportedException NotEqual(Type type) =>
-        new($"This {type.Name} would not come back equal. Give its properties setters, or [JsonIgnore].");
+    /// <summary>The first line of a file from Windows has a byte order mark.</summary>
+    public static ReadOnlySpan<byte> WithoutMark(ReadOnlySpan<byte> json) =>
+        json.StartsWith(Encoding.UTF8.Preamble) ? json[Encoding.UTF8.Preamble.Length..] : json;
 }

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -9,11 +8,12 @@ namespace ClusterLog.Client.Serializing;
 /// <summary>JSON by System.Text.Json.</summary>
 internal sealed class JsonSerializer<T> : ISerializer<T>
 {
-    private readonly JsonTypeInfo<T> _type;
+    private readonly JsonTypeInfo _type;
     private readonly JsonWriterOptions _options;
     private Utf8JsonWriter? _idle;
 
-    public JsonSerializer(JsonTypeInfo<T> type, JavaScriptEncoder? encoder = null)
+    /// <param name="type">The contract of T, or that of a base or derived type which all values have.</param>
+    public JsonSerializer(JsonTypeInfo type, JavaScriptEncoder? encoder = null)
     {
         _type = type;
         _options = new() { Encoder = type.Options.Encoder ?? encoder, Indented = type.Options.WriteIndented };
@@ -32,7 +32,15 @@ internal sealed class JsonSerializer<T> : ISerializer<T>
             writer.Reset(output);
         }
 
-        JsonSerializer.Serialize(writer, value, _type);
+        if (_type is JsonTypeInfo<T> own)
+        {
+            JsonSerializer.Serialize(writer, value, own);
+        }
+        else
+        {
+            JsonSerializer.Serialize(writer, value, _type);
+        }
+
         writer.Flush();
         _idle = writer;
     }
@@ -40,8 +48,9 @@ internal sealed class JsonSerializer<T> : ISerializer<T>
     // The literal null is a value like others: a record may well hold it.
     public T Deserialize(ReadOnlyMemory<byte> bytes)
     {
-        // The first line of a file from Windows has a byte order mark.
-        var mark = Encoding.UTF8.Preamble;
-        return JsonSerializer.Deserialize(bytes.Span.StartsWith(mark) ? bytes.Span[mark.Length..] : bytes.Span, _type)!;
+        var json = JsonContracts.WithoutMark(bytes.Span);
+        return _type is JsonTypeInfo<T> own
+            ? JsonSerializer.Deserialize(json, own)!
+            : (T)JsonSerializer.Deserialize(json, _type)!;
     }
 }

@@ -11,23 +11,13 @@ internal sealed class KeyStableSerializer<T>(ISerializer<T> keys, Func<ISerializ
     // Lazy, so that a type that is refused as a value can still be read.
     private readonly Lazy<ISerializer<T>> _values = new(createValues);
 
-    public ISerializer<T>? Reader { private get; init; }
+    /// <summary>Reads both forms; null if the serializer of keys does.</summary>
+    public Func<ReadOnlyMemory<byte>, T>? Read { private get; init; }
 
     public static ISerializer<T> ForValues(ISerializer<T> serializer) =>
         serializer is KeyStableSerializer<T> both ? both._values.Value : serializer;
 
     public void Serialize(T value, IBufferWriter<byte> output) => keys.Serialize(value, output);
 
-    public T Deserialize(ReadOnlyMemory<byte> bytes)
-    {
-        try
-        {
-            return (Reader ?? keys).Deserialize(bytes);
-        }
-        catch (Exception error) when (Reader is not null && error is NotSupportedException or InvalidOperationException)
-        {
-            // A read-only member has a type that cannot be created. Programs rely on reading the rest of such a record.
-            return keys.Deserialize(bytes);
-        }
-    }
+    public T Deserialize(ReadOnlyMemory<byte> bytes) => Read is null ? keys.Deserialize(bytes) : Read(bytes);
 }

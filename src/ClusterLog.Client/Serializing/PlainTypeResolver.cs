@@ -27,10 +27,21 @@ internal sealed class PlainTypeResolver(bool checks) : IFormatterResolver
 
         public static IMessagePackFormatter<T>? Checked => field ??= Check(Plain);
 
-        // The library generates a formatter for each of the application's types. An abstract one is a union.
-        private static IMessagePackFormatter<T>? Check(IMessagePackFormatter<T>? formatter) =>
-            formatter is not null && formatter.GetType().Assembly.IsDynamic && !typeof(T).IsAbstract
-                ? new CheckedFormatter<T>(formatter)
-                : formatter;
+        private static IMessagePackFormatter<T>? Check(IMessagePackFormatter<T>? formatter)
+        {
+            if (formatter is null)
+            {
+                return null;
+            }
+
+            // The library generates a formatter for each of the application's types. An abstract one is a union.
+            if (formatter.GetType().Assembly.IsDynamic)
+            {
+                return typeof(T).IsAbstract ? formatter : new CheckedFormatter<T>(formatter);
+            }
+
+            var isOfLibrary = formatter.GetType().Assembly == typeof(MessagePackSerializer).Assembly;
+            return isOfLibrary && CheckedItems<T>.IsNeeded ? new CheckedItems<T>(formatter) : formatter;
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using ClusterLog.Client.Messages;
 
 namespace ClusterLog.Client.Serializing;
 
@@ -35,7 +36,7 @@ internal sealed class RecordBuffer : IBufferWriter<byte>
         }
     }
 
-    /// <summary>The record with this key and value.</summary>
+    /// <summary>The record with this key and value, and the name of the value's type.</summary>
     public ProducerRecord Write<TKey, TValue>(
         in ProducerRecord record, TKey? key, ISerializer<TKey> keys, TValue? value, ISerializer<TValue> values)
     {
@@ -55,6 +56,7 @@ internal sealed class RecordBuffer : IBufferWriter<byte>
         {
             Key = key is null ? default(ReadOnlyMemory<byte>?) : _array.AsMemory(0, keyBytes),
             Value = value is null ? default(ReadOnlyMemory<byte>?) : _array.AsMemory(keyBytes, _written - keyBytes),
+            Headers = value is null ? record.Headers : TypeName.OfValue(value).AddTo(record.Headers),
         };
     }
 

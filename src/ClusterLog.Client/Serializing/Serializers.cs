@@ -52,8 +52,7 @@ public static class Serializers
     /// </param>
     [RequiresUnreferencedCode(NeedsReflection)]
     [RequiresDynamicCode(NeedsReflection)]
-    public static ISerializer<T> Json<T>(JsonSerializerOptions? options = null) =>
-        LosslessJson.Create<T>(options ?? JsonSerializerOptions.Web);
+    public static ISerializer<T> Json<T>(JsonSerializerOptions? options = null) => LosslessJson.Of(options).Create<T>();
 
     /// <summary>
     /// Creates a MessagePack serializer that is safe for untrusted data. A plain class or record is written as a map by

@@ -2,8 +2,10 @@ using System.Collections;
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
+using ClusterLog.Client.Messages;
 using MessagePack;
 
 namespace ClusterLog.Client.Serializing;
@@ -16,6 +18,14 @@ internal static class TypeMembers
     public const BindingFlags All = Public | BindingFlags.NonPublic;
 
     private static readonly ConcurrentDictionary<(Type Declared, Type Actual), string?> Added = new();
+    private static readonly ConcurrentDictionary<Type, MemberInfo[]> OwnMembers = new();
+
+    // These describe the items, or tune their storage.
+    private static readonly string[] CollectionMembers =
+    [
+        "Capacity", "Comparer", "Count", "IsFixedSize", "IsReadOnly", "IsSynchronized", "Keys", "Length", "SyncRoot",
+        "Values",
+    ];
 
     /// <summary>The field that holds a property's value; null for a computed property.</summary>
     public static FieldInfo? FindBackingField(PropertyInfo property)
@@ -27,7 +37,8 @@ internal static class TypeMembers
         }
 
         // A getter that does more than "ldarg.0, ldfld, ret" may return something other than the field.
-        if (property.GetMethod?.GetMethodBody()?.GetILAsByteArray() is [0x02, 0x7B, _, _, _, _, 0x2A] code)
+        if (RuntimeFeature.IsDynamicCodeSupported
+            && property.GetMethod?.GetMethodBody()?.GetILAsByteArray() is [0x02, 0x7B, _, _, _, _, 0x2A] code)
         {
             return type.Module.ResolveField(BitConverter.ToInt32(code, 2), type.GenericTypeArguments, null);
         }
@@ -37,17 +48,27 @@ internal static class TypeMembers
         return named is not null && IsCollection(named.FieldType) && IsCollection(property.PropertyType) ? named : null;
     }
 
-    /// <summary>A settable property that a class adds to its base collection; null if there is none.</summary>
-    public static string? FindOwnProperty(Type collection)
+    /// <summary>A member that a collection has besides its items; null if there is none.</summary>
+    public static string? FindOwnMember(object collection)
     {
-        if (collection.BaseType is not { } parent || !IsCollection(parent))
+        foreach (var member in OwnMembers.GetOrAdd(collection.GetType(), ListOwnMembers))
         {
-            return null;
+            var value = member is FieldInfo field
+                ? field.GetValue(collection)
+                : ((PropertyInfo)member).GetValue(collection);
+            var holdsTheItems = value is IEnumerable items and not string
+                && items.Cast<object>().SequenceEqual(((IEnumerable)collection).Cast<object>());
+            if (!holdsTheItems)
+            {
+                return member.Name;
+            }
         }
 
-        return collection.GetProperties(Public | BindingFlags.DeclaredOnly)
-            .FirstOrDefault(static one => one.CanWrite && one.GetIndexParameters() is [] && !IsIgnored(one))?.Name;
+        return null;
     }
+
+    public static bool HasSetterWithLogic(PropertyInfo property) => property.GetIndexParameters() is []
+        && property.SetMethod?.IsDefined(typeof(CompilerGeneratedAttribute)) is false;
 
     public static bool IsIgnored(MemberInfo member) => member.GetCustomAttributes().Any(static one =>
         one is JsonIgnoreAttribute { Condition: JsonIgnoreCondition.Always } or IgnoreDataMemberAttribute
@@ -67,8 +88,21 @@ internal static class TypeMembers
         }
     }
 
+    private static MemberInfo[] ListOwnMembers(Type collection) => Array.FindAll(
+        collection.GetMembers(Public),
+        static member => TypeName.IsOfApplication(member.DeclaringType!)
+            && !CollectionMembers.Contains(member.Name)
+            && (member as PropertyInfo)?.GetIndexParameters() is null or []
+            && HoldsData(member));
+
     private static string? FindAdded((Type Declared, Type Actual) types)
     {
+        if (!RuntimeFeature.IsDynamicCodeSupported)
+        {
+            // Native AOT keeps no metadata of the members that nothing names.
+            return "its type";
+        }
+
         // Proxies, such as those of EF Core, add only their own machinery.
         var added = types.Actual.GetMembers(Public)
             .Where(static member => !member.Module.Assembly.IsDynamic && HoldsData(member))

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
 
@@ -43,6 +44,9 @@ internal static class ClientMeter
 
     private static readonly Counter<long> Timeouts = Meter.CreateCounter<long>(
         "clusterlog.client.processing.timeouts", "{timeout}", "Attempts that exceeded a group's ProcessingTimeout");
+
+    private static readonly Counter<long> Skipped = Meter.CreateCounter<long>(
+        "clusterlog.client.skipped.messages", "{message}", "Messages that a group skipped for lack of a handler");
 
     static ClientMeter()
     {
@@ -108,6 +112,9 @@ internal static class ClientMeter
     public static void CountStalled(string group, int change) =>
         Stalled.Add(change, new(MessagingTags.System, MessagingTags.SystemName), new(MessagingTags.Group, group));
 
+    public static void CountSkipped(string topic, string group) =>
+        Skipped.Add(1, OperationTags("process", topic, group));
+
     public static void CountTimeout(string group) =>
         Timeouts.Add(1, new(MessagingTags.System, MessagingTags.SystemName), new(MessagingTags.Group, group));
 
@@ -122,13 +129,15 @@ internal static class ClientMeter
         RequestDuration.Record(duration.TotalSeconds, tags);
     }
 
-    private static async Task TimeAsync<T>(
+    private static async Task<HandlerOutput?> TimeAsync<T>(
         Func<T, CancellationToken, Task> handler, T record, TagList tags, TimeProvider time, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
         try
         {
-            await handler(record, cancellationToken).ConfigureAwait(false);
+            var handling = handler(record, cancellationToken);
+            await handling.ConfigureAwait(false);
+            return await HandlerOutput.OfAsync(handling).ConfigureAwait(false);
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Frames;
 
@@ -30,6 +31,14 @@ internal static class ClientTracing
         var activity = Start("process", ActivityKind.Consumer, record.Topic, TraceHeaders.Read(record));
         SetPartition(activity, record.Partition);
         activity?.SetTag(MessagingTags.Offset, record.Offset.Value);
+        if (activity is not null && BaggageHeader.Read(record) is { } baggage)
+        {
+            foreach (var (key, value) in baggage)
+            {
+                activity.SetBaggage(key, value);
+            }
+        }
+
         return activity;
     }
 
@@ -44,9 +53,18 @@ internal static class ClientTracing
     }
 
     /// <summary>Notes what an operation has failed with, on its span if it has one.</summary>
-    public static void Fail(Activity? activity, Exception error) => activity
-        ?.SetTag(MessagingTags.Error, MessagingTags.ErrorType(error))
-        .SetStatus(ActivityStatusCode.Error, error.Message);
+    public static void Fail(Activity? activity, Exception error)
+    {
+        if (activity is null)
+        {
+            return;
+        }
+
+        var printable = FailureText.Printable(error);
+        activity.SetTag(MessagingTags.Error, MessagingTags.ErrorType(error))
+            .SetStatus(ActivityStatusCode.Error, printable.Message)
+            .AddException(printable);
+    }
 
     /// <summary>The span of taking a batch apart for the application.</summary>
     public static Activity? StartReceive(TopicPartition partition)

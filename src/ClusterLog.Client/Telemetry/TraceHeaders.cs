@@ -19,7 +19,7 @@ internal static class TraceHeaders
             ? new(id, activity.TraceStateString is { Length: <= StateLengthMax } state ? state : string.Empty)
             : null;
 
-    /// <summary>The headers with the context of an activity; those that name a context already stay as they are.</summary>
+    /// <summary>The headers with an activity's context and baggage; those with a context stay as they are.</summary>
     public static IReadOnlyList<RecordHeader>? With(IReadOnlyList<RecordHeader>? headers, Activity? activity)
     {
         if (activity is not { IdFormat: ActivityIdFormat.W3C, Id: { } id } || Find(headers, Parent) is not null)
@@ -33,7 +33,7 @@ internal static class TraceHeaders
             added.Add(new(State, Encoding.ASCII.GetBytes(state)));
         }
 
-        return added;
+        return BaggageHeader.AddTo(added, activity.Baggage);
     }
 
     /// <summary>The context that a record came with; none if it has none, or none that can be read.</summary>
@@ -42,7 +42,7 @@ internal static class TraceHeaders
             ? context
             : default;
 
-    private static string? Find(IReadOnlyList<RecordHeader>? headers, string name)
+    public static string? Find(IReadOnlyList<RecordHeader>? headers, string name)
     {
         for (var i = 0; i < headers?.Count; i++)
         {

@@ -15,6 +15,9 @@ internal sealed class TransactionInputs(ClusterAccess access, Enlistment enlistm
     private readonly Dictionary<(Worker Worker, TopicPartition Partition, Guid TopicId), List<LeasedRecord>> _acks = [];
     private readonly Dictionary<GroupPartition, (GroupConsumer Consumer, long Next)> _offsets = [];
 
+    /// <summary>Whether an abort leaves the inputs to the caller. Else they are released or read again.</summary>
+    public bool AreKeptOnAbort { get; set; }
+
     public IEnumerable<LeasedRecord> Acks => _acks.Values.SelectMany(static records => records);
 
     public void Add(Worker worker, LeasedRecord record)
@@ -88,6 +91,11 @@ internal sealed class TransactionInputs(ClusterAccess access, Enlistment enlistm
 
     public async Task OnAbortedAsync()
     {
+        if (AreKeptOnAbort)
+        {
+            return;
+        }
+
         foreach (var partition in _offsets.Keys)
         {
             partition.EndTransaction(committed: null);

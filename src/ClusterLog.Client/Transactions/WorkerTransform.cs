@@ -1,4 +1,5 @@
 using ClusterLog.Client.Queues;
+using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Client.Transactions;
@@ -44,9 +45,12 @@ internal sealed class WorkerTransform(
             return true;
         }
 
-        QueuesLog.HandlerFailed(Access.Logger, fault, worker.Subscription, record.Record.Partition, record.Record.Offset.Value, record.Failures);
+        var (partition, offset) = KeyOf(record);
+        QueuesLog.HandlerFailed(
+            Access.Logger, FailureText.Printable(fault), worker.Subscription, partition, offset.Value, record.Failures);
         var (verb, delayMs) = worker.Options.ShouldRetry(fault) ? (SettleVerb.Fail, -1) : (SettleVerb.Reject, 0);
-        await worker.SettleAsync([record], verb, delayMs, $"{fault.GetType().Name}: {fault.Message}").WaitAsync(cancellationToken).ConfigureAwait(false);
+        await worker.SettleAsync([record], verb, delayMs, FailureText.LineOf(fault))
+            .WaitAsync(cancellationToken).ConfigureAwait(false);
         return false;
     }
 

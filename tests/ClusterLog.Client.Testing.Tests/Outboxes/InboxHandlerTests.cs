@@ -64,6 +64,30 @@ public sealed class InboxHandlerTests(OutboxCluster fixture) : IAsyncDisposable
         Assert.Equal(hasCommitted ? 2 : 3, _script.Calls);
     }
 
+    [Fact]
+    public async Task TypedHandlers_ShareAnInbox_AndSendThroughTheOutbox()
+    {
+        await _shop.CreateTopicAsync(1, ("deduplication.window", "0"));
+        _script.Destination = _shop.Topic + "-out";
+        await _shop.Client.Admin.CreateTopicAsync(_script.Destination, 1, cancellationToken: Token);
+        await StartAsync(clusterLog => clusterLog.AddOutbox<ShopContext>(Options)
+            .UseSendMiddleware<Messages.MiddlewareTests.Stamp>()
+            .AddInboxGroupHandler<ShopContext, Messages.Invoice, Relaying>(_shop.Topic, _shop.Topic)
+            .AddInboxGroupHandler<ShopContext, Messages.Place, Relaying>(_shop.Topic, _shop.Topic));
+
+        await using var producer = _shop.Client.CreateProducer();
+        var repeated = new ProducerRecord(_shop.Topic) { MessageId = "id" };
+        await producer.As<string, Messages.Place>().ProduceAsync(repeated, null, new("o", 1), Token);
+        await producer.As<string, Messages.Place>().ProduceAsync(repeated, null, new("o", 1), Token);
+        await producer.As<string, Messages.Invoice>().ProduceAsync(_shop.Topic, null, new(1), Token);
+
+        await UntilAsync(async () => (await _shop.ReadAsync(_script.Destination)).Count >= 2);
+        await _shop.WaitForStatusAsync(0);
+        var sent = await _shop.ReadAsync(_script.Destination);
+        Assert.Equal(["Place from order.place", "Refund from "], sent.Select(record => record.GetHeader("stamp")));
+        Assert.Equal(["order.place", typeof(Messages.Refund).FullName], sent.Select(one => one.GetHeader("ce_type")));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -223,5 +247,15 @@ public sealed class InboxHandlerTests(OutboxCluster fixture) : IAsyncDisposable
     {
         public Task HandleAsync(string message, MessageContext context) =>
             script.HandleAsync(context.Services.GetRequiredService<ShopContext>(), context.Record);
+    }
+
+    private sealed class Relaying(ShopContext database, Script script)
+        : IHandler<Messages.Place>, IHandler<Messages.Invoice>
+    {
+        public Task HandleAsync(Messages.Place message, MessageContext context) =>
+            context.SendAsync(script.Destination!, message, key: "k");
+
+        public Task HandleAsync(Messages.Invoice message, MessageContext context) =>
+            database.Outbox().AddMessageAsync(script.Destination!, new Messages.Refund("o", 1), key: "k");
     }
 }

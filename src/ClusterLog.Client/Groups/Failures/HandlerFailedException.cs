@@ -1,3 +1,5 @@
+using ClusterLog.Client.Records;
+
 namespace ClusterLog.Client;
 
 /// <summary>
@@ -38,6 +40,6 @@ public sealed class HandlerFailedException : ClusterLogException
     {
         ArgumentNullException.ThrowIfNull(failed);
         return $"The handler failed on offset {failed.Record.Offset} of {failed.Record.Partition}, after {failed.Attempts} attempts: "
-            + $"{failed.Error.GetType().Name}: {failed.Error.Message}";
+            + FailureText.LineOf(failed.Error);
     }
 }

@@ -106,7 +106,7 @@ internal sealed class LetterSender(Producer producer, string topic, FailedRecord
 
     private ProducerRecord ToLetter(ConsumedRecord record, string? range = null)
     {
-        var reason = $"{failed.Error.GetType().Name}: {failed.Error.Message}";
+        var reason = FailureText.LineOf(failed.Error);
         List<RecordHeader> added =
         [
             RecordHeader.Text(LetterHeaders.Reason, reason[..Math.Min(reason.Length, range is null ? ReasonLengthMax : PartReasonLengthMax)]),

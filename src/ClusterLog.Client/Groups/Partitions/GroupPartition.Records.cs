@@ -9,6 +9,9 @@ internal sealed partial class GroupPartition
     private OpenRecords _records = new();
     private long _committed;
     private volatile bool _isCommitting;
+
+    // A count, because the next record's transaction can begin while this one's is still returning.
+    private int _commitHolds;
     private int _redriving;
 
     // The first offset that was handed out since the last seek and is not committed. An aborted transaction rewinds to it.
@@ -20,6 +23,9 @@ internal sealed partial class GroupPartition
 
     /// <summary>The last offset that is known to be committed, or <see cref="NoOffset"/>.</summary>
     public long Committed => Volatile.Read(ref _committed);
+
+    /// <summary>Whether a handler's transaction commits the offset, so that no other commit may.</summary>
+    public bool IsInTransaction => Volatile.Read(ref _commitHolds) > 0;
 
     /// <summary>Whether nothing of it is being processed that was begun before it was to be let go.</summary>
     public bool IsIdle
@@ -67,6 +73,10 @@ internal sealed partial class GroupPartition
 
     /// <summary>Whether this offset is worth a commit. After one whose end was not heard any is: nobody knows what is kept.</summary>
     public bool IsNews(long offset) => offset >= 0 && (_isCommitting || offset != Committed);
+
+    public void HoldCommits() => Interlocked.Increment(ref _commitHolds);
+
+    public void AllowCommits() => Interlocked.Decrement(ref _commitHolds);
 
     /// <summary>An offset is about to be committed, and may be from now on.</summary>
     public void BeginCommit() => _isCommitting = true;
@@ -223,6 +233,15 @@ internal sealed partial class GroupPartition
 
             _redriving++;
             return true;
+        }
+    }
+
+    /// <summary>See <see cref="OpenRecords.WaitUntilFirstAsync"/>. After a seek, no earlier record is first.</summary>
+    public Task<bool> WaitUntilFirstAsync(OpenRecords records, long offset)
+    {
+        lock (_gate)
+        {
+            return records == _records ? records.WaitUntilFirstAsync(offset) : Task.FromResult(false);
         }
     }
 

@@ -11,6 +11,7 @@ internal sealed class OpenRecords
     private readonly Queue<long> _open = new();
     private readonly HashSet<long> _finished = [];
     private readonly HashSet<long> _left = [];
+    private readonly Dictionary<long, TaskCompletionSource<bool>> _waiting = [];
     private long _startedMax = -1;
 
     /// <summary>The first that is not processed; null if all are.</summary>
@@ -34,7 +35,7 @@ internal sealed class OpenRecords
         {
             if (offset <= _startedMax)
             {
-                _left.Add(offset);
+                Leave(offset);
             }
 
             return false;
@@ -76,6 +77,7 @@ internal sealed class OpenRecords
         _open.Clear();
         _finished.Clear();
         _left.Clear();
+        EndWaits();
     }
 
     /// <summary>A record that was started is not processed, and nobody is at it any more.</summary>
@@ -84,6 +86,34 @@ internal sealed class OpenRecords
         if (First is { } first && offset >= first && !_finished.Contains(offset))
         {
             _left.Add(offset);
+            EndWaits();
+        }
+    }
+
+    /// <summary>Completes with true when all earlier records are processed, or with false when one is left.</summary>
+    public Task<bool> WaitUntilFirstAsync(long offset)
+    {
+        var wait = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _waiting[offset] = wait;
+        EndWaits();
+        return wait.Task;
+    }
+
+    private void EndWaits()
+    {
+        if (_waiting.Count == 0)
+        {
+            return;
+        }
+
+        var limit = _left.Count == 0 ? long.MaxValue : _left.Min();
+        foreach (var (offset, wait) in _waiting)
+        {
+            if (First is null || offset <= First || offset > limit)
+            {
+                _waiting.Remove(offset);
+                wait.SetResult(offset == First);
+            }
         }
     }
 
@@ -93,5 +123,7 @@ internal sealed class OpenRecords
         {
             _open.Dequeue();
         }
+
+        EndWaits();
     }
 }

@@ -96,9 +96,9 @@ internal sealed class WorkRun : IDisposable
             try
             {
                 await phase.Opened.WaitAsync(cancellationToken).ConfigureAwait(false);
-                if (!lease.Ended.IsCancellationRequested)
+                if (!lease.Ended.IsCancellationRequested
+                    && await HandleAsync(lease).ConfigureAwait(false) is var (verb, reason))
                 {
-                    var (verb, reason) = await HandleAsync(lease).ConfigureAwait(false);
                     _verdicts.Add(lease.Record, verb, reason);
                 }
             }
@@ -124,18 +124,22 @@ internal sealed class WorkRun : IDisposable
     {
         var record = lease.Record;
         var announced = await _worker.SettleAsync([record], SettleVerb.Isolate).WaitAsync(cancellationToken).ConfigureAwait(false);
-        var (verb, reason) = (SettleVerb.Release, FailureText.None);
+        (SettleVerb, FailureText)? verdict = (SettleVerb.Release, FailureText.None);
         if (announced.Errors[0] == ErrorCode.None && !lease.Ended.IsCancellationRequested)
         {
             QueuesLog.Isolated(_access.Logger, _worker.Subscription, record.Record.Partition, record.Record.Offset.Value);
-            (verb, reason) = await HandleAsync(lease).ConfigureAwait(false);
+            verdict = await HandleAsync(lease).ConfigureAwait(false);
         }
 
-        await _verdicts.SendAsync(record, verb, reason).WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (verdict is var (verb, reason))
+        {
+            await _verdicts.SendAsync(record, verb, reason).WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Has the record handled, and tells what is to become of it. Fails only where the options' own code does.</summary>
-    private async Task<(SettleVerb Verb, FailureText Reason)> HandleAsync(HeldLease lease)
+    /// <returns>Null if a transaction has settled it.</returns>
+    private async Task<(SettleVerb Verb, FailureText Reason)?> HandleAsync(HeldLease lease)
     {
         var record = lease.Record;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(lease.Ended, _aborting.Token);
@@ -144,9 +148,16 @@ internal sealed class WorkRun : IDisposable
             : null;
         try
         {
-            await ClientMeter.ProcessAsync(
-                _handler, record, record.Record.Topic, group: null, _worker.Subscription, _access.Time, ending.Token).ConfigureAwait(false);
-            return (SettleVerb.Ack, FailureText.None);
+            var handling = ClientMeter.ProcessAsync(
+                _handler, record, record.Record.Topic, group: null, _worker.Subscription, _access.Time, ending.Token);
+            await handling.ConfigureAwait(false);
+            if (await HandlerOutput.OfAsync(handling).ConfigureAwait(false) is not { } output)
+            {
+                return (SettleVerb.Ack, FailureText.None);
+            }
+
+            var isAborted = await CommitAsync(record, output, ending.Token).ConfigureAwait(false);
+            return isAborted ? (SettleVerb.Release, FailureText.None) : null;
         }
         catch (Exception) when (ending.IsCancellationRequested)
         {
@@ -156,13 +167,40 @@ internal sealed class WorkRun : IDisposable
         catch (Exception error)
         {
             ClientTracing.Fail(span, error);
-            QueuesLog.HandlerFailed(
-                _access.Logger, error, _worker.Subscription, record.Record.Partition, record.Record.Offset.Value, record.Failures);
+            LogFailure(record, error);
             var verb = await _judge(record, error, ending.Token).ConfigureAwait(false);
             var text = FailureText.Of(error, _worker.Options.ReportsExceptions);
             return (verb, verb == SettleVerb.Ack ? FailureText.None : text);
         }
     }
+
+    /// <returns>Whether the transaction was aborted.</returns>
+    private async Task<bool> CommitAsync(LeasedRecord record, HandlerOutput output, CancellationToken cancellationToken)
+    {
+        var outcome = await _worker.CommitAsync(record, output, cancellationToken).ConfigureAwait(false);
+        if (outcome == TransactionOutcome.Committed && output.OnCommitted is { } next)
+        {
+            try
+            {
+                await next(_aborting.Token).ConfigureAwait(false);
+            }
+            catch (Exception error) when (error is ClusterLogException or OperationCanceledException)
+            {
+                // The record is acknowledged, so there is no further attempt.
+                LogFailure(record, error);
+            }
+        }
+
+        return outcome == TransactionOutcome.Aborted;
+    }
+
+    private void LogFailure(LeasedRecord work, Exception error) => QueuesLog.HandlerFailed(
+        _access.Logger,
+        FailureText.Printable(error),
+        _worker.Subscription,
+        work.Record.Partition,
+        work.Record.Offset.Value,
+        work.Failures);
 
     /// <summary>Nothing new begins. What has begun may end, but not take for ever.</summary>
     private void Halt()

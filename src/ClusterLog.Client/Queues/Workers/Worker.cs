@@ -2,6 +2,7 @@ using System.Text;
 using ClusterLog.Client.Abstractions;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Queues;
+using ClusterLog.Client.Records;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Text;
 
@@ -186,6 +187,20 @@ public sealed class Worker : IWorker
 
     /// <summary>These records are settled, which makes room for more.</summary>
     internal void Forget(IReadOnlyList<LeasedRecord> records) => _receiver.Forget(records);
+
+    /// <summary>Acks a record together with its handler's output. After an abort, the caller settles it.</summary>
+    internal async Task<TransactionOutcome> CommitAsync(
+        LeasedRecord record, HandlerOutput output, CancellationToken cancellationToken)
+    {
+        var outcome = await output.CommitAsync(new AckInput(this, record), cancellationToken).ConfigureAwait(false);
+        if (outcome == TransactionOutcome.Unknown)
+        {
+            // The lease expires, unless the transaction has committed.
+            Forget([record]);
+        }
+
+        return outcome;
+    }
 
     /// <summary>Whether a record whose handler has thrown fails or is rejected.</summary>
     internal async Task<SettleVerb> JudgeAsync(LeasedRecord record, Exception error, CancellationToken token)
