@@ -57,7 +57,7 @@ internal sealed class LaneObserver(LaneContext lane, ClusterLogClient client)
     {
         var description = await client.Admin.DescribeSubscriptionAsync(queue.Name, cancellationToken);
         var partitions = description.Partitions;
-        await ReleaseAsync(queue, description, cancellationToken);
+        var redriven = await ReleaseAsync(queue, description, cancellationToken);
 
         var letters = new HashSet<int>();
         try
@@ -75,6 +75,11 @@ internal sealed class LaneObserver(LaneContext lane, ClusterLogClient client)
             // It has no dead-letter topic.
         }
 
+        if (redriven is { Redriven: 0, Gone: > 0 })
+        {
+            await PurgeAsync(queue, letters, cancellationToken);
+        }
+
         var unfinished = description.Unanswered.Count
             + partitions.Sum(static at => at.Ready + at.InFlight + at.Retrying + at.Dead + at.Parked);
         var delayed = partitions.Sum(static at => at.Delayed + at.Uninspected);
@@ -82,7 +87,8 @@ internal sealed class LaneObserver(LaneContext lane, ClusterLogClient client)
     }
 
     // A pause and parked keys last until an operator ends them.
-    private async Task ReleaseAsync(Account queue, SubscriptionDescription state, CancellationToken cancellationToken)
+    private async Task<RedriveResult?> ReleaseAsync(
+        Account queue, SubscriptionDescription state, CancellationToken cancellationToken)
     {
         if (state.IsPaused)
         {
@@ -94,7 +100,22 @@ internal sealed class LaneObserver(LaneContext lane, ClusterLogClient client)
             lane.Ledger.Begin(new Operation("a redrive of parked records", Effect.Redrives, queue));
             var result = await client.Admin.RedriveAsync(queue.Name, cancellationToken: cancellationToken);
             lane.Ledger.Note($"{queue}'s parked records: {result}");
+            return result;
         }
+
+        return null;
+    }
+
+    // A parked record that has expired cannot be redriven, so only a purge frees its key.
+    private async Task PurgeAsync(Account queue, HashSet<int> letters, CancellationToken cancellationToken)
+    {
+        var entries = lane.Ledger.Read(ledger => ledger.Entries.Where(entry => letters.Contains(entry.Id)).ToList());
+        foreach (var entry in entries)
+        {
+            lane.Ledger.Begin(new Operation("a purge of parked records", Effect.None, queue) { Entry = entry });
+        }
+
+        await client.Admin.PurgeDeadLettersAsync(queue.Name, cancellationToken);
     }
 
     private int? Inspect(string where, ConsumedRecord record, Position? position) => lane.Ledger.Inspect(
