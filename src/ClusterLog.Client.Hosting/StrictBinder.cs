@@ -23,9 +23,11 @@ internal static class StrictBinder
         }
 
         var type = typeof(T);
+        var properties = type.GetProperties(BindingFlags.Public | BindingFlags.Instance);
         foreach (var setting in section.GetChildren().Where(child => !subsections.Contains(child.Key, StringComparer.OrdinalIgnoreCase)))
         {
-            var property = type.GetProperty(setting.Key, BindingFlags.Public | BindingFlags.Instance | BindingFlags.IgnoreCase)
+            var name = setting.Key;
+            var property = Array.Find(properties, one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
                 ?? throw Invalid(setting, $"{type.Name} has no such option");
             if (setting.Exists())
             {
