@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using ClusterLog.Client.Hosting.Sending;
-using ClusterLog.Client.Producing;
 using ClusterLog.Client.Requests;
 using ClusterLog.Client.Telemetry;
 
@@ -9,14 +8,10 @@ namespace ClusterLog.Client.Hosting;
 /// <summary>What a handler gets with a message. A unit test can pass <c>new MessageContext()</c>.</summary>
 public sealed class MessageContext
 {
-    private const long SentBytesMax = 64 * 1024 * 1024;
-
     private static readonly Task<bool> Done = Task.FromResult(true);
 
-    private readonly Lock _gate = new();
-    private List<SentMessage>? _sent;
-    private long _sentBytes;
-    private bool _isClosed;
+    // Created by the first send, since most attempts have none.
+    private SentMessages? _sent;
 
     /// <summary>The stored record, with its topic, offset, headers and message id.</summary>
     public ConsumedRecord Record { get; init; } = new(new("", 0), default, default, null, null, []);
@@ -44,16 +39,7 @@ public sealed class MessageContext
     public CancellationToken CancellationToken { get; init; }
 
     /// <summary>What has been sent through this context, for a unit test to check.</summary>
-    public IReadOnlyList<SentMessage> Sent
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return [.. _sent ?? []];
-            }
-        }
-    }
+    public IReadOnlyList<SentMessage> Sent => _sent?.ToList() ?? [];
 
     /// <summary>Null in a unit test.</summary>
     internal HandlerSends? Sends { get; init; }
@@ -93,28 +79,9 @@ public sealed class MessageContext
         return Sends.Pipeline.SendAsync(record, message, this, (sent, _) => Add(sent, message), CancellationToken);
     }
 
-    internal void DiscardSentAfter(int count)
-    {
-        lock (_gate)
-        {
-            if (_sent?.Count > count)
-            {
-                _sent.RemoveRange(count, _sent.Count - count);
-                _sentBytes = _sent.Sum(static sent => BytesOf(sent.Record));
-            }
-        }
-    }
+    internal void DiscardSentAfter(int count) => _sent?.DiscardAfter(count);
 
-    internal void Close()
-    {
-        lock (_gate)
-        {
-            _isClosed = true;
-        }
-    }
-
-    private static long BytesOf(ProducerRecord record) =>
-        RecordHeaders.BytesMaxOf(record, RecordHeaders.ToWire(record.Headers, allowDuplicates: true));
+    internal void Close() => Interlocked.CompareExchange(ref _sent, SentMessages.None, null)?.Close();
 
     private static ReadOnlyMemory<byte>? Copy(ReadOnlyMemory<byte>? bytes) =>
         bytes is { } present ? present.ToArray() : default(ReadOnlyMemory<byte>?);
@@ -125,29 +92,9 @@ public sealed class MessageContext
         var headers = record.Headers?.Select(static header => header with { Value = Copy(header.Value) }).ToList();
         var caller = ClientTracing.IsOn ? Activity.Current : null;
         record = record with { Key = Copy(record.Key), Headers = TraceHeaders.With(headers, caller) };
-        lock (_gate)
-        {
-            if (_isClosed)
-            {
-                throw new InvalidOperationException("The handler has returned, so its context cannot send any more.");
-            }
-
-            if (Redirect is not null)
-            {
-                Redirect(record);
-                return Done;
-            }
-
-            var bytes = _sentBytes + BytesOf(record);
-            if (bytes > SentBytesMax)
-            {
-                throw new InvalidOperationException("An attempt can send at most 64 MiB through its context.");
-            }
-
-            _sentBytes = bytes;
-            (_sent ??= []).Add(new SentMessage(record, message));
-            return Done;
-        }
+        LazyInitializer.EnsureInitialized(ref _sent, static () => new SentMessages())
+            .Add(new SentMessage(record, message), Redirect);
+        return Done;
     }
 }
 

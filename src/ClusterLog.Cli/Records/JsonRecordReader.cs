@@ -139,11 +139,11 @@ internal sealed class JsonRecordReader(JsonObjectReader objects, ProducerRecord 
             return TypeHeader.Set(headers, type);
         }
 
-        // `consume` prints both. Preferring one would silently drop an edit of the other.
+        // Preferring one would silently drop the other.
         if (TypeHeader.Read(headers) != type)
         {
             throw new FormatException(
-                $"the field 'type' and the header '{MessageTypes.Header}' differ. Change both, or remove one");
+                $"the field 'type' and the header '{MessageTypes.Header}' differ. Remove one of them");
         }
 
         return headers;

@@ -1,3 +1,4 @@
+using System.Text;
 using ClusterLog.Client.Messages;
 using ClusterLog.Protocol.Text;
 
@@ -7,6 +8,9 @@ namespace ClusterLog.Client.Hosting.Dispatching;
 internal sealed class DispatchTable
 {
     private readonly Dictionary<string, Route> _byName = new(StringComparer.Ordinal);
+
+    // The same, for a search that need not decode the header.
+    private readonly (byte[] Name, Route Route)[] _byBytes;
     private readonly Endpoint _endpoint;
     private readonly Route? _tombstones;
     private readonly Route? _untyped;
@@ -36,6 +40,7 @@ internal sealed class DispatchTable
             .Select(handler => new Route(handler, handler.Message, handler.CreateReader(format, handler.Message)))
             .ToList();
         AddNames(routes, format);
+        _byBytes = [.. _byName.Select(static named => (Encoding.UTF8.GetBytes(named.Key), named.Value))];
 
         // A rule of a group may be about the handler of another topic.
         var applying = rules.Where(rule => rule.Message is null || routes.Exists(route => route.Type == rule.Message));
@@ -62,7 +67,7 @@ internal sealed class DispatchTable
 
     /// <returns>Null if the message is to be skipped.</returns>
     /// <exception cref="RejectedMessageException">It has no handler.</exception>
-    public Route? Find(in ConsumedRecord record, string? type)
+    public Route? Find(in ConsumedRecord record)
     {
         if (record.Value is null)
         {
@@ -70,20 +75,43 @@ internal sealed class DispatchTable
                 $"The value is null, and {_endpoint} has no handler of {nameof(Tombstone)}.");
         }
 
-        if (string.IsNullOrEmpty(type))
+        var type = FindTypeHeader(record.Headers);
+        if (type.IsEmpty)
         {
             return _untyped ?? throw new RejectedMessageException(
                 $"The message has no header {MessageTypes.Header}, and {_endpoint} has no default handler.");
         }
 
-        if ((_byName.GetValueOrDefault(type) ?? _unknown) is { } route)
+        foreach (var (name, route) in _byBytes)
         {
-            return route;
+            if (type.SequenceEqual(name))
+            {
+                return route;
+            }
         }
 
-        return _skipsUnknown ? null : throw new RejectedMessageException(
-            $"No handler of {_endpoint} takes the type '{PrintableText.Shorten(type)}'. "
+        if (_unknown is not null || _skipsUnknown)
+        {
+            return _unknown;
+        }
+
+        throw new RejectedMessageException(
+            $"No handler of {_endpoint} takes the type '{PrintableText.Shorten(Encoding.UTF8.GetString(type))}'. "
             + $"Its types are: {string.Join(", ", _byName.Keys)}.");
+    }
+
+    private static ReadOnlySpan<byte> FindTypeHeader(IReadOnlyList<RecordHeader> headers)
+    {
+        for (var i = headers.Count - 1; i >= 0; i--)
+        {
+            var (name, value) = headers[i];
+            if (name == MessageTypes.Header)
+            {
+                return value.GetValueOrDefault().Span;
+            }
+        }
+
+        return [];
     }
 
     private void AddNames(List<Route> routes, MessageSerializer format)

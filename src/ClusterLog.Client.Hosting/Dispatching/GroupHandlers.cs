@@ -75,10 +75,9 @@ internal sealed class GroupHandlers
             return null;
         }
 
-        var type = record.GetHeader(MessageTypes.Header);
-        if (TableOf(record.Topic).Find(record, type) is not { } route)
+        if (TableOf(record.Topic).Find(record) is not { } route)
         {
-            CountSkipped(record.Topic, type!);
+            CountSkipped(record.Topic, record.GetHeader(MessageTypes.Header)!);
             return null;
         }
 

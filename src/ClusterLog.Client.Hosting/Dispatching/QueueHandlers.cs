@@ -58,5 +58,5 @@ internal sealed class QueueHandlers(EndpointSetup setup)
     }
 
     // Only groups skip.
-    private Route Find(in ConsumedRecord record) => _table.Find(record, record.GetHeader(MessageTypes.Header))!;
+    private Route Find(in ConsumedRecord record) => _table.Find(record)!;
 }

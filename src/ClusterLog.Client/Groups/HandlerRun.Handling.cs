@@ -138,13 +138,19 @@ internal sealed partial class HandlerRun
         }
 
         var outcome = await Outputs.CommitAsync(item, output).ConfigureAwait(false);
-        if (outcome == TransactionOutcome.Unknown && !item.CancellationToken.IsCancellationRequested)
+        if (item.Redrive is { } redrive)
         {
-            // The error is transient, so the host joins the group again.
-            Fail(new ClusterLogException(ErrorCode.RequestTimedOut, "The outcome of a handler's sends is unknown."));
+            return redrive.IsSettled;
         }
 
-        return outcome == TransactionOutcome.Committed || item.Redrive is { IsSettled: true };
+        if (outcome != TransactionOutcome.Committed && !item.CancellationToken.IsCancellationRequested)
+        {
+            // Later records must not start. The host joins the group again, and so learns how far it has come.
+            var message = $"The transaction for offset {item.Record.Offset} of {item.Partition.Id} ended as {outcome}.";
+            Fail(new ClusterLogException(ErrorCode.TransactionNotOpen, message) { IsTransient = true });
+        }
+
+        return outcome == TransactionOutcome.Committed;
     }
 
     /// <summary>Waits for the next attempt. False: somebody else is to make it.</summary>

@@ -12,7 +12,6 @@ internal sealed class OutputCommitter(GroupConsumer consumer, OffsetCommitter co
     public Task<bool> WaitForTurnAsync(WorkItem item) =>
         HasOffset(item) ? item.Partition.WaitUntilFirstAsync(item.Records!, item.Record.Offset.Value) : Now;
 
-    /// <returns>Unknown if the member must join again to learn how far the group has come.</returns>
     /// <exception cref="ClusterLogException">The output is refused.</exception>
     public async Task<TransactionOutcome> CommitAsync(WorkItem item, HandlerOutput output)
     {
@@ -24,19 +23,8 @@ internal sealed class OutputCommitter(GroupConsumer consumer, OffsetCommitter co
             return acked;
         }
 
-        if (!HasOffset(item))
-        {
-            return await output.CommitAsync(input: null, token).ConfigureAwait(false);
-        }
-
-        var outcome = await CommitOffsetAsync(item, output).ConfigureAwait(false);
-        if (outcome == TransactionOutcome.Aborted && !token.IsCancellationRequested)
-        {
-            await consumer.Partitions.LoseAsync([item.Partition], "The coordinator rejected an offset commit.")
-                .ConfigureAwait(false);
-        }
-
-        return outcome;
+        var committing = HasOffset(item) ? CommitOffsetAsync(item, output) : output.CommitAsync(input: null, token);
+        return await committing.ConfigureAwait(false);
     }
 
     private bool HasOffset(WorkItem item) =>

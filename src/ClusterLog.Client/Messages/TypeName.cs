@@ -17,7 +17,7 @@ internal sealed class TypeName
     // the application has made.
     private static readonly string ConsumedHeader = new(MessageTypes.Header.AsSpan());
 
-    private readonly RecordHeader[] _header = [];
+    private readonly IReadOnlyList<RecordHeader> _header = [];
 
     private TypeName(Type type)
     {
@@ -34,7 +34,7 @@ internal sealed class TypeName
 
         if (Name is not null)
         {
-            _header = [RecordHeader.Text(MessageTypes.Header, Name)];
+            _header = new TypeHeaders(RecordHeader.Text(MessageTypes.Header, Name));
         }
     }
 
@@ -74,7 +74,7 @@ internal sealed class TypeName
         return !isOfSystem && !type.IsArray && !type.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false);
     }
 
-    /// <summary>Returns the headers with this name. The result must not be modified.</summary>
+    /// <summary>Returns the headers with this name.</summary>
     public IReadOnlyList<RecordHeader>? AddTo(IReadOnlyList<RecordHeader>? headers)
     {
         if (headers is null or { Count: 0 })

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Messages;
 using ClusterLog.Client.Records;
 using ClusterLog.Protocol.Batches;
 using ClusterLog.Protocol.Text;
@@ -16,15 +17,18 @@ internal static class RecordHeaders
             return [];
         }
 
-        var wire = new WireHeader[headers.Count];
+        if (headers is TypeHeaders typed)
+        {
+            return typed.Wire;
+        }
 
-        // Most typed messages have only their type.
-        var names = wire.Length == 1 ? null : new HashSet<string>(StringComparer.Ordinal);
+        var wire = new WireHeader[headers.Count];
+        var names = new HashSet<string>(StringComparer.Ordinal);
         for (var i = 0; i < wire.Length; i++)
         {
             var (name, value) = headers[i];
             ArgumentNullException.ThrowIfNull(name, nameof(headers));
-            if (!allowDuplicates && names?.Add(name) is false)
+            if (!allowDuplicates && !names.Add(name))
             {
                 allowDuplicates = LetterHeaders.AreOfLetter(headers)
                     ? true

@@ -47,9 +47,7 @@ internal sealed class JsonMessageReader<T>
         if (message is not null)
         {
             var names = _members.Count == 0 ? _own : _members.GetValueOrDefault(message.GetType(), _own);
-            var reader = new Utf8JsonReader(json, _options);
-            reader.Read();
-            names.RequireAny(ref reader);
+            names.RequireAny(json, _options);
         }
 
         return message;

@@ -12,7 +12,7 @@ internal sealed class MemberNames
 
     private readonly string _type;
     private readonly HashSet<string> _names;
-    private readonly byte[] _first = [];
+    private readonly byte[] _opening = [];
     private readonly int _listDepth;
     private readonly bool _mayBeEmpty;
 
@@ -40,7 +40,7 @@ internal sealed class MemberNames
             && !StrictMembers.MayBeOmitted(member));
         if (members.Count > 0)
         {
-            _first = Encoding.UTF8.GetBytes(members[0].Name);
+            _opening = Encoding.UTF8.GetBytes($"{{\"{JsonEncodedText.Encode(members[0].Name)}\":");
         }
     }
 
@@ -50,16 +50,24 @@ internal sealed class MemberNames
         $"It has none of the members of {type} ({string.Join(", ", expected)})"
         + (found is null ? "." : $", but '{PrintableText.Shorten(found)}'.");
 
-    /// <param name="reader">At the first token of valid JSON.</param>
+    /// <param name="json">Valid JSON.</param>
     /// <exception cref="JsonException">The object, or the first one of the list, has none of the members.</exception>
-    public void RequireAny(ref Utf8JsonReader reader)
+    public void RequireAny(ReadOnlySpan<byte> json, JsonReaderOptions options)
     {
+        // Most messages begin with their first member.
+        if (_names.Count == 0 || json.StartsWith(_opening))
+        {
+            return;
+        }
+
+        var reader = new Utf8JsonReader(json, options);
+        reader.Read();
         for (var depth = 0; depth < _listDepth && reader.TokenType == JsonTokenType.StartArray; depth++)
         {
             reader.Read();
         }
 
-        if (_names.Count == 0 || reader.TokenType != JsonTokenType.StartObject || reader.CurrentDepth != _listDepth)
+        if (reader.TokenType != JsonTokenType.StartObject || reader.CurrentDepth != _listDepth)
         {
             return;
         }
@@ -67,11 +75,6 @@ internal sealed class MemberNames
         string? other = null;
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
-            if (reader.ValueTextEquals(_first))
-            {
-                return;
-            }
-
             // Metadata begins with '$'. A reference stands for an object that is elsewhere.
             var name = reader.GetString()!;
             if (_names.Contains(name) || name == "$ref")

@@ -46,6 +46,7 @@ internal sealed class RecordBuffer : IBufferWriter<byte>
         }
 
         var keyBytes = _written;
+        value = !typeof(TValue).IsValueType && value is Tombstone ? default : value;
         if (value is not null)
         {
             KeyStableSerializer<TValue>.ForValues(values).Serialize(value, this);

@@ -53,7 +53,7 @@ public sealed class RoundTripProperties
         var baggage = Enumerable.Range(0, random.Next(1, 5)).ToDictionary(n => $"{n}{Text()}", string? (_) => Text());
         var record = new ConsumedRecord(new("t", 0), default, default, null, null, BaggageHeader.AddTo(null, baggage)!);
 
-        Assert.Equal(baggage, BaggageHeader.Read(record)!);
+        Assert.Equivalent(baggage, BaggageHeader.Read(record), strict: true);
         var arbitrary = BaggageHeader.Read(record with { Headers = [RecordHeader.Text("baggage", Text() + Text())] });
         Assert.DoesNotContain("", arbitrary?.Keys.ToArray() ?? []);
 

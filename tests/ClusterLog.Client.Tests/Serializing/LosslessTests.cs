@@ -70,6 +70,7 @@ public sealed partial class LosslessTests
         byte[]? none = null;
         Assert.Equal(new ProducerRecord("t"), new ProducerRecord("t", none) { Key = none });
         Assert.Null(new RecordHeader("h", none).Value);
+        Assert.Null(Write(new Tombstone(), Serializers.Default<Tombstone>()).Value);
 
         var empty = new ProducerRecord("t", ReadOnlyMemory<byte>.Empty) { Key = Array.Empty<byte>() };
         Assert.Equal((0, 0), (empty.Key?.Length, empty.Value?.Length));

@@ -33,7 +33,8 @@ public sealed partial class SerializerTests
 
         Assert.Equal([("k", new Order(7, "Ærø")), (null, new Order(8, "b")), ("k", null)], records.Select(record => (record.Key, record.Value)));
         Assert.Equal("""{"id":7,"name":"Ærø"}""", Text.Value(records[0].Record));
-        Assert.Equal("h", Assert.Single(records[1].Record.Headers).Name);
+        Assert.Equal(["h", "ce_type"], records[1].Record.Headers.Select(header => header.Name));
+        Assert.Empty(records[2].Record.Headers);
         Assert.Equal((2, 0), (records[2].Offset.Value, records[2].Partition.Partition));
     }
 
