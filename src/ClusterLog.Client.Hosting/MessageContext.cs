@@ -16,7 +16,7 @@ public sealed class MessageContext
     /// <summary>The stored record, with its topic, offset, headers and message id.</summary>
     public ConsumedRecord Record { get; init; } = new(new("", 0), default, default, null, null, []);
 
-    /// <summary>The record's key as text; null if it has none.</summary>
+    /// <summary>The record's key as text; null if it has none. For a binary key, use <see cref="Record"/>.</summary>
     public string? Key => Record.Key is { } key ? Serializers.Text.Deserialize(key) : null;
 
     /// <summary>The message that the handler gets, for middleware.</summary>
@@ -55,8 +55,13 @@ public sealed class MessageContext
 
     /// <inheritdoc cref="SendAsync{T}(ProducerRecord, T)"/>
     /// <param name="key">Messages with the same key go to the same partition.</param>
-    public Task SendAsync<T>(string topic, T message, string? key = null) =>
-        SendAsync(SendPipeline.RecordFor(topic, key), message);
+    public Task SendAsync<T>(string topic, T message, string? key = null)
+    {
+        // Binary keys can have the same text, so one that is passed on keeps its bytes.
+        var isBinary = key is not null && key.Contains('\uFFFD', StringComparison.Ordinal) && key == Key;
+        var record = isBinary ? new ProducerRecord(topic) { Key = Record.Key } : SendPipeline.RecordFor(topic, key);
+        return SendAsync(record, message);
+    }
 
     /// <summary>
     /// Sends a message if this attempt succeeds, in one transaction with the ack or the offset of the handled message.

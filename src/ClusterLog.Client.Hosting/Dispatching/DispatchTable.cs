@@ -60,8 +60,14 @@ internal sealed class DispatchTable
         var unreachable = routes.Except(_byName.Values).Except([_untyped, _unknown]).FirstOrDefault();
         if (unreachable is not null && !_byName.Values.Any(route => route.Handler == unreachable.Handler))
         {
-            throw Invalid($"cannot tell which messages are {unreachable.Type.Name}, which has no type name. "
-                + "Use a class of your own, or make this handler the default");
+            var (fault, remedy) = ("has no type name", "Use a class of your own");
+            if (unreachable.Type.IsAbstract)
+            {
+                (fault, remedy) = ("is abstract", "Declare its derived types with [JsonDerivedType] or [Union]");
+            }
+
+            throw Invalid($"cannot tell which messages are {unreachable.Type.Name}, which {fault}. "
+                + $"{remedy}, or make this handler the default");
         }
     }
 
@@ -122,7 +128,10 @@ internal sealed class DispatchTable
             from type in format.DerivedTypesOf(route.Type)
             where !routes.Exists(other => other.Type == type)
             select new Route(route.Handler, type, route.Handler.CreateReader(format, type));
-        foreach (var route in routes.Concat(derived))
+
+        // No sender writes the class name of an interface or an abstract class.
+        var named = routes.Where(static route => !route.Type.IsAbstract || TypeName.Of(route.Type).IsDeclared);
+        foreach (var route in named.Concat(derived))
         {
             foreach (var name in TypeName.Of(route.Type).Accepted)
             {

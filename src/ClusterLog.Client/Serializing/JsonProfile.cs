@@ -12,7 +12,14 @@ internal sealed class JsonProfile
     {
         Keys = Derive(contract => KeepKeyMembers(contract, given));
 
-        Values = Derive(JsonLosses.Refuse);
+        Values = Derive(contract =>
+        {
+            JsonLosses.Refuse(contract);
+            if (isStrict)
+            {
+                HiddenMembers.Refuse(contract);
+            }
+        });
         Values.Encoder ??= JsonContracts.Letters;
         JsonLosses.AddConverters(Values.Converters, isStrict);
 
@@ -22,6 +29,7 @@ internal sealed class JsonProfile
             if (isStrict)
             {
                 StrictMembers.Require(contract);
+                StrictItems.Require(contract);
             }
         });
         Reading.AllowOutOfOrderMetadataProperties = true;

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Globalization;
 using System.Reflection;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -11,15 +12,8 @@ internal static class StrictMembers
     /// <summary>A modifier for contracts.</summary>
     public static void Require(JsonTypeInfo contract)
     {
-        foreach (var member in contract.Properties)
+        foreach (var member in contract.Properties.Where(IsStored))
         {
-            var isStored = member is { Get: not null, IsExtensionData: false }
-                && (member.Set is not null || member.AssociatedParameter is not null);
-            if (!isStored)
-            {
-                continue;
-            }
-
             // A member without a public setter has no annotation for writing.
             if (!member.IsGetNullable && member.AttributeProvider is PropertyInfo { CanWrite: false })
             {
@@ -27,8 +21,17 @@ internal static class StrictMembers
             }
 
             member.IsRequired |= !HasDefault(member) && !MayBeOmitted(member);
+
+            // The attribute alone sets nothing, so a member without an initializer would be zero.
+            if (member.AssociatedParameter is null && DeclaredDefaultOf(member) is { } initial)
+            {
+                contract.OnDeserializing += owner => member.Set!(owner, initial);
+            }
         }
     }
+
+    public static bool IsStored(JsonPropertyInfo member) => member is { Get: not null, IsExtensionData: false }
+        && (member.Set is not null || member.AssociatedParameter is not null);
 
     /// <summary>Whether a writer with the same options can leave the member out.</summary>
     public static bool MayBeOmitted(JsonPropertyInfo member)
@@ -52,6 +55,35 @@ internal static class StrictMembers
         JsonIgnoreCondition.WhenWritingDefault => member.IsGetNullable || member.PropertyType.IsValueType,
         _ => true,
     };
+
+    /// <summary>The value of the member's <c>[DefaultValue]</c>; null if it gives none of the member's type.</summary>
+    private static object? DeclaredDefaultOf(JsonPropertyInfo member)
+    {
+        var attributes = member.AttributeProvider?.GetCustomAttributes(typeof(DefaultValueAttribute), inherit: false);
+        if (attributes is not [DefaultValueAttribute { Value: { } value }])
+        {
+            return null;
+        }
+
+        var type = Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType;
+        if (type.IsInstanceOfType(value))
+        {
+            return value;
+        }
+
+        if (!value.GetType().IsPrimitive)
+        {
+            return null;
+        }
+
+        // Such as 3 for a decimal, which an attribute cannot hold.
+        if (type.IsPrimitive || type == typeof(decimal))
+        {
+            return Convert.ChangeType(value, type, CultureInfo.InvariantCulture);
+        }
+
+        return type.IsEnum ? Enum.ToObject(type, value) : null;
+    }
 
     private static bool HasDefault(JsonPropertyInfo member)
     {

@@ -38,6 +38,17 @@ public sealed class ContextSendTests(MessageCluster fixture) : IAsyncDisposable
         Assert.DoesNotContain(_service.Logs.Warnings, warning => warning.Contains("could not settle"));
     }
 
+    [Fact]
+    public async Task BinaryKey_ThatIsPassedOn_KeepsItsBytes()
+    {
+        byte[] key = [0xFF, 1];
+        var context = new MessageContext { Record = new(new("t", 0), default, default, key, null, []) };
+
+        await context.SendAsync("out", new Invoice(1), context.Key);
+
+        Assert.Equal(key, Assert.Single(context.Sent).Record.Key!.Value.ToArray());
+    }
+
     [Theory(Timeout = TimeoutMs)]
     [InlineData(false)]
     [InlineData(true)]

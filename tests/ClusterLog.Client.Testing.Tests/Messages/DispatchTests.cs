@@ -181,6 +181,7 @@ public sealed class DispatchTests(MessageCluster fixture) : IAsyncDisposable
     [InlineData("twice", "several handlers of Place")]
     [InlineData("name", "two handlers for the type 'order.create'")]
     [InlineData("unnamed", "Int32, which has no type name")]
+    [InlineData("abstract", "IEvent, which is abstract")]
     [InlineData("options", "different WorkerOptions")]
     [InlineData("default", "no handler of Invoice")]
     [InlineData("defaults", "several rules")]
@@ -195,6 +196,7 @@ public sealed class DispatchTests(MessageCluster fixture) : IAsyncDisposable
                 "twice" => builder.AddQueueHandler<Place>(queue, Ignore),
                 "name" => builder.AddQueueHandler<Create>(queue, Ignore),
                 "unnamed" => builder.AddQueueHandler<int>(queue, Ignore),
+                "abstract" => builder.AddQueueHandler<FormatTests.IEvent>(queue, Ignore),
                 "options" => builder.AddQueueHandler<Cancel>(queue, Ignore, new() { Workers = 3 }),
                 "default" => builder.SetQueueDefault<Invoice>(queue),
                 _ => builder.AddQueueHandler<int>(queue, Ignore).SetQueueDefault<int>(queue)

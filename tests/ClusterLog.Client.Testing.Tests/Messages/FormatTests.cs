@@ -128,6 +128,39 @@ public sealed partial class FormatTests
         Assert.StartsWith("""{"$type":"refund",""", Write(strict, new Refund("o", 2)));
     }
 
+    [Theory]
+    [MemberData(nameof(BothStrictFormats))]
+    public void Strict_GivesAMissingMemberItsDeclaredDefault(bool isGenerated)
+    {
+        var limits = Read<Limits>(Strict(isGenerated), """{"id":1,"days":0}""");
+
+        Assert.Equal((0, 5m, Level.VeryHigh, "EUR"), (limits.Days, limits.Amount, limits.Level, limits.Currency));
+        Assert.Equal(3, Read<Limits>(Strict(isGenerated), """{"id":1}""").Days);
+    }
+
+    [Theory]
+    [MemberData(nameof(BothStrictFormats))]
+    public void Strict_RefusesANullItemUnlessItsTypeAllowsIt(bool isGenerated)
+    {
+        var strict = Strict(isGenerated);
+
+        Assert.Null(Read<Lists>(strict, """{"tags":["a"],"notes":[null],"byName":{"a":[]}}""").Notes.Single());
+        Assert.Throws<JsonException>(() => Read<Lists>(strict, """{"tags":[null],"notes":[]}"""));
+        Assert.Throws<JsonException>(() => Read<Lists>(strict, """{"tags":[],"notes":[],"byName":{"a":null}}"""));
+        Assert.Throws<JsonException>(() => Read<Lists>(strict, """{"tags":[],"notes":[],"byName":{"a":[null]}}"""));
+        Assert.Throws<NotSupportedException>(() => Write(strict, new Lists([null!], [])));
+    }
+
+    [Theory]
+    [MemberData(nameof(BothStrictFormats))]
+    public void Strict_RefusesToSendDataInAPropertyThatIsNotPublic(bool isGenerated)
+    {
+        var strict = Strict(isGenerated);
+
+        Assert.Equal("""{"id":1,"kept":2}""", Write(strict, new Guarded(1) { Kept = 2, Cache = "c" }));
+        Assert.Throws<NotSupportedException>(() => Write(strict, new Guarded(1) { Count = 2 }));
+    }
+
     [Fact]
     public void Strict_WithOptionsThatOmitDefaults_ReadsWhatItWrites()
     {
@@ -164,9 +197,40 @@ public sealed partial class FormatTests
         public int Retries { get; set; } = 3;
     }
 
+    public sealed record Lists(List<string> Tags, string?[] Notes, IDictionary<string, string[]>? ByName = null);
+
+    public sealed record Limits(int Id)
+    {
+        [DefaultValue(3)]
+        public int Days { get; set; }
+
+        [DefaultValue(5)]
+        public decimal Amount { get; set; }
+
+        [DefaultValue(1)]
+        public Level Level { get; set; }
+
+        [DefaultValue("EUR")]
+        public string? Currency { get; set; }
+    }
+
+    public sealed record Guarded(int Id)
+    {
+        internal int Count { get; set; }
+
+        [JsonInclude]
+        internal int Kept { get; set; }
+
+        [JsonIgnore]
+        internal string? Cache { get; set; }
+    }
+
     [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
     [JsonSerializable(typeof(Ticket))]
     [JsonSerializable(typeof(Job))]
+    [JsonSerializable(typeof(Lists))]
+    [JsonSerializable(typeof(Limits))]
+    [JsonSerializable(typeof(Guarded))]
     [JsonSerializable(typeof(OrderEvent))]
     [JsonSerializable(typeof(Envelope<Place>))]
     [JsonSerializable(typeof(Envelope<object>))]

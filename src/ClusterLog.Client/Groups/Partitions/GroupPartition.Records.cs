@@ -3,29 +3,15 @@ using ClusterLog.Client.Records;
 
 namespace ClusterLog.Client.Groups;
 
-/// <content>What is handed out, processed and committed.</content>
+/// <content>What is handed out and processed.</content>
 internal sealed partial class GroupPartition
 {
     private OpenRecords _records = new();
-    private long _committed;
-    private volatile bool _isCommitting;
-
-    // A count, because the next record's transaction can begin while this one's is still returning.
-    private int _commitHolds;
     private int _redriving;
-
-    // The first offset that was handed out since the last seek and is not committed. An aborted transaction rewinds to it.
-    private long _firstUncommitted = long.MaxValue;
 
     // How far the reader has come, also if it has found no record yet; and the lowest offset that a child waits for.
     private long _reached = NoOffset;
     private long _awaited = long.MaxValue;
-
-    /// <summary>The last offset that is known to be committed, or <see cref="NoOffset"/>.</summary>
-    public long Committed => Volatile.Read(ref _committed);
-
-    /// <summary>Whether a handler's transaction commits the offset, so that no other commit may.</summary>
-    public bool IsInTransaction => Volatile.Read(ref _commitHolds) > 0;
 
     /// <summary>Whether nothing of it is being processed that was begun before it was to be let go.</summary>
     public bool IsIdle
@@ -68,55 +54,6 @@ internal sealed partial class GroupPartition
 
             _awaited = Math.Min(_awaited, offset);
             return false;
-        }
-    }
-
-    /// <summary>Whether this offset is worth a commit. After one whose end was not heard any is: nobody knows what is kept.</summary>
-    public bool IsNews(long offset) => offset >= 0 && (_isCommitting || offset != Committed);
-
-    public void HoldCommits() => Interlocked.Increment(ref _commitHolds);
-
-    public void AllowCommits() => Interlocked.Decrement(ref _commitHolds);
-
-    /// <summary>An offset is about to be committed, and may be from now on.</summary>
-    public void BeginCommit() => _isCommitting = true;
-
-    /// <summary>The offset is committed.</summary>
-    public void EndCommit(long offset)
-    {
-        Volatile.Write(ref _committed, offset);
-        _isCommitting = false;
-        lock (_gate)
-        {
-            _firstUncommitted = Math.Max(_firstUncommitted, offset);
-        }
-    }
-
-    /// <summary>Whether this grant has handed out the record since its last seek, and has not committed it.</summary>
-    public bool IsUncommitted(long offset)
-    {
-        lock (_gate)
-        {
-            return _firstUncommitted <= offset && offset < _position;
-        }
-    }
-
-    /// <summary>Takes the offset that a transaction has committed, or rewinds after an abort.</summary>
-    public void EndTransaction(long? committed)
-    {
-        if (committed is { } offset)
-        {
-            FinishBefore(offset);
-            EndCommit(offset);
-        }
-        else if (Volatile.Read(ref _firstUncommitted) is not long.MaxValue and var first)
-        {
-            Seek(StartPosition.AtOffset(first));
-        }
-
-        if (IsEnding)
-        {
-            _onIdle();
         }
     }
 
