@@ -134,7 +134,7 @@ internal static class CopyReaders
             arguments.AddRange(["--key-file", key]);
         }
 
-        var result = await reader.Lane.Cli.RunAsync(site, arguments, input: "", cancellationToken);
+        var result = await reader.Lane.Cli.RunAsync(site, reader.Lane.Ledger, arguments, input: "", cancellationToken);
         reader.Lane.Ledger.Note($"clusterlog {line}: {result}");
         return result;
     }

@@ -37,7 +37,8 @@ internal static class PushEndpoint
         var lane = reader.Lane;
         while (true)
         {
-            var result = await lane.Cli.RunAsync(lane.Site, ["push", "set", reader.Name, url], "", cancellationToken);
+            string[] arguments = ["push", "set", reader.Name, url];
+            var result = await lane.Cli.RunAsync(lane.Site, lane.Ledger, arguments, input: "", cancellationToken);
             if (result.Outcome == Outcome.Ok)
             {
                 return;

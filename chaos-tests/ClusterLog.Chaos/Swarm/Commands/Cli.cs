@@ -1,12 +1,15 @@
 using System.Diagnostics;
 using ClusterLog.Chaos.Brokers;
 using ClusterLog.Chaos.Swarm.Clients;
+using ClusterLog.Chaos.Swarm.Ledgers;
 
 namespace ClusterLog.Chaos.Swarm.Commands;
 
 /// <summary>Runs the <c>clusterlog</c> program, as an operator would. Thread safe.</summary>
 internal sealed class Cli(TimeProvider time)
 {
+    private const int ExitCodeMax = 3;
+
     /// <summary>Some commands, such as a redrive into a paused queue, wait for as long as it takes.</summary>
     private static readonly TimeSpan RunTimeMax = TimeSpan.FromSeconds(60);
 
@@ -15,8 +18,9 @@ internal sealed class Cli(TimeProvider time)
         ? [Path.Combine(tools, "clusterlog")]
         : ["dotnet", BrokerCommand.BuiltBeside("../src/ClusterLog.Cli", "clusterlog.dll")];
 
+    /// <param name="ledger">A lane's. It gets a violation if the program crashes, since that is no refusal.</param>
     public async Task<CliResult> RunAsync(
-        Site site, IReadOnlyList<string> arguments, string input, CancellationToken cancellationToken)
+        Site site, Ledger? ledger, IReadOnlyList<string> arguments, string input, CancellationToken cancellationToken)
     {
         string[] common = ["--bootstrap", string.Join(',', site.Bootstrap), "--timeout", "15s"];
         var info = new ProcessStartInfo(_program[0], [.. _program[1..], .. arguments, .. common])
@@ -43,6 +47,12 @@ internal sealed class Cli(TimeProvider time)
 
         await process.WaitForExitAsync(CancellationToken.None);
         cancellationToken.ThrowIfCancellationRequested();
-        return new CliResult(process.ExitCode, await output, await error);
+        var result = new CliResult(process.ExitCode, await output, await error);
+        if (result.ExitCode is < 0 or > ExitCodeMax && !late.IsCancellationRequested)
+        {
+            ledger?.Report(new Violation(Violation.Unhealthy, $"clusterlog {string.Join(' ', arguments)}: {result}"));
+        }
+
+        return result;
     }
 }

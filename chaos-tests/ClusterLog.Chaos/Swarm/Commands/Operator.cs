@@ -157,7 +157,7 @@ internal sealed class Operator(LaneContext lane, Choice choice, IReadOnlyList<Ac
             Entry = _entry,
         };
         lane.Ledger.Begin(operation);
-        var result = await lane.Cli.RunAsync(lane.Site, arguments, input, cancellationToken);
+        var result = await lane.Cli.RunAsync(lane.Site, lane.Ledger, arguments, input, cancellationToken);
         lane.Ledger.End(operation, result.Outcome);
         lane.Ledger.Note($"clusterlog {operation.Text}: {result}");
         return result;

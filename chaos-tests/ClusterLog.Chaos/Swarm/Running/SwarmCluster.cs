@@ -135,7 +135,8 @@ internal sealed class SwarmCluster(Situation situation, SwarmSettings settings, 
 
     private async Task RunUpgradeCommandAsync(string verb, CancellationToken cancellationToken)
     {
-        var result = await new Cli(time).RunAsync(Site, ["cluster", "upgrade", verb], input: "", cancellationToken);
+        string[] arguments = ["cluster", "upgrade", verb];
+        var result = await new Cli(time).RunAsync(Site, ledger: null, arguments, input: "", cancellationToken);
         if (result.ExitCode != 0)
         {
             throw new IOException($"cluster upgrade {verb}: {result}");
