@@ -13,12 +13,20 @@ namespace ClusterLog.Client.Serializing;
 /// </summary>
 internal sealed class EnumReaders(JsonSerializerOptions given, bool refusesUndefined) : JsonConverterFactory
 {
-    public override bool CanConvert(Type typeToConvert) => typeToConvert.IsEnum
-        && given.TryGetTypeInfo(typeToConvert, out var contract)
-        && contract.Converter.GetType().Assembly == typeof(JsonSerializer).Assembly;
+    // Nullable enums are included, because a generated contract can wrap only a converter of the exact type.
+    public override bool CanConvert(Type typeToConvert) =>
+        EnumOf(typeToConvert).IsEnum && HasOwnConverter(typeToConvert) is false
+        && HasOwnConverter(EnumOf(typeToConvert)) is false;
 
     public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
-        new Reader(given.GetTypeInfo(typeToConvert), refusesUndefined);
+        new Reader(given.GetTypeInfo(EnumOf(typeToConvert)), refusesUndefined);
+
+    private static Type EnumOf(Type type) => Nullable.GetUnderlyingType(type) ?? type;
+
+    /// <summary>Null if the type has no contract.</summary>
+    private bool? HasOwnConverter(Type type) => given.TryGetTypeInfo(type, out var contract)
+        ? contract.Converter.GetType().Assembly != typeof(JsonSerializer).Assembly
+        : null;
 
     private sealed class Reader : JsonConverter<object>
     {
@@ -44,7 +52,7 @@ internal sealed class EnumReaders(JsonSerializerOptions given, bool refusesUndef
             }
         }
 
-        public override bool CanConvert(Type typeToConvert) => typeToConvert == _given.Type;
+        public override bool CanConvert(Type typeToConvert) => EnumOf(typeToConvert) == _given.Type;
 
         public override object Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         {

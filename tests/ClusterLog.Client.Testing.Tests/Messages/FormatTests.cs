@@ -130,6 +130,19 @@ public sealed partial class FormatTests
 
     [Theory]
     [MemberData(nameof(BothStrictFormats))]
+    public void Strict_ReadsNullableEnums(bool isGenerated)
+    {
+        var strict = Strict(isGenerated);
+        var levels = Read<Envelope<List<Level?>>>(strict, """{"body":["veryhigh",0,null]}""");
+
+        Assert.Equal([Level.VeryHigh, Level.Low, null], levels.Body);
+        Assert.Equal("""{"body":[1,0,null]}""", Write(strict, levels));
+        Assert.Null(Read<Envelope<Level?>>(strict, """{"body":null}""").Body);
+        Assert.Throws<JsonException>(() => Read<Envelope<Level?>>(strict, """{"body":9}"""));
+    }
+
+    [Theory]
+    [MemberData(nameof(BothStrictFormats))]
     public void Strict_GivesAMissingMemberItsDeclaredDefault(bool isGenerated)
     {
         var limits = Read<Limits>(Strict(isGenerated), """{"id":1,"days":0}""");
@@ -233,6 +246,8 @@ public sealed partial class FormatTests
     [JsonSerializable(typeof(Guarded))]
     [JsonSerializable(typeof(OrderEvent))]
     [JsonSerializable(typeof(Envelope<Place>))]
+    [JsonSerializable(typeof(Envelope<Level?>))]
+    [JsonSerializable(typeof(Envelope<List<Level?>>))]
     [JsonSerializable(typeof(Envelope<object>))]
     [JsonSerializable(typeof(Envelope<(int, int)>))]
     private sealed partial class Generated : JsonSerializerContext;
