@@ -3,8 +3,6 @@ using ClusterLog.Client.Hosting.Sending;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using OpenTelemetry;
-using OpenTelemetry.Context;
 
 namespace ClusterLog.Client.Hosting;
 
@@ -67,9 +65,11 @@ internal abstract class HandlerService(IServiceProvider services, string? key, s
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // OpenTelemetry keeps baggage in a mutable holder, which all handlers would inherit from the host's start.
-        _ = Baggage.Current;
-        RuntimeContext.SetValue("otel.baggage", value: null);
+        if (TelemetryBaggage.IsAvailable)
+        {
+            TelemetryBaggage.Detach();
+        }
+
         try
         {
             await RunAsync(stoppingToken).ConfigureAwait(false);

@@ -2,7 +2,6 @@ using ClusterLog.Client.Hosting.Sending;
 using ClusterLog.Client.Records;
 using ClusterLog.Client.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
-using OpenTelemetry;
 
 namespace ClusterLog.Client.Hosting.Dispatching;
 
@@ -21,9 +20,9 @@ internal sealed class Dispatcher(IServiceProvider services, string? key, Handler
         Route route, ConsumedRecord record, LeasedRecord? lease, CancellationToken cancellationToken)
     {
         var message = Read(route, record);
-        if (BaggageHeader.Read(record) is { } baggage)
+        if (TelemetryBaggage.IsAvailable && BaggageHeader.Read(record) is { } baggage)
         {
-            Baggage.Current = Baggage.Create(baggage);
+            TelemetryBaggage.Set(baggage);
         }
 
         var scope = _scopes.CreateAsyncScope();

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text;
 using ClusterLog.Client.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
-using OpenTelemetry;
 
 namespace ClusterLog.Client.Hosting.Sending;
 
@@ -40,17 +39,14 @@ internal sealed class SendPipeline(IServiceProvider services, string? key)
         return RunStepsAsync(context, send);
     }
 
-    // OpenTelemetry keeps baggage of its own, beside that of activities.
     private static ProducerRecord WithBaggage(ProducerRecord record)
     {
-        if (Baggage.Current.Count == 0)
+        if (!TelemetryBaggage.IsAvailable || TelemetryBaggage.Read() is not { } members)
         {
             return record;
         }
 
-        var baggage = Baggage.Current.GetBaggage()
-            .Select(static member => new KeyValuePair<string, string?>(member.Key, member.Value))
-            .Concat(Activity.Current?.Baggage ?? []);
+        var baggage = members.Concat(Activity.Current?.Baggage ?? []);
         return record with { Headers = BaggageHeader.AddTo(record.Headers, baggage) };
     }
 
