@@ -57,6 +57,30 @@ public sealed class RetentionTests : IDisposable
         Assert.Equal(1000 - first, _cluster.Fetch(leader, info, first).Values.Count);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(1_500)]
+    [InlineData(5_000)]
+    public void Size_BelowASegment_KeepsFourFifthsAndTheNewestRecord(long limit)
+    {
+        _flushBytes = 4096;
+        var info = Info(new TopicConfig { RetentionBytes = limit });
+        var leader = StartThree(info);
+        var (partition, log) = (_cluster[leader].Partition(info), _cluster[leader].Replica(info.Group).Log);
+        Produce(leader, info);
+        var recordBytes = log.BytesWithin(0, 1);
+        for (var count = 2; count <= 100; count++)
+        {
+            Produce(leader, info);
+            _cluster.Tick(2);
+
+            var kept = count - partition.StartOffset;
+            Assert.InRange(kept * recordBytes, Math.Clamp(limit * 3 / 4, 1, count * recordBytes), limit + (3 * 4096));
+        }
+
+        Assert.True(partition.StartOffset > 0);
+    }
+
     [Fact]
     public void Size_ThatIsReached_GivesUpNothing()
     {

@@ -6,6 +6,9 @@ internal sealed class TopicLimits(LedgerView ledger)
     /// <summary>The most that a record's key, headers, batch and transaction marker add to its value.</summary>
     private const int OverheadBytesMax = 512;
 
+    /// <summary>How much of <c>retention.bytes</c> a full partition holds at least.</summary>
+    private const int KeptPercentMin = 80;
+
     private readonly Rules _rules = ledger.Rules;
 
     /// <param name="age">How old the record was when it was first seen to be gone.</param>
@@ -23,7 +26,7 @@ internal sealed class TopicLimits(LedgerView ledger)
             return new("retention.time", IsCounted: true);
         }
 
-        if (!ignoresRetention && MayExceedBytes(entry, "retention.bytes"))
+        if (!ignoresRetention && MayExceedBytes(entry, "retention.bytes", KeptPercentMin))
         {
             return new("retention.bytes", IsCounted: true);
         }
@@ -40,7 +43,7 @@ internal sealed class TopicLimits(LedgerView ledger)
     private bool IsOlder(TimeSpan age, string setting) =>
         age >= Rules.Shortest(_rules.TopicValues(setting)) - Explanations.ClockTolerance;
 
-    private bool MayExceedBytes(Entry entry, string setting)
+    private bool MayExceedBytes(Entry entry, string setting, int percent = 100)
     {
         if (Rules.Lowest(_rules.TopicValues(setting)) is not { } limit)
         {
@@ -48,7 +51,8 @@ internal sealed class TopicLimits(LedgerView ledger)
         }
 
         // The log entries of subscriptions count too, and the ledger does not know their size.
-        return ledger.Queues.Any() || MayReach(entry, limit, static other => other.Body.Length + OverheadBytesMax);
+        return ledger.Queues.Any()
+            || MayReach(entry, limit * percent / 100, static other => other.Body.Length + OverheadBytesMax);
     }
 
     // A transaction's marker takes an offset of its own.

@@ -179,7 +179,21 @@ internal sealed class PartitionRetention(IRetentionHost partition) : IPartitionF
         }
 
         var start = bytes == TopicConfig.Unlimited || !Config.HasRetention ? 0 : OffsetOfLastBytes(bytes);
-        return start <= first ? start : OffsetOfLastBytes(Math.Max(0, bytes - _pace.StepBytes));
+        if (start <= first)
+        {
+            return start;
+        }
+
+        // A step, or the rounding to an index point, can be as large as a small limit.
+        var stepped = OffsetOfLastBytes(Math.Max(0, bytes - _pace.StepBytes));
+        return Math.Min(stepped, StartThatKeeps(first, bytes - (bytes / 5)));
+    }
+
+    /// <summary>The latest start that surely leaves more than so many bytes.</summary>
+    private long StartThatKeeps(long first, long bytes)
+    {
+        var excessEnd = partition.Estimator.PassExcess([(first, partition.HighWatermark)], bytes);
+        return excessEnd == 0 ? 0 : partition.Estimator.BatchAt(excessEnd - 1).First;
     }
 
     private long OffsetOfLastBytes(long bytes)
