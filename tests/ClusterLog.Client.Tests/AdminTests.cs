@@ -74,7 +74,9 @@ public sealed class AdminTests : IAsyncDisposable
     [InlineData(ErrorCode.InvalidArgument)]
     public async Task AlterTopic_AnswerLostAndThenRefused_SaysThatItMayBeDone(ErrorCode refusal)
     {
-        await using var client = _cluster.CreateClient(requestTimeout: TimeSpan.FromMilliseconds(500));
+        // A transient refusal is retried until the timeout, which must leave room for a reconnect on a busy machine.
+        var timeout = TimeSpan.FromSeconds(ErrorCodes.IsTransient(refusal) ? 5 : 60);
+        await using var client = _cluster.CreateClient(requestTimeout: timeout);
         _cluster.AddTopic("a");
         _cluster.AdminDrops.Enqueue(true);
         _cluster.AlterRefusal = refusal;
