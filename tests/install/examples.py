@@ -24,6 +24,7 @@ CONTINUED_VARIABLES = "ClusterLogClient client, Producer producer, CancellationT
 EXAMPLE = re.compile(r"^( *)```(?:csharp|cs|c#)\n(.*?)^\1```", re.DOTALL | re.MULTILINE | re.IGNORECASE)
 USING = re.compile(r"using (static )?[\w.]+;")
 TYPE = re.compile(r"((public|internal|sealed|static|abstract|readonly|partial) )*(class|record|struct|interface|enum) ")
+ATTRIBUTE = re.compile(r"\[[A-Z]\w*(\(.*\))?\]$")
 
 
 def main() -> None:
@@ -68,7 +69,7 @@ def lines_of(page: Path) -> Iterator[tuple[str, int, str]]:
         for number, line in enumerate(example[2].splitlines(), text.count("\n", 0, example.start(2)) + 1):
             code = line.removeprefix(example[1])
             # As in any top-level program, no statement follows a type declaration.
-            if TYPE.match(code):
+            if TYPE.match(code) or ATTRIBUTE.match(code):
                 part = "types"
             yield "usings" if USING.match(code) else part, number, line
 
