@@ -14,6 +14,7 @@ public sealed class AuditTests
     private readonly Ledger _ledger;
     private TimeSpan _now;
     private long _delayed;
+    private bool _hadLeaderChange;
 
     public AuditTests() => _ledger = new Ledger(_rules, () => _now);
 
@@ -285,6 +286,18 @@ public sealed class AuditTests
         Assert.Equal(isWrong ? [Violation.Reordered] : [], Judge());
     }
 
+    [Theory]
+    [InlineData(true, true, false)]
+    [InlineData(true, false, true)]
+    [InlineData(false, true, true)]
+    public void Record_StoredTwice_IsWrongUnlessForwardedAcrossALeaderChange(bool isForwarded, bool moved, bool isWrong)
+    {
+        _stored[Send(entry => entry with { IsForwarded = isForwarded }).Id] = 2;
+        _hadLeaderChange = moved;
+
+        Assert.Equal(isWrong ? [Violation.Duplicated] : [], Judge());
+    }
+
     private void Open(params Account[] accounts) => Array.ForEach(accounts, _ledger.Open);
 
     private Entry Send(Func<Entry, Entry>? change = null, bool isStored = true, int partition = 0)
@@ -319,7 +332,7 @@ public sealed class AuditTests
 
     private string[] Judge() => _ledger.Read(ledger =>
     {
-        var audit = new Audit(ledger, Observe());
+        var audit = new Audit(ledger, Observe() with { HadLeaderChange = _hadLeaderChange });
         return audit.FindDebts().Concat(audit.FindWrongs()).Select(violation => violation.Kind).ToArray();
     });
 }

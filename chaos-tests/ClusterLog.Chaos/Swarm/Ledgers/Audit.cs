@@ -141,7 +141,7 @@ internal sealed class Audit(LedgerView ledger, Observation seen)
     private IEnumerable<Violation> FindDuplicates(Entry entry)
     {
         // No sender repeats a record by itself, except in ways that brokers deduplicate. A redrive can produce a copy.
-        var mayBeForwardedAgain = entry.IsForwarded && _rules.HasFaults;
+        var mayBeForwardedAgain = entry.IsForwarded && (_rules.HasFaults || seen.HadLeaderChange);
         var mayRepeat = mayBeForwardedAgain || _rules.Has(Effect.Redrives) || _rules.MayForget;
         if (seen.Stored.GetValueOrDefault(entry.Id) > 1 && !mayRepeat)
         {

@@ -11,6 +11,9 @@ internal sealed record Observation(
     public static Observation None { get; } =
         new(TimeSpan.Zero, new Dictionary<int, int>(), new Dictionary<Account, QueueState>());
 
+    /// <summary>Whether a partition of the lane has changed its leader, as after a move or on a slow machine.</summary>
+    public bool HadLeaderChange { get; init; }
+
     /// <param name="Letters">The ids of its dead letters.</param>
     /// <param name="Unfinished">Records that are ready, in flight, retrying or being dead-lettered.</param>
     /// <param name="Delayed">Records that are not due, or may not be.</param>

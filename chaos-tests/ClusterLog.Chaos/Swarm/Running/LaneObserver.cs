@@ -50,7 +50,18 @@ internal sealed class LaneObserver(LaneContext lane, ClusterLogClient client)
             queues[queue] = await ObserveAsync(queue, cancellationToken);
         }
 
-        return new Observation(lane.Ledger.Now, stored, queues);
+        // Only a record that is stored twice needs this explanation.
+        var hadLeaderChange = stored.Values.Any(static count => count > 1)
+            && await HadLeaderChangeAsync(cancellationToken);
+        return new Observation(lane.Ledger.Now, stored, queues) { HadLeaderChange = hadLeaderChange };
+    }
+
+    // The names of a lane's other topics, such as its delay queue, begin with that of its topic.
+    private async Task<bool> HadLeaderChangeAsync(CancellationToken cancellationToken)
+    {
+        var status = await client.Admin.GetClusterStatusAsync(cancellationToken);
+        return status.Groups.Any(group =>
+            group.Term > 1 && group.Topic?.StartsWith(lane.Topic, StringComparison.Ordinal) is true);
     }
 
     private async Task<Observation.QueueState> ObserveAsync(Account queue, CancellationToken cancellationToken)
