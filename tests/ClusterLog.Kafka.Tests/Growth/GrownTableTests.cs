@@ -85,8 +85,8 @@ public sealed class GrownTableTests(GrowingCluster cluster) : IClassFixture<Grow
 
         // The control topic gets its records later, and loses them to the same limit.
         await using var producer = cluster.Native.CreateProducer();
+        await producer.ProduceAsync(new(control, Bytes("old")), Cancelled);
         await producer.ProduceAsync(new(control, new byte[1 << 19]), Cancelled);
-        await producer.ProduceAsync(new(control, Bytes("kept")), Cancelled);
         await UntilAsync(async () => await StartOfAsync(control, 0) > 0);
 
         await AssertTableAsync("new", null, "old");
