@@ -75,7 +75,7 @@ public sealed class RetentionTests : IDisposable
             _cluster.Tick(2);
 
             var kept = count - partition.StartOffset;
-            Assert.InRange(kept * recordBytes, Math.Clamp(limit * 3 / 4, 1, count * recordBytes), limit + (3 * 4096));
+            Assert.InRange(kept * recordBytes, Math.Clamp(limit * 4 / 5, 1, count * recordBytes), limit + (3 * 4096));
         }
 
         Assert.True(partition.StartOffset > 0);
