@@ -187,8 +187,12 @@ internal sealed partial class PeerMesh
         // The same of a level to which the cluster has risen meanwhile.
         CutIfUnfit(peer);
 
-        await peer.RunAsync(() => link.Detach(peer));
-        link.NoteFailure(peer.EndReason!);
+        await peer.RunAsync(() =>
+        {
+            // In this order, a link that is down always has a reason, and the next connection clears it.
+            link.NoteFailure(peer.EndReason!);
+            link.Detach(peer);
+        });
         PeerLog.Disconnected(_logger, link.Peer, peer.EndReason!);
     }
 }
