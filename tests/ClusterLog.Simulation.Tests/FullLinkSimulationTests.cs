@@ -8,4 +8,8 @@ public sealed class FullLinkSimulationTests
     [Fact]
     public void Run_OnFullLinks_KeepsLeadersAndCatchesUp() =>
         Assert.Null(FullLinkWorkload.Run(seed: 1, text: null).Violation);
+
+    [Fact]
+    public void Run_WhenABulkReadTakesItsTurnBesideASmallWrite_LetsTheSmallWritePass() =>
+        Assert.Null(FullLinkWorkload.Run(seed: 8214702321076, text: null).Violation);
 }

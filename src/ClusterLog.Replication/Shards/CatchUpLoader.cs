@@ -44,8 +44,9 @@ internal sealed class CatchUpLoader(Replica replica, RaftCore core, ReplicaId pe
             return;
         }
 
-        _reserved = bytes;
-        _room.Reserve(bytes, () => replica.Post(new Step(this, read)));
+        // For one turn, the reservation and its frame both count. Together they must leave room for small groups.
+        _reserved = _room.WeightOf(bytes);
+        _room.Reserve(_reserved, () => replica.Post(new Step(this, read)));
     }
 
     private void ReadEntries(LoadRequest request)
