@@ -20,6 +20,9 @@ internal sealed class LinkWindow
     /// <summary>Fewer in a row may be pauses of the peer.</summary>
     private const int UnexplainedDelaysMax = 4;
 
+    /// <summary>A queue of this many target delays comes from a window that was far too large, not jitter.</summary>
+    private const int OvershootDelays = 6;
+
     private long _bytes = InitialBytes;
     private long _sent;
     private long _marked;
@@ -38,6 +41,10 @@ internal sealed class LinkWindow
     // The link has just carried the initial window quickly, so until then a long delay probably comes from a busy CPU.
     // A smaller window would only add to its work, with split frames and many marks.
     private long _fastUntil;
+
+    // When the last overshoot was noticed. Marks from before then do not grow the window: if echoes were waiting behind
+    // the peer's own data, such a mark counts bytes as in flight that had arrived, and makes the link look fast.
+    private long _overshotAt;
 
     // From this time on, further bytes have probably arrived, and only their echo has not.
     private long _echoDueAt;
@@ -106,7 +113,6 @@ internal sealed class LinkWindow
         var wanted = (long)(bytesPerMicrosecond * (_baseRoundTrip + TargetDelay));
         if (delay <= TargetDelay)
         {
-            // At most doubling per round trip, because a shaper lets a burst pass faster than its rate.
             _unexplainedDelays = 0;
             _hasQueued |= delay > TargetDelay / 2;
             if (mark.InFlight >= InitialBytes / 2 && roundTrip <= QueueDelayMin / 2)
@@ -114,12 +120,20 @@ internal sealed class LinkWindow
                 _fastUntil = now + DrainInterval;
             }
 
-            _bytes = Math.Max(_bytes, _hasQueued ? Math.Min(wanted, 2 * mark.InFlight) : 2 * mark.InFlight);
+            if (mark.SentAt >= _overshotAt)
+            {
+                // At most doubling per round trip, because a shaper lets a burst pass faster than its rate.
+                _bytes = Math.Max(_bytes, _hasQueued ? Math.Min(wanted, 2 * mark.InFlight) : 2 * mark.InFlight);
+            }
         }
         else if (mark.InFlight >= HarmlessBytes)
         {
             _hasQueued = true;
             _bytes = Math.Min(_bytes, Math.Max(wanted, now < _fastUntil ? InitialBytes : BytesMin));
+            if (delay > OvershootDelays * TargetDelay)
+            {
+                _overshotAt = now;
+            }
         }
         else if (++_unexplainedDelays >= UnexplainedDelaysMax)
         {
