@@ -150,6 +150,9 @@ internal sealed class FullLinkWorkload(World world) : IWorkload
             $"{subject} sent {_sentBytes} bytes for a backlog of {_distinctBytes}");
         _sentBytes = 0;
         _distinctBytes = 0;
+
+        // A crash can lose entries that were sent but not yet written, and they are then part of the next backlog.
+        _sentEntries.Clear();
     }
 
     private async Task ProduceBulkAsync(long bytesPerSecond, long duration)
