@@ -23,8 +23,8 @@ WORKER = harness.ROOT / PROJECT / "bin/Release/net10.0/ClusterLog.TaskWorker.dll
 class Workers:
     """Processes that work on the subscription. Each life of one has a file of the tasks that it has done."""
 
-    def __init__(self, cluster, count, handlers, milliseconds=0):
-        self.cluster, self.handlers, self.milliseconds, self.lives = cluster, handlers, milliseconds, 0
+    def __init__(self, cluster, count, handlers):
+        self.cluster, self.handlers, self.lives = cluster, handlers, 0
         self.log = open(cluster.folder / "workers.log", "ab")
         self.processes = [self.start() for _ in range(count)]
 
@@ -41,7 +41,7 @@ class Workers:
         self.lives += 1
         done = self.cluster.folder / f"done-{self.lives}"
         return subprocess.Popen(
-            ["dotnet", str(WORKER), self.cluster.bootstrap, SUBSCRIPTION, str(done), str(self.handlers), str(self.milliseconds)],
+            ["dotnet", str(WORKER), self.cluster.bootstrap, SUBSCRIPTION, str(done), str(self.handlers)],
             stdin=subprocess.PIPE, stdout=self.log, stderr=self.log)
 
     def kill(self, number):
@@ -61,9 +61,9 @@ class Workers:
             assert process.wait(60) == 0, f"a worker ended with exit code {process.returncode}: see {self.log.name}"
 
     def done(self):
-        """Of each time that a task was done: its number, when that began and ended, and whether it began early."""
+        """The number of each task, as often as it was done."""
         lines = (line for file in self.cluster.folder.glob("done-*") for line in file.read_bytes().splitlines())
-        return [tuple(map(int, line.split())) for line in lines]
+        return [int(line) for line in lines]
 
 
 def left(cluster):
@@ -74,7 +74,7 @@ def left(cluster):
 def check(tasks, done, dead):
     hopeless = set(range(0, tasks, 1000))
     assert sorted(dead) == sorted(hopeless), f"{len(dead)} dead letters, and not one for each of {len(hopeless)} tasks that always fail"
-    times = collections.Counter(number for number, *_ in done)
+    times = collections.Counter(done)
     missing = set(range(tasks)) - hopeless - set(times)
     assert not missing, f"{len(missing)} tasks are neither done nor dead, such as {min(missing)}"
     repeated = sum(times.values()) - len(times)

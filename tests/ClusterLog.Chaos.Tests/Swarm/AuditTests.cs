@@ -8,7 +8,7 @@ public sealed class AuditTests
 {
     private readonly Rules _rules = new();
     private readonly Account _group = new("group", "g", ReadingStyle.Stream) { IsNative = true };
-    private readonly Account _queue = new("queue", "q", ReadingStyle.Queue);
+    private readonly Account _queue = new("queue", "q", ReadingStyle.Queue) { IsNative = true };
     private readonly Dictionary<int, int> _stored = [];
     private readonly HashSet<int> _letters = [];
     private readonly Ledger _ledger;
@@ -241,6 +241,33 @@ public sealed class AuditTests
         Assert.Empty(Judge());
     }
 
+    [Theory]
+    [InlineData(false, false, true)]
+    [InlineData(true, true, true)]
+    [InlineData(true, false, false)]
+    public void Backup_OwesAForwardedRecordOnlyIfItHadArrived(bool isForwarded, bool hadArrived, bool isOwed)
+    {
+        var backup = new Account("backup", "b", ReadingStyle.Stream);
+        Open(_group, backup);
+        var entry = Send(entry => entry with { IsForwarded = isForwarded });
+        backup.EntitledUntil = _now;
+        _now += TimeSpan.FromSeconds(hadArrived ? 0 : 1);
+        Deliver(_group, entry);
+
+        Assert.Equal(isOwed ? [Violation.Undelivered] : [], Judge());
+    }
+
+    [Fact]
+    public void Record_FromSns_IsLostUnlessItsQueueCanBeFull()
+    {
+        Open(_queue);
+        Send(entry => entry with { IsDroppedIfRefused = true }, isStored: false);
+        Assert.Equal([Violation.Lost, Violation.Undelivered], Judge());
+
+        _rules.Queue["depth.records"] = "100";
+        Assert.Empty(Judge());
+    }
+
     [Fact]
     public void Record_ThatWasAborted_MustNotBeSeen()
     {
@@ -284,6 +311,22 @@ public sealed class AuditTests
         Run(new Operation("a command", Enum.Parse<Effect>(effect), null), Outcome.Ok);
 
         Assert.Equal(isWrong ? [Violation.Reordered] : [], Judge());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Key_OfAFailedRecord_MustWaitUntilThatIsAccepted(bool waits)
+    {
+        _rules.Queue["order"] = "key";
+        Open(_queue);
+        var first = Send(entry => entry with { Key = "k" });
+        var second = Send(entry => entry with { Key = "k" });
+        Deliver(_queue, first, Handling.Fail);
+        Deliver(_queue, waits ? first : second);
+        Deliver(_queue, waits ? second : first);
+
+        Assert.Equal(waits ? [] : [Violation.Reordered], Judge());
     }
 
     [Theory]

@@ -44,6 +44,7 @@ internal static class ClientTable
             IsForwarded = true,
         },
         new(Sqs, 0.12, Delays, SqsClients.SendAsync) { NeedsQueue = true },
+        new($"{Sqs}-sns", 0.08, Traits.None, SnsSender.SendAsync) { NeedsQueue = true, IsDroppedIfRefused = true },
         new("kinesis", 0.1, Traits.Keys, KinesisClients.SendAsync),
         new(Redis, 0.07, Traits.Keys, RedisClients.SendAsync),
         new("pubsub", 0.12, Traits.Keys | Traits.Headers, PubSubClients.SendAsync),

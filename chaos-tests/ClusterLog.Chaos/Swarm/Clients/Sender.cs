@@ -109,6 +109,7 @@ internal sealed class Sender(LaneContext lane, SenderKind kind, int seed)
         {
             IsSequenced = kind.IsSequenced,
             IsForwarded = kind.IsForwarded,
+            IsDroppedIfRefused = kind.IsDroppedIfRefused,
             Key = Has(Traits.Keys) ? $"{kind.Name}-{_random.Next(Keys)}" : null,
             Delay = DrawDelay(),
             Ttl = Sometimes(Traits.Ttls, oneIn: 5) ? TimeSpan.FromMilliseconds(_random.Next(1, 5_000)) : null,

@@ -16,6 +16,9 @@ internal sealed record SenderKind(
     /// <inheritdoc cref="Ledgers.Entry.IsForwarded"/>
     public bool IsForwarded { get; init; }
 
+    /// <inheritdoc cref="Ledgers.Entry.IsDroppedIfRefused"/>
+    public bool IsDroppedIfRefused { get; init; }
+
     /// <summary>Whether it sends to a queue, which is a subscription with the topic's name.</summary>
     public bool NeedsQueue { get; init; }
 }

@@ -20,8 +20,8 @@ internal sealed class Account(string client, string name, ReadingStyle style)
     /// <summary>Why the brokers do not serve it. It is then entitled to nothing.</summary>
     public string? Refusal { get; set; }
 
-    /// <summary>It is entitled only to what was confirmed by then, as a backup is.</summary>
-    public TimeSpan EntitledUntil { get; set; } = TimeSpan.MaxValue;
+    /// <summary>It is entitled only to what the topic held by then, as a backup is.</summary>
+    public TimeSpan? EntitledUntil { get; set; }
 
     public override string ToString() => client;
 }

@@ -40,6 +40,9 @@ internal sealed record Entry(int Id, string Sender, string Body, TimeSpan SentAt
     /// <summary>Whether it is confirmed elsewhere, and brokers then pass it on to the topic at least once.</summary>
     public bool IsForwarded { get; init; }
 
+    /// <summary>Whether it is confirmed even if the topic refuses it, as SNS does with a full queue.</summary>
+    public bool IsDroppedIfRefused { get; init; }
+
     /// <summary>Failed means that it must never be seen: it was refused or aborted.</summary>
     public Outcome Outcome { get; set; } = Outcome.Unknown;
 

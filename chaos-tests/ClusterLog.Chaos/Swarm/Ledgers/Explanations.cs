@@ -32,7 +32,7 @@ internal sealed class Explanations(LedgerView ledger, Observation seen)
     /// <summary>Why a reader need not have got a record, or need not have finished it.</summary>
     public Explanation? WhyNotOwed(Entry entry, Account account)
     {
-        if (account.Refusal is not null || entry.AnsweredAt > account.EntitledUntil)
+        if (!IsEntitled(entry, account))
         {
             return new("not entitled");
         }
@@ -116,6 +116,22 @@ internal sealed class Explanations(LedgerView ledger, Observation seen)
         return isSet("routing.keys") && !isRed ? new("routing.keys") : null;
     }
 
+    private static bool IsEntitled(Entry entry, Account account)
+    {
+        if (account.Refusal is not null)
+        {
+            return false;
+        }
+
+        if (account.EntitledUntil is not { } until)
+        {
+            return true;
+        }
+
+        // A forwarded record is confirmed while it waits elsewhere. Only a delivery proves that it has arrived.
+        return entry.IsForwarded ? entry.Receipts.Exists(receipt => receipt.At <= until) : entry.AnsweredAt <= until;
+    }
+
     private Explanation? WhyFreed(Entry entry) =>
         _rules.TopicValues("cleanup").Contains("acked") && IsDoneEverywhere(entry) ? new("cleanup=acked") : null;
 
@@ -166,6 +182,11 @@ internal sealed class Explanations(LedgerView ledger, Observation seen)
             return new("the topic refuses what is passed on to it");
         }
 
+        if (entry.IsDroppedIfRefused && CanRefuse(entry))
+        {
+            return new("SNS drops a copy that its queue refuses");
+        }
+
         if (_rules.Find(Effect.Deletes, account: null, entry) is { } command)
         {
             return new(command.Text);
@@ -178,6 +199,9 @@ internal sealed class Explanations(LedgerView ledger, Observation seen)
 
         return _limits.WhyDeleted(entry, age: goneAt - agesFrom);
     }
+
+    private bool CanRefuse(Entry entry) =>
+        CanRefuseForever(entry) || _rules.MayCompact || ledger.Queues.Any(_rules.QueueHasDepth);
 
     // A full subscription gets room as its workers go on, but a full topic need not.
     private bool CanRefuseForever(Entry entry)

@@ -1,6 +1,9 @@
 namespace ClusterLog.Chaos.Swarm.Ledgers;
 
-/// <summary>Checks that each reader first gets a key's records in the order in which they were sent.</summary>
+/// <summary>
+/// Checks that each reader first gets a key's records in the order in which they were sent, and that a queue holds a
+/// record back until the one before it is finished.
+/// </summary>
 internal sealed class KeyOrder(LedgerView ledger, Observation seen)
 {
     /// <summary>The sender that partitions a batch again when a growth refuses it.</summary>
@@ -26,6 +29,12 @@ internal sealed class KeyOrder(LedgerView ledger, Observation seen)
                     continue;
                 }
 
+                if (latest?.Entry is { } earlier && earlier.Precedes(entry) && WasUnfinished(earlier, first))
+                {
+                    var text = $"{account} got a record while the earlier record {earlier.Id} of its key was open";
+                    yield return new(Violation.Reordered, text, entry) { Other = earlier };
+                }
+
                 if (latest is not { } before || before.Sequence < first.Sequence)
                 {
                     latest = (entry, first.Sequence);
@@ -37,6 +46,32 @@ internal sealed class KeyOrder(LedgerView ledger, Observation seen)
                 }
             }
         }
+    }
+
+    /// <summary>Whether a worker had got a record before a later delivery, but accepted it only afterwards.</summary>
+    private bool WasUnfinished(Entry entry, Receipt later)
+    {
+        // Only the native worker is known to receive one record of a key at a time.
+        var queue = later.Account;
+        if (queue is not { Style: ReadingStyle.Queue, IsNative: true } || MayHaveBeenRemoved(entry, queue))
+        {
+            return false;
+        }
+
+        var receipts = entry.Receipts.FindAll(receipt => receipt.Account == queue);
+        var settled = receipts.Find(static receipt => receipt.Handling is Handling.Accept or Handling.Reject);
+        return receipts[0].Sequence < later.Sequence && settled?.Sequence > later.Sequence;
+    }
+
+    // Its key goes on then, while its last delivery can still be on its way.
+    private bool MayHaveBeenRemoved(Entry entry, Account queue)
+    {
+        string[] removing = ["ttl", "overflow"];
+        return entry.Ttl is not null
+            || !seen.Stored.ContainsKey(entry.Id)
+            || removing.Any(name => _rules.QueueValues(queue, name).Any())
+            || _rules.Has(Effect.Skips, queue)
+            || _rules.Has(Effect.PurgesLetters, queue);
     }
 
     private bool IsPromised(Account account)
