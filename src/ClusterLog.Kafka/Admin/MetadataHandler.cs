@@ -176,16 +176,20 @@ internal sealed class MetadataHandler(ClientServices services)
         var info = services.Metadata.Snapshot.Topics.GetValueOrDefault(topic.Name);
         var step = request.Connection.Software.KeepsBatches ? null : info?.Config.Splits?.Last;
         var partitions = topic.Partitions.Take(step is { IsPending: true } ? step.From : int.MaxValue);
+
+        // Clients ignore lower epochs, so a deleted topic's terms must not be shown in its successor's range.
+        var epochs = info?.Id == topic.TopicId ? info.Epochs : default;
         return new(
             KafkaErrors.OfTopic(topic.Error),
             topic.Name,
             topic.TopicId,
             info?.IsInternalToKafka() == true,
-            [.. partitions.Select(partition => Translate(topic.Name, partition, listed))],
+            [.. partitions.Select(partition => Translate(topic.Name, partition, epochs, listed))],
             AuthorizedOperations.Of(call, AclResourceType.Topic, topic.Name, body.IncludeTopicOperations));
     }
 
-    private MetadataResponse.Partition Translate(string topic, MetadataPartition partition, HashSet<int> listed)
+    private MetadataResponse.Partition Translate(
+        string topic, MetadataPartition partition, LeaderEpochs epochs, HashSet<int> listed)
     {
         var placed = services.Metadata.Snapshot.FindPlaced(topic, partition.Partition);
         var brokers = placed is { IsMoving: true } ? ReassignmentHandler.ReplicasOf(placed) : [.. partition.Replicas];
@@ -202,7 +206,7 @@ internal sealed class MetadataHandler(ClientServices services)
             hasLeader ? KafkaError.None : KafkaError.LeaderNotAvailable,
             partition.Partition,
             hasLeader ? partition.LeaderId : -1,
-            int.CreateSaturating(partition.LeaderTerm),
+            epochs.Of(partition.LeaderTerm),
             brokers,
             hasLeader ? [.. inSync] : [],
             [.. replicas[ReplicaHealth.Offline]]);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Records;
 using ClusterLog.Kafka.Wire;
@@ -21,6 +22,9 @@ internal sealed class FetchExporter(KafkaRequest request, int bytesMax)
 {
     /// <summary>About how much larger a record is in Kafka's format. Only for sizing buffers.</summary>
     private const int RecordGrowthBytes = 4;
+
+    // From before the read, so that a deleted topic's records never get the epochs of its successor.
+    private readonly MetadataSnapshot _metadata = request.Services.Metadata.Snapshot;
 
     private long _bytes;
     private long _storedBytes;
@@ -48,6 +52,9 @@ internal sealed class FetchExporter(KafkaRequest request, int bytesMax)
         }
 
         output?.GetSpan(transcodedBytes);
+        var topic = _metadata.Topics.GetValueOrDefault(wanted.Topic)
+            ?? request.Services.Metadata.Snapshot.Topics.GetValueOrDefault(wanted.Topic);
+        var epochs = topic?.Epochs ?? default;
         var stored = new List<(int, ReadOnlyMemory<byte>)>(output is null ? count : 0);
         var length = 0;
         for (var i = 0; i < count; i++)
@@ -61,6 +68,7 @@ internal sealed class FetchExporter(KafkaRequest request, int bytesMax)
             else if (BatchExporter.TryExport(batch, wanted.Offset, output!))
             {
                 _ = RecordBatchHeader.TryRead(batch.Span, out var header);
+                KafkaBatchHeader.SetLeaderEpoch(output!.WrittenArray.AsSpan(length), epochs.Of(header.Term));
                 var codec = codecs.ForTranscoded(header.Attributes.Compression);
                 _bytes += BatchCompressor.Compress(output!, start: length, codec);
                 length = output!.WrittenCount;
@@ -73,7 +81,7 @@ internal sealed class FetchExporter(KafkaRequest request, int bytesMax)
             _storedBytes += batch.Length;
         }
 
-        var records = new RecordSet(output?.WrittenMemory[..length] ?? default) { Stored = stored };
+        var records = new RecordSet(output?.WrittenMemory[..length] ?? default) { Stored = stored, Epochs = epochs };
         _bytes += records.Length;
         return length == 0 && stored.Count == 0 ? null : records;
     }

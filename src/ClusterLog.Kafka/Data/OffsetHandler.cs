@@ -16,6 +16,7 @@ namespace ClusterLog.Kafka.Data;
 internal sealed class OffsetHandler(ClientServices services)
 {
     private const long Latest = -1;
+    private const long Earliest = -2;
     private const long MaxTimestamp = -3;
     private const long EarliestLocal = -4;
     private const long LatestTiered = -5;
@@ -29,14 +30,10 @@ internal sealed class OffsetHandler(ClientServices services)
         await body.Topics.MapAsync(async topic => new ListOffsetsResponse.Topic(topic.Name, await topic.Partitions.MapAsync(
             partition => FindAsync(request, topic.Name, partition, body.IsolationLevel == 0, body.TimeoutMs)))));
 
-    /// <summary>Consumers ask this to detect truncation. They only read committed records, so every epoch is valid to the log's end.</summary>
     public async Task<OffsetForLeaderEpochResponse> FindEpochEndAsync(KafkaRequest request, OffsetForLeaderEpochRequest body) => new(
         request.ThrottleMs,
-        await body.Topics.MapAsync(async topic => new OffsetForLeaderEpochResponse.Topic(topic.Name, await topic.Partitions.MapAsync(async partition =>
-        {
-            var end = await FindAsync(request, topic.Name, new(partition.Index, partition.CurrentLeaderEpoch, Latest));
-            return new OffsetForLeaderEpochResponse.Partition(end.Error, end.Index, end.Offset < 0 ? -1 : partition.LeaderEpoch, end.Offset);
-        }))));
+        await body.Topics.MapAsync(async topic => new OffsetForLeaderEpochResponse.Topic(
+            topic.Name, await topic.Partitions.MapAsync(partition => FindEndAsync(request, topic.Name, partition)))));
 
     public async Task<DeleteRecordsResponse> DeleteRecordsAsync(KafkaRequest request, DeleteRecordsRequest body) => new(
         request.ThrottleMs,
@@ -64,6 +61,31 @@ internal sealed class OffsetHandler(ClientServices services)
         }
     }
 
+    /// <summary>
+    /// Consumers ask this to detect truncation. They only read committed records, so each of the topic's epochs is
+    /// valid to the log's end. An earlier topic's epoch ends at the log's start, which sends the consumer there.
+    /// </summary>
+    private async Task<OffsetForLeaderEpochResponse.Partition> FindEndAsync(
+        KafkaRequest request, string topic, OffsetForLeaderEpochRequest.Partition partition)
+    {
+        var epochs = ClusterLookup.EpochsOf(services.Metadata.Snapshot, topic);
+        var isForeign = epochs.Excludes(partition.LeaderEpoch);
+        var query = isForeign ? Earliest : Latest;
+        var end = await FindAsync(request, topic, new(partition.Index, partition.CurrentLeaderEpoch, query));
+        if (end.Offset < 0)
+        {
+            return new(end.Error, end.Index, -1, end.Offset);
+        }
+
+        if (epochs != ClusterLookup.EpochsOf(services.Metadata.Snapshot, topic))
+        {
+            return new(KafkaError.FencedLeaderEpoch, end.Index, -1, -1);
+        }
+
+        // The consumer's new position gets this epoch, and may be committed with it.
+        return new(end.Error, end.Index, isForeign ? epochs.First : partition.LeaderEpoch, end.Offset);
+    }
+
     private async Task<ListOffsetsResponse.Partition> FindAsync(
         KafkaRequest request,
         string topic,
@@ -72,6 +94,7 @@ internal sealed class OffsetHandler(ClientServices services)
         int timeoutMs = 0)
     {
         var (index, leaderEpoch, timestamp) = partition;
+        var epochs = ClusterLookup.EpochsOf(services.Metadata.Snapshot, topic);
         if (ClusterLookup.CheckEpoch(request, topic, index, leaderEpoch) is not KafkaError.None and var stale)
         {
             return new(index, stale, -1, -1, -1);
@@ -89,7 +112,11 @@ internal sealed class OffsetHandler(ClientServices services)
             var lookup = LookUpAsync(call, new(topic, index, timestamp), isUncommitted);
             return timeoutMs > 0 && timestamp is >= 0 or MaxTimestamp ? WithinAsync(lookup, timeoutMs) : lookup;
         });
-        return new(index, error, found?.Timestamp ?? -1, found?.Offset ?? -1, -1);
+
+        // librdkafka keeps this epoch in its position, and so notices a re-creation even before its first record.
+        var offset = found?.Offset ?? -1;
+        var epoch = offset >= 0 && request.Connection.Software.IsLibrdkafka ? epochs.First : -1;
+        return new(index, error, found?.Timestamp ?? -1, offset, epoch);
     }
 
     private static int FirstVersionOf(long query) => query switch

@@ -23,7 +23,9 @@ internal sealed class GroupOffsetHandler(KafkaOffsetService offsets)
         error = error is KafkaError.GroupMaxSizeReached or KafkaError.InvalidRequest ? KafkaError.InvalidCommitOffsetSize : error;
         var next = 0;
         return new(request.ThrottleMs, [.. body.Topics.Select(topic => new TopicErrors(
-            topic.Name, [.. topic.Partitions.Select(one => new PartitionError(one.Partition, outcomes is null ? error : ErrorOf(outcomes[next++])))]))]);
+            topic.Name, [.. topic.Partitions.Select(one => new PartitionError(one.Partition, NextError()))]))]);
+
+        KafkaError NextError() => outcomes is null ? error : ErrorOfCommit(outcomes[next++], transaction is not null);
     }
 
     public async Task<OffsetFetchResponse> FetchAsync(KafkaRequest request, OffsetFetchRequest body)
@@ -80,6 +82,17 @@ internal sealed class GroupOffsetHandler(KafkaOffsetService offsets)
             [.. topic.SelectMany(static one => one.Partitions).Distinct().Select(partition => stored.TryGetValue((topic.Key, partition), out var one)
                 ? new StoredOffset(partition, one.Offset, one.LeaderEpoch, one.Note, KafkaError.None)
                 : new StoredOffset(partition, GroupPartition.NoOffset, GroupPartition.NoLeaderEpoch, "", errorOf(topic.Key)))]))];
+    }
+
+    private static KafkaError ErrorOfCommit(ErrorCode outcome, bool isTransactional)
+    {
+        if (outcome != ErrorCode.TopicIdMismatch)
+        {
+            return ErrorOf(outcome);
+        }
+
+        // ILLEGAL_GENERATION makes a producer abort. A librdkafka consumer would drop its partitions because of it.
+        return isTransactional ? KafkaError.IllegalGeneration : KafkaError.FencedLeaderEpoch;
     }
 
     private static KafkaError ErrorOf(ErrorCode outcome) => outcome switch

@@ -89,6 +89,10 @@ internal readonly record struct KafkaBatchHeader(
         writer.Write(0);
     }
 
+    /// <summary>The CRC does not cover the epoch, so the batch may be sealed.</summary>
+    public static void SetLeaderEpoch(Span<byte> batch, int epoch) =>
+        BinaryPrimitives.WriteInt32BigEndian(batch[PrefixBytes..], epoch);
+
     /// <summary>Makes an empty batch cover one offset.</summary>
     public static void Narrow(Span<byte> batch, long offset, bool wasCreatedEmpty)
     {

@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Batches;
 
 namespace ClusterLog.Kafka.Wire;
@@ -9,12 +11,17 @@ namespace ClusterLog.Kafka.Wire;
 /// <param name="encoded">Batches that are complete as they are.</param>
 internal sealed class RecordSet(ReadOnlyMemory<byte> encoded)
 {
+    private const int LeaderEpochAt = 12;
+
     public static RecordSet Empty { get; } = new(default);
 
     public ReadOnlyMemory<byte> Encoded => encoded;
 
     /// <summary>Stored <see cref="KafkaBatch"/>es in order, each with its position in <see cref="Encoded"/>.</summary>
     public IReadOnlyList<(int Position, ReadOnlyMemory<byte> Batch)> Stored { get; init; } = [];
+
+    /// <summary>Turns the terms of the <see cref="Stored"/> batches into leader epochs.</summary>
+    public LeaderEpochs Epochs { get; init; }
 
     public int Length
     {
@@ -44,6 +51,8 @@ internal sealed class RecordSet(ReadOnlyMemory<byte> encoded)
             writer.WriteBorrowed(encoded[written..position]);
             written = position;
             KafkaBatch.WriteWireHeader(batch.Span, header);
+            var epoch = header[LeaderEpochAt..];
+            BinaryPrimitives.WriteInt32BigEndian(epoch, Epochs.Of(BinaryPrimitives.ReadUInt32BigEndian(epoch)));
             writer.WriteRaw(header);
             writer.WriteBorrowed(batch[KafkaBatch.RecordsAt..]);
         }

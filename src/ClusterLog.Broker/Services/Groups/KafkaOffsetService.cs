@@ -2,6 +2,7 @@ using System.Text;
 using ClusterLog.Broker.Services.Producing;
 using ClusterLog.Broker.State.Groups;
 using ClusterLog.Broker.State.Groups.Kafka;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Messages;
@@ -19,7 +20,10 @@ internal sealed class KafkaOffsetService(ClientServices services)
 
     private readonly GroupRouter _router = new(services);
 
-    /// <summary>Returns an outcome per offset: InvalidArgument if its note is too long. A negative offset clears the stored one.</summary>
+    /// <summary>
+    /// Returns an outcome per offset: InvalidArgument if its note is too long, and TopicIdMismatch if it is a position
+    /// in an earlier topic of that name. A negative offset clears the stored one.
+    /// </summary>
     public async Task<ErrorCode[]> CommitAsync(
         ServiceRequest request, string group, MemberClaim claim, IReadOnlyList<CommittedOffset> offsets, ProducerEpoch? transaction = null)
     {
@@ -28,20 +32,31 @@ internal sealed class KafkaOffsetService(ClientServices services)
         services.RequireCaughtUp();
         _router.FindWritable(group);
         var outcomes = new ErrorCode[offsets.Count];
-        var valid = new List<CommittedOffset>();
+        var checks = new List<(int Index, CommittedOffset Offset, TopicInfo Topic)>();
         foreach (var (i, offset) in offsets.Index())
         {
-            outcomes[i] = Check(request, offset.Topic, offset.Partition, out var createdAt);
+            outcomes[i] = Check(request, offset.Topic, offset.Partition, out var topic);
             if (outcomes[i] == ErrorCode.None && Encoding.UTF8.GetByteCount(offset.Note) > NoteBytesMax)
             {
                 outcomes[i] = ErrorCode.InvalidArgument;
             }
             else if (outcomes[i] == ErrorCode.None)
             {
-                valid.Add(offset with { CreatedAt = createdAt, Offset = Math.Max(offset.Offset, GroupPartition.NoOffset) });
+                checks.Add((i, offset, topic!));
             }
         }
 
+        foreach (var index in await ForeignPositions.FindAsync(request, checks))
+        {
+            outcomes[index] = ErrorCode.TopicIdMismatch;
+        }
+
+        var valid = checks.FindAll(check => outcomes[check.Index] == ErrorCode.None)
+            .ConvertAll(static check => check.Offset with
+            {
+                CreatedAt = (long)check.Topic.CreatedAt.Value,
+                Offset = Math.Max(check.Offset.Offset, GroupPartition.NoOffset),
+            });
         if (valid.Count == 0)
         {
             return outcomes;
@@ -99,10 +114,9 @@ internal sealed class KafkaOffsetService(ClientServices services)
         return [.. outcomes.Select((outcome, i) => outcome == ErrorCode.None ? byTopic[partitions[i].Topic] : outcome)];
     }
 
-    private ErrorCode Check(ServiceRequest request, string name, int partition, out long createdAt)
+    private ErrorCode Check(ServiceRequest request, string name, int partition, out TopicInfo? topic)
     {
-        var topic = services.Metadata.Snapshot.Topics.GetValueOrDefault(name);
-        createdAt = (long)(topic?.CreatedAt.Value ?? 0);
+        topic = services.Metadata.Snapshot.Topics.GetValueOrDefault(name);
         return request.Access.Refuse(AclResourceType.Topic, name, AclOperation.Read) is { } refusal ? refusal.Code
             : topic is not { IsInternal: false } ? ErrorCode.UnknownTopic
             : (uint)partition >= (uint)topic.Partitions.Length ? ErrorCode.UnknownPartition

@@ -137,6 +137,8 @@ internal sealed record MetadataSnapshot
     /// <summary>The latest catalog updates, oldest first, by which retries are recognized.</summary>
     public ImmutableList<(long Id, long Version)> CatalogUpdates { get; init; } = [];
 
+    public DeletedTopics DeletedTopics { get; init; } = DeletedTopics.None;
+
     public MetadataIndexes Indexes { get; private init; } = MetadataIndexes.Empty;
 
     public TenantCensus Census { get; private init; } = TenantCensus.Empty;

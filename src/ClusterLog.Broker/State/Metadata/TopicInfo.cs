@@ -25,6 +25,9 @@ internal sealed record TopicInfo(
     /// <summary>Whether no resize has stranded a key: it held no records at the last one, or has only grown.</summary>
     public bool WasEmptyAtResize { get; init; }
 
+    /// <summary>Its leader epochs for Kafka clients. They are fixed when it is created.</summary>
+    public LeaderEpochs Epochs { get; init; }
+
     /// <summary>The subscriptions to it, by name; every partition has them.</summary>
     public ImmutableArray<SubscriptionInfo> Subscriptions => Partitions is [var first, ..] ? first.Subscriptions : [];
 

@@ -65,6 +65,7 @@ namespace ClusterLog.Replication.Foundation.Features;
 /// 41     chained and offered transactions (transaction verbs 13 to 15, their state, and withdrawals)
 /// 42     deferred outcomes (transaction verb 16, and its state); the receive ids of leases and runs
 /// 43     the owners of leases and runs
+/// 44     the names of deleted topics, and the leader epochs of re-created ones
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -211,6 +212,9 @@ internal static class FeatureLevel
     /// <summary>Enables storing which user holds a lease.</summary>
     public const int OwnedLeases = 43;
 
+    /// <summary>Enables Kafka leader epochs that rise when a topic is re-created.</summary>
+    public const int TopicEpochs = 44;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, OwnedLeases);
+    public static FeatureLevels Spoken { get; } = new(First, TopicEpochs);
 }

@@ -127,8 +127,8 @@ public sealed class MetadataSnapshotCodecTests
     public void Decode_OfFieldsAppendedLater_PassesOverThem() => Assert.Equal(
         MetadataText.Of(Golden()),
         MetadataText.Of(MetadataSnapshotCodec.Decode(Sealed(
-            "9f" + GoldenBody[2..] + "90" + "c2" + "94009090" + "90" + "00" + "90" + "9490909090" + "93909090"
-            + "929601009090909090" + "90" + "c3"))));
+            "dc0010" + GoldenBody[2..] + "90" + "c2" + "94009090" + "90" + "00" + "90" + "9490909090" + "93909090"
+            + "929601009090909090" + "90" + "90" + "c3"))));
 
     [Fact]
     public void Encode_OfReplacedReplicasOfTheMetadata_ReadsBack()

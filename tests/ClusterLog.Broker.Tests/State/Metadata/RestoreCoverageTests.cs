@@ -26,7 +26,7 @@ public sealed class RestoreCoverageTests
         "Topics Subscriptions Security Catalog Schemas Links",
         "Brokers",
         "Version ByGroup NextGroupId NextProducerId MetadataReplicas IsRebalancing ClusterId Founders MetadataVoters "
-        + "Removed Recoveries FeatureLevel FeatureLevelSince CatalogUpdates Indexes Census")]
+        + "Removed Recoveries FeatureLevel FeatureLevelSince CatalogUpdates DeletedTopics Indexes Census")]
     [InlineData(
         typeof(SecuritySnapshot),
         "Users AccessKeys Acls DelegatedAcls CopiedAcls Quotas QuotaHints Tenants",
@@ -36,7 +36,7 @@ public sealed class RestoreCoverageTests
         typeof(TopicInfo),
         "Name ReplicaCount Partitions Config",
         "CreatedAt CreationId WasEmptyAtResize",
-        "WasReplicaCountLowered")]
+        "WasReplicaCountLowered Epochs")]
     [InlineData(
         typeof(SubscriptionInfo),
         "Name Topic Starts TopicStarts Settings Filter",

@@ -29,9 +29,18 @@ internal sealed class FetchOffsetsWork(PartitionInfo coordinator, string name, M
             .OrderBy(static topic => topic.Name, StringComparer.Ordinal)
             .SelectMany(static topic => topic.Partitions)
             .Where(static partition => partition.Offset != GroupPartition.NoOffset)
-            .Select(static one => new CommittedOffset(
-                one.Topic.Name, one.Topic.CreatedAt, one.Number, Epoch: 0, one.Offset, one.Note, one.LeaderEpoch))
+            .Select(one => Describe(one, metadata))
             .Concat(Machine!.Gate.StartsOf(group).Where(start => topics?.Contains(start.Topic) != false))]);
+    }
+
+    private static CommittedOffset Describe(GroupPartition partition, MetadataSnapshot metadata)
+    {
+        // A restored offset is valid here, but the epoch of its original topic would make the consumer start again.
+        var topic = partition.Topic;
+        var isForeign = metadata.Topics.GetValueOrDefault(topic.Name)?.Epochs.Excludes(partition.LeaderEpoch) == true;
+        var leaderEpoch = isForeign ? GroupPartition.NoLeaderEpoch : partition.LeaderEpoch;
+        return new(
+            topic.Name, topic.CreatedAt, partition.Number, Epoch: 0, partition.Offset, partition.Note, leaderEpoch);
     }
 
     private GroupResult? RefuseMember(ConsumerGroup group) =>

@@ -124,8 +124,10 @@ internal static class TopicRules
             return RefuseUnknownTopic(before, name);
         }
 
+        var isRemembered = before.FeatureLevel >= FeatureLevel.TopicEpochs;
         return Done(MirrorRules.Forget(before, topic) with
         {
+            DeletedTopics = isRemembered ? before.DeletedTopics.With(topic) : before.DeletedTopics,
             Topics = before.Topics.Remove(name),
             ByGroup = before.ByGroup.RemoveRange(topic.Partitions.Select(static partition => partition.Group)),
             Subscriptions = before.Subscriptions.RemoveRange(
@@ -189,6 +191,7 @@ internal static class TopicRules
             command.Name, command.ReplicaCount, partitions.MoveToImmutable(), before.Version, command.CreationId)
         {
             Config = command.Config,
+            Epochs = before.DeletedTopics.EpochsFor(command.Name),
         };
         return before with
         {

@@ -46,6 +46,9 @@ internal sealed partial record StoredMetadata(
     [WireOptional]
     public IReadOnlyList<LinkInfo> Links { get; init; } = [];
 
+    [WireOptional]
+    public IReadOnlyList<(uint NameHash, int Generation)> Deleted { get; init; } = [];
+
     /// <summary>The feature level, which the envelope holds.</summary>
     [WireIgnore]
     public int Level { get; init; }
@@ -77,6 +80,7 @@ internal sealed partial record StoredMetadata(
             [.. snapshot.CatalogUpdates.Select(update => update.Version)]),
         Schemas = snapshot.Schemas,
         Links = [.. snapshot.Links.Values],
+        Deleted = snapshot.DeletedTopics.Entries,
     };
 
     public MetadataSnapshot ToSnapshot()
@@ -99,6 +103,7 @@ internal sealed partial record StoredMetadata(
             Catalog = Catalog.Entries.Aggregate(CatalogSnapshot.Empty, (all, entry) => all.With(entry)),
             CatalogUpdates = [.. Catalog.UpdateIds.Zip(Catalog.UpdateVersions)],
             Links = MetadataSnapshot.Empty.Links.SetItems(Links.Select(link => KeyValuePair.Create(link.Name, link))),
+            DeletedTopics = new([.. Deleted]),
         };
         var subscriptions = Subscriptions.ToImmutableSortedDictionary(
             one => one.Name, one => one.ToInfo(), StringComparer.Ordinal);

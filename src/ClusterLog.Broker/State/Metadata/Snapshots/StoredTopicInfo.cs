@@ -18,6 +18,9 @@ internal sealed partial record StoredTopicInfo(
     [WireOptional(WithPrevious = true)]
     public bool WasEmptyAtResize { get; init; }
 
+    [WireOptional]
+    public int Generation { get; init; }
+
     public static StoredTopicInfo Of(TopicInfo topic)
     {
         var partitions = ImmutableArray.CreateRange(topic.Partitions, StoredPlacement.Of);
@@ -26,6 +29,7 @@ internal sealed partial record StoredTopicInfo(
             Config = topic.Config,
             WasReplicaCountLowered = topic.WasReplicaCountLowered,
             WasEmptyAtResize = topic.WasEmptyAtResize,
+            Generation = topic.Epochs.Generation,
         };
     }
 
@@ -42,6 +46,7 @@ internal sealed partial record StoredTopicInfo(
             Config = Config,
             WasReplicaCountLowered = WasReplicaCountLowered,
             WasEmptyAtResize = WasEmptyAtResize,
+            Epochs = new(Generation),
         };
     }
 }
