@@ -26,6 +26,11 @@ internal sealed class FetchExporter(KafkaRequest request, int bytesMax)
     // From before the read, so that a deleted topic's records never get the epochs of its successor.
     private readonly MetadataSnapshot _metadata = request.Services.Metadata.Snapshot;
 
+    // While librdkafka closes, it discards the records that it has prefetched, but stores the offsets of the control
+    // records between them, and commits those. A control batch without a record moves only its fetch offset.
+    private readonly bool _emptiesMarkers =
+        request.Services.Options.Kafka.EmptyMarkers && request.Connection.Software.IsLibrdkafka;
+
     private long _bytes;
     private long _storedBytes;
 
@@ -65,7 +70,7 @@ internal sealed class FetchExporter(KafkaRequest request, int bytesMax)
                 stored.Add((length, batch));
                 BorrowsBatches = true;
             }
-            else if (BatchExporter.TryExport(batch, wanted.Offset, output!))
+            else if (BatchExporter.TryExport(batch, wanted.Offset, output!, _emptiesMarkers))
             {
                 _ = RecordBatchHeader.TryRead(batch.Span, out var header);
                 KafkaBatchHeader.SetLeaderEpoch(output!.WrittenArray.AsSpan(length), epochs.Of(header.Term));

@@ -12,8 +12,10 @@ internal static class BatchExporter
     /// <summary>
     /// Appends the records from an offset on. A batch that compaction has emptied is still written, so that consumers advance past it.
     /// </summary>
+    /// <param name="emptiesMarker">Whether a transaction marker is written without its control record.</param>
     /// <returns>False if the batch cannot be read; what was appended must then be ignored.</returns>
-    public static bool TryExport(ReadOnlyMemory<byte> stored, long from, PoolingArrayBufferWriter<byte> output)
+    public static bool TryExport(
+        ReadOnlyMemory<byte> stored, long from, PoolingArrayBufferWriter<byte> output, bool emptiesMarker = false)
     {
         using var memory = new RecordMemory();
         if (!RecordBatchReader.TryOpen(stored, memory, out var reader).IsValid)
@@ -32,14 +34,14 @@ internal static class BatchExporter
             }
         }
 
-        if (header.Attributes.IsControl)
+        if (header.Attributes.IsControl && !emptiesMarker)
         {
             // Clients commit past a control record, but not past an empty batch. Key: version, type. Value: version, coordinator epoch.
             byte[] key = [0, 0, 0, (byte)(TransactionMarker.IsCommit(header) ? 1 : 0)];
             Write(writer, new(header.BaseOffset, header.BaseTimestamp, key, new byte[6], []), timestampDelta: 0, offsetDelta: 0);
             count++;
         }
-        else if (count == 0)
+        else if (count == 0 && !header.Attributes.IsControl)
         {
             // Sarama continues one after an empty batch's first offset, and other clients after its last.
             var wasCreatedEmpty = header.RecordCount == 0 && Partition.WasCreatedEmpty(stored.Span, header);

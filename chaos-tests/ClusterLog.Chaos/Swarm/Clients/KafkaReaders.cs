@@ -100,7 +100,7 @@ internal static class KafkaReaders
                 {
                     var result = consumer.Consume(cancellationToken);
                     Take(reader, result);
-                    if (reader.Lane.Traits.HasFlag(Traits.Transactions))
+                    if (MustStoreOffsets(reader.Lane))
                     {
                         consumer.StoreOffset(result);
                     }
@@ -126,10 +126,7 @@ internal static class KafkaReaders
             AutoOffsetReset = AutoOffsetReset.Earliest,
             EnableAutoCommit = reader.Commits,
             AutoCommitIntervalMs = 500,
-
-            // While it closes, librdkafka drops the records that it has fetched, but stores the offsets of the
-            // transaction markers between them.
-            EnableAutoOffsetStore = !reader.Lane.Traits.HasFlag(Traits.Transactions),
+            EnableAutoOffsetStore = !MustStoreOffsets(reader.Lane),
             CheckCrcs = true,
         };
         var consumer = new ConsumerBuilder<string?, string>(config.Concat(particular))
@@ -138,6 +135,11 @@ internal static class KafkaReaders
         consumer.Subscribe(reader.Topic);
         return consumer;
     }
+
+    // While it closes, librdkafka drops the records that it has fetched, but stores the offsets of the transaction
+    // markers between them.
+    private static bool MustStoreOffsets(LaneContext lane) =>
+        lane.Traits.HasFlag(Traits.Transactions) && !lane.HasEmptyMarkers;
 
     private static void Take(Reader reader, ConsumeResult<string?, string> result) =>
         reader.Take(result.Message.Value, result.Message.Key, new Position(result.Partition, result.Offset));

@@ -38,6 +38,9 @@ internal sealed class LaneContext
     /// <summary>The file with the brokers' key, if they encrypt their data. Backups then need one too.</summary>
     public string? KeyFile { get; init; }
 
+    /// <summary>Whether every broker has <see cref="SettingFeatures.EmptyMarkers"/> for the whole run.</summary>
+    public bool HasEmptyMarkers { get; init; }
+
     public required TimeProvider Time { get; init; }
 
     /// <summary>Completes when faults and commands have ended. Senders then stop, and readers behave.</summary>

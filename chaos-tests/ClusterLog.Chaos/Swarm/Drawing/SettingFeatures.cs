@@ -11,6 +11,9 @@ internal static class SettingFeatures
     /// <summary>The run makes the key, and gives the setting its path.</summary>
     public const string EncryptionKey = "Encryption.KeyFile";
 
+    /// <summary>With this setting, librdkafka may store the offsets of transactional topics itself.</summary>
+    public const string EmptyMarkers = "Kafka.EmptyMarkers";
+
     /// <summary>Stands for the lane's topic in a value.</summary>
     public const string TopicPlaceholder = "{topic}";
 
@@ -133,6 +136,7 @@ internal static class SettingFeatures
         Broker("Groups.ParentCommitTimeout", "1 s"),
         Broker("Kafka.CompressFetches", "false"),
         Broker("Kafka.AssumeCodecs", "true"),
+        Broker(EmptyMarkers, "true"),
         Broker("Amqp.ConsumerTimeout", "2 s"),
         Broker("TieredStorage.CollectInterval", "1 s"),
         Broker("TieredStorage.UploadsMax", "1"),

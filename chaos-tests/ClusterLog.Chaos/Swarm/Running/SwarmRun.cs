@@ -28,6 +28,10 @@ internal sealed class SwarmRun(Situation situation, SwarmSettings settings, Time
     private bool LosesPower => settings.Existing is not null
         || situation.Of(FeatureKind.Fault).Any(static fault => NemesisTable.PowerLosses.Contains(fault.Name));
 
+    // The last release lacks the setting.
+    private bool HasEmptyMarkers => situation.Of(FeatureKind.Release).Count == 0
+        && situation.Of(FeatureKind.Broker).Any(static setting => setting.Name == SettingFeatures.EmptyMarkers);
+
     public async Task<SwarmResult> RunAsync(CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(settings.Folder);
@@ -123,6 +127,7 @@ internal sealed class SwarmRun(Situation situation, SwarmSettings settings, Time
             Site = site,
             Standby = cluster?.Standby,
             KeyFile = cluster?.KeyFile,
+            HasEmptyMarkers = HasEmptyMarkers,
             Cli = new Cli(time),
             Folder = settings.Folder,
             Time = time,

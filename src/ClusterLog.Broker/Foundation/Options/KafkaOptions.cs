@@ -17,4 +17,7 @@ internal sealed class KafkaOptions : ListenerOptions
 
     [Setting("Send batches in their producers' codecs to every consumer, as Kafka does. Saves CPU time.")]
     public bool AssumeCodecs { get; set; }
+
+    [Setting("Send librdkafka empty transaction markers, so that its consumers skip no records when they close.")]
+    public bool EmptyMarkers { get; set; }
 }
