@@ -111,5 +111,5 @@ internal sealed class ReplicaSupervisor(
     }
 
     private static RestartNeededException RestartToRepair(string damage) =>
-        new($"Restart the broker to repair its replica of the metadata log: {damage}");
+        new($"Only a restart repairs the broker's replica of the metadata log: {damage}");
 }

@@ -128,7 +128,7 @@ public sealed class FailedDirectoryTests
         await ProduceAsync(producer, "with the second disk");
         await RestartAsync(cluster, broker, other);
         var failure = await cluster[broker].Failure.WaitAsync(Cancelled);
-        Assert.Contains("Restart the broker to repair", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("Only a restart repairs", failure.Message, StringComparison.Ordinal);
         await RestartAsync(cluster, broker, other);
         await cluster.WaitUntilReadyAsync(Cancelled);
         await NeedThatBrokerAsync(cluster, broker, producer, "with the first disk");
