@@ -43,6 +43,16 @@ public sealed class PartitionTests
         Assert.Empty(runner.Cluster.Changes);
     }
 
+    [Theory]
+    [InlineData("--dry-run", "Nothing was moved.")]
+    [InlineData("--execute", "The moves are submitted.")]
+    public async Task Rebalance_WithAPlan_SaysWhetherItWasCarriedOut(string option, string expected)
+    {
+        using var runner = new CommandRunner { Cluster = new MemoryCluster { Moves = [Move] } };
+        Assert.Equal(0, await runner.RunAsync("rebalance", option));
+        Assert.Contains(expected, runner.Output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Moves_UnderWay_AreShownWithWhatIsLeft()
     {

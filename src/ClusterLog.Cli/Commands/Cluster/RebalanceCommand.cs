@@ -53,6 +53,14 @@ internal static class RebalanceCommand
             ? CliJson.Write(MovesJson.From(moves))
             : MovesText.Write(moves, context.Console.Palette, balanced);
         await context.Console.WriteAsync(text, cancellationToken);
+        if (context.Format != OutputFormat.Json && moves.Count > 0)
+        {
+            var outcome = execute
+                ? "The moves are submitted. `clusterlog partition moves` shows their progress.\n"
+                : "Nothing was moved. Add --execute to carry out this plan.\n";
+            await context.Console.WriteAsync(outcome, cancellationToken);
+        }
+
         await BlockedDrains.WarnAsync(context, cluster, brokers, cancellationToken);
         if (skipped.Length == 0)
         {
