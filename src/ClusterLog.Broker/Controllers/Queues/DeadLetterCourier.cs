@@ -127,16 +127,17 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         var (reason, cause) = (string.Empty, (Exception?)null);
         try
         {
-            (var stored, reason, var fewer) = await StoreAsync(dead, cancellationToken);
-            while (fewer > 0)
+            var attempt = await StoreAsync(dead, cancellationToken);
+            while (attempt.FewerLetters > 0)
             {
-                dead = dead with { Runs = DeadRecords.Take(dead.Runs, fewer) };
-                (stored, reason, fewer) = await StoreAsync(dead, cancellationToken);
+                dead = dead with { Runs = DeadRecords.Take(dead.Runs, attempt.FewerLetters) };
+                attempt = await StoreAsync(dead, cancellationToken);
             }
 
-            if (stored > 0)
+            reason = attempt.Problem;
+            if (attempt.Settled > 0)
             {
-                return await ConfirmAsync(dead, stored).WaitAsync(cancellationToken);
+                return await ConfirmAsync(dead, attempt.Settled, attempt.IsRetried).WaitAsync(cancellationToken);
             }
         }
         catch (Exception exception) when (exception is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
@@ -158,19 +159,17 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         return false;
     }
 
-    /// <returns>How many of the first letters are stored, why none is, and how many to try instead.</returns>
-    private async Task<(long Stored, string Problem, long FewerLetters)> StoreAsync(
-        DeadRecords dead, CancellationToken cancellationToken)
+    private async Task<Attempt> StoreAsync(DeadRecords dead, CancellationToken cancellationToken)
     {
         if (dead.Subscription.Settings.DeadLetterTopic.Length == 0)
         {
             // It was set to none after the record died, and the feature level is too low for a retry.
-            return (1, string.Empty, FewerLetters: 0);
+            return new(1, string.Empty);
         }
 
         if (_metadata().FindPartition(dead.Subscription.Settings.DeadLetterTopic, 0) is not { } target)
         {
-            return (0, "the topic does not exist", FewerLetters: 0);
+            return new(0, "the topic does not exist");
         }
 
         using var batch = _writer.NewBatch(dead);
@@ -182,10 +181,15 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         var response = batch.Count > 0
             ? await SendAsync(target.Group, batch.Build(), holdsLetters: true, cancellationToken)
             : await SendFirstAsync(dead, target.Group, cancellationToken);
+        if (response is null)
+        {
+            return new(1, string.Empty, IsRetried: true);
+        }
+
         if (response.Error == ErrorCode.QueueFull && batch.Count > 1)
         {
             // The topic may have room for fewer.
-            return (0, response.Message, FewerLetters: batch.Count / 2);
+            return new(0, response.Message, FewerLetters: batch.Count / 2);
         }
 
         var stored = response.Error switch
@@ -196,10 +200,11 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
             ErrorCode.ProducerFenced => Math.Clamp(response.NextLetter - dead.FirstLetter, 1, dead.Count),
             _ => 0,
         };
-        return (stored, response.Message, FewerLetters: 0);
+        return new(stored, response.Message);
     }
 
-    private async Task<LetterResponse> SendFirstAsync(
+    /// <returns>Null if the record must return to its queue.</returns>
+    private async Task<LetterResponse?> SendFirstAsync(
         DeadRecords dead, GroupId target, CancellationToken cancellationToken)
     {
         using var memory = _reader.NewBuffers();
@@ -221,9 +226,9 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
                 return new(ErrorCode.OffsetOutOfRange, "the record was deleted");
             }
 
-            if (_writer.WriteFirst(dead, read) is not { } letter)
+            if (_writer.WriteFirst(dead, read, out var end) is not { } letter)
             {
-                return new(ErrorCode.None, string.Empty);
+                return end == LoopEnd.StaysInQueue ? null : new(ErrorCode.None, string.Empty);
             }
 
             memory.Dispose();
@@ -263,4 +268,10 @@ internal sealed class DeadLetterCourier : IAsyncDisposable
         _shards.PostOrAbandon(dead.Partition.Group, work);
         return await work.Answer;
     }
+
+    /// <param name="Settled">How many of the first records have their letters, or get none.</param>
+    /// <param name="Problem">Why that is 0.</param>
+    /// <param name="FewerLetters">If not 0, how many letters to try instead.</param>
+    /// <param name="IsRetried">Whether the settled records return to their queue.</param>
+    private readonly record struct Attempt(long Settled, string Problem, long FewerLetters = 0, bool IsRetried = false);
 }

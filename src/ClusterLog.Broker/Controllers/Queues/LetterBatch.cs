@@ -53,10 +53,16 @@ internal sealed class LetterBatch : IDisposable
     /// <param name="record">As it is in its partition.</param>
     /// <param name="dead">The run that it is in.</param>
     /// <param name="letter">The letter's number.</param>
+    /// <param name="isLetter">Whether a broker has written the record as a dead letter.</param>
     public bool TryAdd(
-        in BatchRecord record, QueueRun dead, long letter, string? exception = null, int bytesMax = int.MaxValue)
+        in BatchRecord record,
+        QueueRun dead,
+        long letter,
+        string? exception = null,
+        int bytesMax = int.MaxValue,
+        bool isLetter = false)
     {
-        var headers = HeadersOf(record, dead, letter, exception);
+        var headers = HeadersOf(record, dead, letter, exception, isLetter);
         var delivery = record.Delivery.OfCopy();
         var recordBytes = RecordBatchBuilder.RecordBytesMaxOf(
             record.Key.GetValueOrDefault().Span, record.Value.GetValueOrDefault().Span, headers, delivery);
@@ -81,7 +87,8 @@ internal sealed class LetterBatch : IDisposable
 
     public void Dispose() => _builder.Dispose();
 
-    private RecordHeader[] HeadersOf(in BatchRecord record, QueueRun dead, long letter, string? exception)
+    private RecordHeader[] HeadersOf(
+        in BatchRecord record, QueueRun dead, long letter, string? exception, bool isLetter)
     {
         if (_failure?.IsOf(dead) != true)
         {
@@ -116,7 +123,7 @@ internal sealed class LetterBatch : IDisposable
             added = [.. added, Text("exception", exception)];
         }
 
-        if (LetterLoop.HeaderFor(record, _isOfPattern) is { } earlier)
+        if (isLetter && LetterLoop.HeaderFor(record, _isOfPattern) is { } earlier)
         {
             added = [.. added, earlier];
         }
@@ -128,7 +135,7 @@ internal sealed class LetterBatch : IDisposable
 
     private static bool IsReplaced(string key, RecordHeader[] added) =>
         key.StartsWith(DeadLetter.Prefix, StringComparison.Ordinal)
-        && (key == ExceptionHeader || Array.Exists(added, header => header.Key == key));
+        && (key is ExceptionHeader or LetterLoop.Header || Array.Exists(added, header => header.Key == key));
 
     private static RecordHeader Text(string name, string value) =>
         new(DeadLetter.Prefix + name, Encoding.UTF8.GetBytes(value));

@@ -1,6 +1,7 @@
 using System.Text;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol.Batches;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.Controllers.Queues;
 
@@ -16,7 +17,7 @@ internal static class LetterLoop
     /// <summary>The oldest names are left out beyond this length.</summary>
     private const int HeaderLengthMax = 1 << 10;
 
-    /// <summary>The header for a record's letter. Only a pattern starts it, and only in a letter of a letter.</summary>
+    /// <summary>The header for the letter of a letter. Only a pattern starts it.</summary>
     public static RecordHeader? HeaderFor(in BatchRecord record, bool isOfPattern)
     {
         if (record.Headers.Length == 0 || DeadLetter.SourceOf(record) is not { Length: > 0 } source)
@@ -41,25 +42,55 @@ internal static class LetterLoop
     }
 
     /// <summary>
-    /// Whether a dead record needs no letter: it has failed here before, and stays another pattern's dead letter.
+    /// The subscription whose letter a record is; null for other records. Any producer can set a letter's headers, but
+    /// only brokers write with a subscription's producer ids.
     /// </summary>
-    public static bool IsClosedBy(in BatchRecord record, DeadRecords dead, MetadataSnapshot metadata)
+    /// <param name="producerId">Of the record's batch.</param>
+    public static SubscriptionInfo? FindWriter(in BatchRecord record, long producerId, MetadataSnapshot metadata)
     {
-        // With cleanup=acked, the new letter may be the only copy that is left.
-        if (dead.Subscription.Patterns is null || dead.Partition.Config.DeletesAcked)
+        if (record.Headers.Length == 0
+            || !metadata.Subscriptions.TryGetValue(DeadLetter.SourceOf(record), out var writer))
         {
-            return false;
+            return null;
         }
 
-        // Applications retry through a subscription that names a dead-letter topic, or publish a letter again.
-        return EarlierOf(record).Contains(dead.Subscription.FormerName)
-            && metadata.Subscriptions.GetValueOrDefault(DeadLetter.SourceOf(record)) is { Patterns: not null } writer
-            && writer.Settings.DeadLetterTopic == dead.Partition.Topic;
+        var isOwn = producerId >= writer.ProducerIds && producerId < writer.ProducerIds + writer.ProducerIdCount;
+        return isOwn ? writer : null;
+    }
+
+    /// <summary>Whether a dead record has failed here before, and has come back as another pattern's letter.</summary>
+    /// <param name="producerId">Of the record's batch.</param>
+    public static LoopEnd FindEnd(in BatchRecord record, long producerId, DeadRecords dead, MetadataSnapshot metadata)
+    {
+        // Applications retry on purpose through a subscription that names a dead-letter topic.
+        if (dead.Subscription.Patterns is null
+            || FindWriter(record, producerId, metadata) is not { Patterns: not null }
+            || !EarlierOf(record).Contains(dead.Subscription.FormerName))
+        {
+            return LoopEnd.None;
+        }
+
+        if (!dead.Partition.Config.DeletesAcked)
+        {
+            return LoopEnd.StaysInTopic;
+        }
+
+        // This may be the only copy that is left. A topic that keeps the next letter ends the loop one step later.
+        var settings = dead.Subscription.Settings;
+        if (metadata.Topics.GetValueOrDefault(settings.DeadLetterTopic)?.Config.DeletesAcked != true)
+        {
+            return LoopEnd.None;
+        }
+
+        // A discarded record would die again at once, without any worker.
+        var canRetry = settings.Policy.DeadLettersDiscards is not true
+            && metadata.FeatureLevel >= FeatureLevel.StreamLifecycle;
+        return canRetry ? LoopEnd.StaysInQueue : LoopEnd.None;
     }
 
     private static string[] EarlierOf(in BatchRecord record)
     {
-        // Any producer can set the header, so its length is not to be trusted.
+        // No broker writes a longer one.
         var value = Array.Find(record.Headers, static header => header.Key == Header).Value.GetValueOrDefault();
         return value.IsEmpty || value.Length > HeaderLengthMax ? [] : Encoding.UTF8.GetString(value.Span).Split(',');
     }

@@ -39,10 +39,16 @@ internal sealed class LetterWriter(
         foreach (var (run, offset) in OffsetsOf(dead.Runs))
         {
             var letter = dead.FirstLetter + batch.Count;
-            if (!records.TryGetValue(offset, out var record)
-                || !LetterForms.HasRoomForHeaders(record)
-                || LetterLoop.IsClosedBy(record, dead, metadata())
-                || !batch.TryAdd(record, run, letter, dead.FindException(run, letter), bytesMax))
+            if (!records.TryGetValue(offset, out var stored))
+            {
+                break;
+            }
+
+            var (record, producerId) = stored;
+            var isLetter = LetterLoop.FindWriter(record, producerId, metadata()) is not null;
+            if (!LetterForms.HasRoomForHeaders(record)
+                || LetterLoop.FindEnd(record, producerId, dead, metadata()) != LoopEnd.None
+                || !batch.TryAdd(record, run, letter, dead.FindException(run, letter), bytesMax, isLetter))
             {
                 break;
             }
@@ -53,21 +59,24 @@ internal sealed class LetterWriter(
     public Task<LeaseRead> ReadFirstAsync(DeadRecords dead, ReadBuffers memory) =>
         reader.ReadAsync(dead.Partition, [new(dead.Runs[0].First, 1, 0, 0, 0)], 1, memory);
 
-    /// <summary>The letter of the first record, in the most faithful form that fits. Null if it needs none.</summary>
-    public Memory<byte>? WriteFirst(DeadRecords dead, LeaseRead read)
+    /// <summary>The letter of the first record, in the most faithful form that fits. Null if it gets none.</summary>
+    public Memory<byte>? WriteFirst(DeadRecords dead, LeaseRead read, out LoopEnd end)
     {
         var run = dead.Runs[0];
+        _ = RecordBatchHeader.TryRead(read.Batches[0].FirstSpan, out var header);
         var bytesMax = box.BytesMaxFor(dead.Partition, read.SizeBytes);
         foreach (var (record, compression) in LetterForms.Of(read.Batches[0].First, run.First))
         {
-            if (LetterLoop.IsClosedBy(record, dead, metadata()))
+            end = LetterLoop.FindEnd(record, header.ProducerId, dead, metadata());
+            if (end != LoopEnd.None)
             {
                 logger.LetterLoopEnded(run.First, dead.Partition, dead.Subscription.Name, DeadLetter.SourceOf(record));
                 return null;
             }
 
             using var batch = NewBatch(dead);
-            batch.TryAdd(record, run, run.At, dead.FindException(run, run.At));
+            var isLetter = LetterLoop.FindWriter(record, header.ProducerId, metadata()) is not null;
+            batch.TryAdd(record, run, run.At, dead.FindException(run, run.At), isLetter: isLetter);
             var letter = batch.Build(compression);
             if (letter.Length > bytesMax)
             {
@@ -99,9 +108,9 @@ internal sealed class LetterWriter(
     }
 
     /// <summary>The records by offset, as far as they can be decoded in bounded memory.</summary>
-    private static Dictionary<long, BatchRecord> Decode(LeaseRead read)
+    private static Dictionary<long, (BatchRecord Record, long ProducerId)> Decode(LeaseRead read)
     {
-        Dictionary<long, BatchRecord> records = [];
+        Dictionary<long, (BatchRecord Record, long ProducerId)> records = [];
         var plainBytes = 0L;
         foreach (var stored in read.Batches)
         {
@@ -120,7 +129,7 @@ internal sealed class LetterWriter(
 
             while (batch.TryRead(out var record))
             {
-                records[record.Offset] = record;
+                records[record.Offset] = (record, header.ProducerId);
             }
         }
 

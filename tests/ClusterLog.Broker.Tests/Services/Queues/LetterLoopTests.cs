@@ -31,26 +31,69 @@ public sealed class LetterLoopTests(DefaultBroker broker) : IClassFixture<Defaul
         }
     }
 
-    [Theory(Timeout = TimeoutMs)]
-    [InlineData("failed1", "delete", 0)]
-    [InlineData("failed1", "acked", 1)]
-    [InlineData("in", "delete", 1)]
-    public async Task Reject_OfAReturnedLetter_CopiesItUnlessItStaysADeadLetter(
-        string topic, string cleanup, int letters)
+    [Fact(Timeout = TimeoutMs)]
+    public async Task Reject_WhereEveryTopicDeletesAckedLetters_KeepsTheLastCopyInItsQueue()
     {
-        var options = new CreateTopicOptions { Partitions = 1, Config = Parse($"cleanup={cleanup}") };
-        await _client.Admin.CreateTopicAsync($"{_prefix}.failed1", options, Cancelled);
-        var names = await CreateAsync(2);
-        RecordHeader[] headers =
-        [
-            RecordHeader.Text("clusterlog.failed.earlier", names[0]),
-            RecordHeader.Text("clusterlog.failed.subscription", names[1]),
-        ];
-        await ProduceAsync($"{_prefix}.{topic}", headers);
-
+        var names = await CreateAsync("acked", "acked");
+        await ProduceAsync($"{_prefix}.failed0", []);
+        await RejectAsync(names[1], 1);
         await RejectAsync(names[0], 1);
 
-        Assert.Equal(letters, await CountLettersAsync(names[0]));
+        await RejectAsync(names[1], 1);
+
+        await using var worker = _client.OpenWorker(names[1]);
+        await UntilAsync(async () =>
+        {
+            Assert.Equal(1, await CountWrittenAsync("failed1"));
+            var again = await worker.ReceiveAsync(1, cancellationToken: Cancelled);
+            return again.Count == 1;
+        });
+    }
+
+    [Fact(Timeout = TimeoutMs)]
+    public async Task Reject_WhereOneTopicKeepsItsLetters_EndsInThatTopic()
+    {
+        var names = await CreateAsync("acked", "delete");
+        await ProduceAsync($"{_prefix}.failed0", []);
+
+        foreach (var name in (string[])[names[1], names[0], names[1], names[0]])
+        {
+            await RejectAsync(name, 1);
+        }
+
+        Assert.Equal(2, await CountWrittenAsync("failed0"));
+        Assert.Equal(2, await CountWrittenAsync("failed1"));
+    }
+
+    [Theory(Timeout = TimeoutMs)]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Reject_OfARecordWithTheHeadersOfALetter_CopiesItAndItsLetter(int claimedSource)
+    {
+        var names = await CreateAsync("delete", "delete");
+        RecordHeader[] headers =
+        [
+            RecordHeader.Text("clusterlog.failed.earlier", string.Join(',', names)),
+            RecordHeader.Text("clusterlog.failed.subscription", names[claimedSource]),
+        ];
+        await ProduceAsync($"{_prefix}.failed1", headers);
+
+        await RejectAsync(names[0], 1);
+        Assert.Equal(1, await CountWrittenAsync("failed0"));
+
+        await RejectAsync(names[1], 1);
+        Assert.Equal(2, await CountWrittenAsync("failed1"));
+    }
+
+    private async Task<string[]> CreateAsync(string firstCleanup, string secondCleanup)
+    {
+        foreach (var (topic, cleanup) in new[] { ("failed0", firstCleanup), ("failed1", secondCleanup) })
+        {
+            var options = new CreateTopicOptions { Partitions = 1, Config = Parse($"cleanup={cleanup}") };
+            await _client.Admin.CreateTopicAsync($"{_prefix}.{topic}", options, Cancelled);
+        }
+
+        return await CreateAsync(2);
     }
 
     private async Task<string[]> CreateAsync(int count)
@@ -88,6 +131,9 @@ public sealed class LetterLoopTests(DefaultBroker broker) : IClassFixture<Defaul
         await UntilAsync(async () => (await _client.Admin.DescribeSubscriptionAsync(name, Cancelled)).Partitions
             is [_, ..] partitions && partitions.All(static partition => partition.Dead == 0));
     }
+
+    private async Task<long> CountWrittenAsync(string topic) =>
+        (await _client.GetLog($"{_prefix}.{topic}", 0).DescribeAsync(Cancelled)).EndOffset;
 
     private async Task<int> CountLettersAsync(string name) =>
         await _client.Admin.ReadDeadLettersAsync(name, Cancelled).CountAsync(Cancelled);
