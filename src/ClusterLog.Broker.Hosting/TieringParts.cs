@@ -1,5 +1,6 @@
 using ClusterLog.Broker.Controllers.Tiering;
 using ClusterLog.Broker.Hosting.Options;
+using ClusterLog.Replication.Foundation.Features;
 using ClusterLog.Replication.Foundation.Threads;
 using ClusterLog.Storage.Directories;
 using ClusterLog.Storage.Disk;
@@ -36,7 +37,11 @@ internal sealed class TieringParts : IAsyncDisposable
             parts.Options.BrokerId,
             PlaceOf(parts.Options),
             HolderFile.Read(disk),
-            generation => HolderFile.Save(disk, generation));
+            generation => HolderFile.Save(disk, generation))
+        {
+            Volume = VolumeSerial.Of(parts.Options.DataDirectories[0]),
+            MayWriteVolume = () => metadata().FeatureLevel >= FeatureLevel.SafeRepair,
+        };
         Quorum = new UploadQuorum(_store, parts.Options.BrokerId, holder, parts.Mesh, metadata);
         var ownership = new StoreOwnership(_store, guard, holder, Quorum, metadata);
         parts.Health.AwaitsStore = ownership.DelaysReadiness;

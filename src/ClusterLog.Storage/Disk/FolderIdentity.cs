@@ -43,6 +43,24 @@ internal static partial class FolderIdentity
         }
     }
 
+    /// <summary>The device number of the folder's file system, as MAJOR:MINOR; null if it is not known.</summary>
+    public static string? DeviceOf(string path)
+    {
+        try
+        {
+            if (OperatingSystem.IsLinux() && Statx(WorkingDirectory, path, flags: 0, InodeMask, out var status) == 0)
+            {
+                return $"{status.DeviceMajor}:{status.DeviceMinor}";
+            }
+
+            return null;
+        }
+        catch (EntryPointNotFoundException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Reads the folder's "." entry, because glibc before 2.33 does not export stat. Linux only.</summary>
     public static long ReadInode(string path)
     {
@@ -88,5 +106,7 @@ internal static partial class FolderIdentity
         [field: FieldOffset(0)] uint Mask,
         [field: FieldOffset(32)] long Inode,
         [field: FieldOffset(80)] long BirthSeconds,
-        [field: FieldOffset(88)] uint BirthNanoseconds);
+        [field: FieldOffset(88)] uint BirthNanoseconds,
+        [field: FieldOffset(136)] uint DeviceMajor,
+        [field: FieldOffset(140)] uint DeviceMinor);
 }
