@@ -99,9 +99,11 @@ internal sealed record SubscriptionInfo(
     public long LetterProducerOf(PartitionInfo partition) => ProducerIds + NumberOf(partition);
 
     /// <summary>
-    /// Whether an unfinished offset may have lost its record: to compaction, or because a share group has read an
-    /// aborted one, which links and backups leave out.
+    /// Whether an unfinished offset may have lost its record: to compaction, because a share group has read an
+    /// aborted one, which links and backups leave out, or while a parent had <c>durability=memory</c>.
     /// </summary>
     public bool MayLackRecords(PartitionInfo partition) =>
-        partition.Config.MayHaveCompacted || Settings.ShareGroup.Length > 0;
+        partition.Config.MayHaveCompacted
+        || Settings.ShareGroup.Length > 0
+        || (partition.HasChildren && partition.DurabilityAt != LogIndex.Zero);
 }

@@ -49,6 +49,9 @@ internal sealed partial class Partition
         new(_ => null,
             (one, state) => state with { Fence = one.Fence.Applied },
             (one, state) => one.Fence.Applied = state.Fence),
+        new(one => one._splitFiller,
+            (_, state) => state,
+            (_, _) => { }),
     ];
 
     private PartitionTransactions? UsedTransactions => Transactions is { Ledger.IsEmpty: false } ? Transactions : null;

@@ -20,6 +20,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
 {
     private readonly PartitionRetention _retention;
     private readonly PartitionDurability _durability;
+    private readonly SplitFiller _splitFiller;
     private readonly BatchAppender _appender;
     private readonly IMessageIdArchive? _archive;
     private readonly int _largeBatchBytesMin;
@@ -32,6 +33,7 @@ internal sealed partial class Partition : IPartitionMachine, IRetentionHost, ITr
         (_archive, _largeBatchBytesMin) = (services.MessageIdArchive, services.LargeBatchBytesMin);
         _retention = new PartitionRetention(this);
         _durability = new PartitionDurability(this);
+        _splitFiller = new SplitFiller(this);
         _appender = new BatchAppender(this, services.ProducersMax);
         Trimmer = new PartitionTrimmer(this);
         Fence = new GrowthFence(this);
