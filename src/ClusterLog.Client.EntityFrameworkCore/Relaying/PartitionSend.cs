@@ -106,7 +106,7 @@ internal sealed class PartitionSend(
             TopicId = rows[0].TopicId.GetValueOrDefault(),
             PartitionCount = PartitionCount,
         };
-        var response = await DirectProduce.SendAsync(Access, request, rows.Length, cancellationToken)
+        var response = await DirectProduce.SendAsync(Access, request, rows.Length, fence.ValidUntil, cancellationToken)
             .ConfigureAwait(false);
         builder.Dispose();
 

@@ -1,4 +1,5 @@
 using ClusterLog.Client.EntityFrameworkCore.Model;
+using ClusterLog.Client.Foundation;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Protocol.Messages;
 using Microsoft.EntityFrameworkCore;
@@ -6,16 +7,24 @@ using Microsoft.EntityFrameworkCore;
 namespace ClusterLog.Client.EntityFrameworkCore.Relaying;
 
 /// <summary>The producer id and epoch under which one round is sent.</summary>
-internal readonly record struct Fence(long ProducerId, int Epoch);
+/// <param name="ValidUntil">The timestamp after which no further batch of the round may be sent.</param>
+internal readonly record struct Fence(long ProducerId, int Epoch, long ValidUntil);
 
 /// <summary>
 /// One relay's view of the lease row. Each renewal is a compare-and-swap that raises the epoch. Another relay takes
 /// over once it has seen the same epoch for the lease duration on its own monotonic clock. That time only decides how
 /// soon: safety comes from the brokers, which refuse batches with an old epoch.
 /// </summary>
+/// <remarks>
+/// A restore of the database takes the epoch back, so that a stalled relay has the higher one. Therefore a round's
+/// fence also expires, when another relay could take over.
+/// </remarks>
 internal sealed class RelayLease(ClusterAccess access, TimeSpan duration)
 {
     private const int RowId = 1;
+
+    /// <summary>With a very short lease, every round could expire during its own renewal.</summary>
+    private static readonly TimeSpan FenceLifeMin = TimeSpan.FromSeconds(5);
 
     private readonly Guid _self = Guid.NewGuid();
     private OutboxLeaseRow _seen = new();
@@ -61,9 +70,11 @@ internal sealed class RelayLease(ClusterAccess access, TimeSpan duration)
             producerId = identity.ProducerId;
         }
 
+        var life = duration > FenceLifeMin ? duration : FenceLifeMin;
+        var validUntil = access.Time.GetTimestamp() + access.Time.ToTimestamps(life);
         var isHeld = await SwapAsync(context, producerId, cancellationToken).ConfigureAwait(false);
         _needsProducerId = false;
-        return isHeld ? new Fence(producerId.Value, _seen.Epoch) : null;
+        return isHeld ? new Fence(producerId.Value, _seen.Epoch, validUntil) : null;
     }
 
     /// <summary>

@@ -11,8 +11,14 @@ namespace ClusterLog.Client.Producing;
 internal static class DirectProduce
 {
     /// <param name="records">The number of records in the request's batch.</param>
+    public static Task<ProduceResponse> SendAsync(
+        ClusterAccess access, ProduceRequest request, int records, CancellationToken cancellationToken) =>
+        SendAsync(access, request, records, sendUntil: long.MaxValue, cancellationToken);
+
+    /// <param name="records">The number of records in the request's batch.</param>
+    /// <param name="sendUntil">The timestamp after which the call fails instead of sending.</param>
     public static async Task<ProduceResponse> SendAsync(
-        ClusterAccess access, ProduceRequest request, int records, CancellationToken cancellationToken)
+        ClusterAccess access, ProduceRequest request, int records, long sendUntil, CancellationToken cancellationToken)
     {
         var partition = new TopicPartition(request.Topic, request.Partition);
         var snapshot = access.Metadata.Current;
@@ -33,6 +39,12 @@ internal static class DirectProduce
         {
             // Callers keep the records and retry them until the broker is upgraded.
             throw refusal;
+        }
+
+        if (access.Time.GetTimestamp() > sendUntil)
+        {
+            throw new ClusterLogException(
+                ErrorCode.RequestTimedOut, $"A batch for {partition} was not sent, because its lease has expired.");
         }
 
         return await connection.SendAsync<ProduceRequest, ProduceResponse>(

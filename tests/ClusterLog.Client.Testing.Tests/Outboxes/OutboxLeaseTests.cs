@@ -142,6 +142,55 @@ public sealed class OutboxLeaseTests(OutboxCluster fixture) : IAsyncDisposable
         Assert.Equal(["before", "after"], await _shop.DrainAsync());
     }
 
+    [Fact]
+    public async Task Relay_StalledPastItsLeaseWhileTheDatabaseIsRestored_StoresNothingBehindNewerRecords()
+    {
+        await _shop.CreateTopicAsync(1, ("cleanup", "compact"));
+        await using var context = _shop.Open();
+        await context.Database.ExecuteSqlAsync($"INSERT INTO ClusterLogOutboxLease (Id, Epoch) VALUES (1, 999)", Token);
+        await _shop.CommitAsync("a-old");
+        var (stalled, resume) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var (time, isRouted) = (new SkippingTime(), false);
+        await _shop.StartAsync(
+            (services, clusterLog) =>
+            {
+                services.AddSingleton<TimeProvider>(time);
+                clusterLog.AddOutbox<ShopContext>(Options with { LeaseDuration = TimeSpan.FromHours(1) });
+            },
+            new Faults
+            {
+                AfterBulk = text =>
+                {
+                    var isRenewal = text.Contains("Lease", StringComparison.Ordinal);
+                    isRouted |= text.Contains("TopicId", StringComparison.Ordinal);
+                    return isRenewal && isRouted && stalled.TrySetResult() ? resume.Task : Task.CompletedTask;
+                },
+            });
+        await stalled.Task.WaitAsync(Token);
+
+        await context.Database.ExecuteSqlAsync($"DELETE FROM ClusterLogOutbox", Token);
+        await context.Database.ExecuteSqlAsync($"UPDATE ClusterLogOutboxLease SET Owner = NULL, Epoch = 0", Token);
+        await _shop.CommitAsync("a-new");
+        var next = await _shop.StartRelayAsync();
+        await _shop.WaitForStatusAsync(0);
+        await next.StopAsync(Token);
+        time.Skip(TimeSpan.FromHours(2));
+        resume.SetResult();
+
+        // Only the former relay can send this one, and only after its stalled round.
+        await _shop.CommitAsync("b");
+        Assert.Equal(["a-new", "b"], await _shop.DrainAsync());
+    }
+
+    private sealed class SkippingTime : TimeProvider
+    {
+        private long _skipped;
+
+        public void Skip(TimeSpan span) => Interlocked.Add(ref _skipped, (long)span.TotalSeconds * TimestampFrequency);
+
+        public override long GetTimestamp() => base.GetTimestamp() + Interlocked.Read(ref _skipped);
+    }
+
     private sealed class NextYear : TimeProvider
     {
         public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddYears(1);
