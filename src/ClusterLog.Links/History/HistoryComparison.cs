@@ -23,6 +23,8 @@ internal sealed class HistoryComparison(
     private const int WindowGrowth = 8;
     private const int ReadBytes = 64 << 10;
 
+    private readonly CompactedHistory _compacted = new();
+
     // Invariant: _first <= Offset < _end, and the offsets from _end on have no difference.
     private long _first = Math.Max(0, mirror.End - FirstWindowOffsets);
     private long _end = mirror.End;
@@ -30,6 +32,7 @@ internal sealed class HistoryComparison(
     private bool _hasMatch;
     private bool _hasUnmatched;
     private long? _undeleted;
+    private long? _reread;
 
     /// <summary>Where to fetch from the source next.</summary>
     public long Offset => _next ?? _first;
@@ -48,6 +51,7 @@ internal sealed class HistoryComparison(
         if (fetched.Outcome == FetchOutcome.Invalid || fetched.IsWithheld)
         {
             // Only the window's later records can be compared.
+            _compacted.MarkIncomplete();
             return MoveTo(Math.Max(Offset + 1, _end - 1), sourceStart: _end);
         }
 
@@ -89,6 +93,14 @@ internal sealed class HistoryComparison(
 
         var (here, start) = await ReadMirrorAsync(end);
         var config = partition.Config;
+
+        // A parent's records are also replaced by those of its children, and acks delete in any order.
+        if (protocol == LinkProtocol.Kafka && config.Cleanup.Has(CleanupPolicy.Compact)
+            && config.Splits is null && !config.WasAcked)
+        {
+            _compacted.Add(here, there, Math.Max(start, fetched.Range.Start));
+        }
+
         var allowsGaps = config.MayHaveCompacted || config.DeletesAcked || config.WasAcked || fetched.HasCompactedGap
             || !here.IsReadable || !there.IsReadable;
         foreach (var offset in here.Hashes.Keys.Union(there.Hashes.Keys).Order())
@@ -177,6 +189,19 @@ internal sealed class HistoryComparison(
         if (!_hasMatch && _undeleted is not null)
         {
             return Verdict(FetchOutcome.Truncated, $"it has a record at offset {_undeleted}, which it had deleted");
+        }
+
+        if (_compacted.Missed is { } missed)
+        {
+            if (missed == _reread)
+            {
+                return Verdict(FetchOutcome.Truncated, $"it has a record at offset {missed} that was never copied");
+            }
+
+            // The source may have compacted between two fetches, and so has removed that record too.
+            _compacted.ForgetMissed();
+            _next = _reread = missed;
+            return null;
         }
 
         if (_hasMatch || _first <= sourceStart)

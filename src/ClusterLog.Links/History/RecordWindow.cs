@@ -7,6 +7,9 @@ internal sealed class RecordWindow(long first, long end)
 {
     public Dictionary<long, int> Hashes { get; } = [];
 
+    /// <summary>The offsets of the records without a value.</summary>
+    public HashSet<long> Tombstones { get; } = [];
+
     /// <summary>The batches that overlap the range, by offset. An empty one still has its highest timestamp.</summary>
     public List<RecordBatchHeader> Batches { get; } = [];
 
@@ -29,6 +32,10 @@ internal sealed class RecordWindow(long first, long end)
             if (record.Offset >= first)
             {
                 Hashes[record.Offset] = HashOf(record);
+                if (record.Value is null)
+                {
+                    Tombstones.Add(record.Offset);
+                }
             }
         }
 

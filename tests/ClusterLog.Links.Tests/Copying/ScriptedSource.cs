@@ -116,6 +116,16 @@ internal sealed class ScriptedSource(string topic, int partitions) : ILinkSource
             }
         }
 
+        /// <summary>Replaces all records by those at the given offsets, without moving the start or the end.</summary>
+        public void Keep(long[] offsets)
+        {
+            lock (_gate)
+            {
+                _offsets.Clear();
+                _offsets.AddRange(offsets);
+            }
+        }
+
         public FetchedPartition Read(long from, int bytesMax)
         {
             lock (_gate)

@@ -183,6 +183,35 @@ public sealed class StopTests(CopierSite site)
         }
     }
 
+    [Theory]
+    [InlineData(new long[] { 0, 1, 3 }, true)]
+    [InlineData(new long[] { 3 }, true)]
+    [InlineData(new long[] { 0, 1, 3, 21 }, false)]
+    public async Task RunAsync_ReconnectedToASourceWithARecordInAGap_StopsUnlessItHasALaterOneToo(
+        long[] kept, bool stops)
+    {
+        await using var link = await StartAsync(Compacted);
+        link.Log.Append(2, gap: 18);
+        await link.CatchUpAsync();
+
+        // No fetch may see the new log on the old connection, or the reverse.
+        await link.DisposeAsync();
+        link.Log.Keep(kept);
+        link.Source.Connection = new();
+        link.Log.Append(1);
+        await link.StartAsync();
+
+        if (stops)
+        {
+            Assert.Contains("a record at offset 3 ", await link.StoppedAsync(MirrorStopReason.SourceTruncated));
+        }
+        else
+        {
+            await link.CatchUpAsync();
+            Assert.Equal(new long[] { 0, 1, 20, 21, 22 }, await link.ReadOffsetsAsync());
+        }
+    }
+
     [Fact]
     public async Task RunAsync_FinishedWorkDeleted_SkipsTheGap()
     {
