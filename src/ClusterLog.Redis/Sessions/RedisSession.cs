@@ -113,11 +113,11 @@ internal sealed class RedisSession : IConnectionOwner, IAsyncDisposable
         set
         {
             field = value;
-            _commandsBeforeInput = CommandNumber;
+            _commandsBeforeInput = CommandNumber - Deferred.Count;
         }
     }
 
-    /// <summary>Whether the current command has had to wait for others that arrived with it.</summary>
+    /// <summary>Whether the current command has had to wait for others of its connection.</summary>
     public bool IsPipelined => CommandNumber > _commandsBeforeInput + 1;
 
     public Command? LastCommand { get; set; }

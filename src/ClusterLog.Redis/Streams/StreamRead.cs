@@ -26,6 +26,8 @@ internal sealed class StreamRead(RedisSession session, ReadOptions options, Stre
     /// <summary>The id after which each stream is read; null until <c>$</c> is resolved.</summary>
     private readonly RecordId?[] _after = new RecordId?[keys.Length];
 
+    private long ArrivedAt => session.IsPipelined ? _startedAt : session.ActiveAt;
+
     private TimeSpan Left => options.Wait - session.Gateway.Time.GetElapsedTime(_startedAt);
 
     public static ValueTask RunAsync(RedisSession session, Arguments arguments)
@@ -59,7 +61,7 @@ internal sealed class StreamRead(RedisSession session, ReadOptions options, Stre
             fromEnd.ForEach(index => _after[index] = timedOut.Find(keys[index].Topic));
             foreach (var stream in _indexes.Where(stream => stream.Any(index => _after[index] is null)))
             {
-                _lookups[stream.Key] = _ends.Open(stream.Key, session.IsPipelined ? _startedAt : session.ActiveAt);
+                _lookups[stream.Key] = _ends.Open(stream.Key, ArrivedAt);
             }
         }
 
@@ -139,7 +141,9 @@ internal sealed class StreamRead(RedisSession session, ReadOptions options, Stre
         }
 
         _ends.Close(lookup);
-        return await lookup.ExcludeLaterWritesAsync(end, session.Gateway.Time, session.Abandoned);
+        var time = session.Gateway.Time;
+        end = ArrivalPoint.Find(end, time.GetUtcNow(), time.GetElapsedTime(ArrivedAt));
+        return await lookup.ExcludeLaterWritesAsync(end, time, session.Abandoned);
     }
 
     /// <summary>

@@ -89,9 +89,12 @@ public sealed class RedisOpenTransactionTests(SecureCluster secure) : IAsyncLife
         Assert.Equal(":0", await _redis.RunAsync($"XLEN {Key}"));
     }
 
-    [Fact]
-    public async Task BlockingRead_OvertakenWhileItLooksForTheEnd_GetsOnlyTheLaterEntry()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task BlockingRead_OvertakenWhileItLooksForTheEnd_GetsOnlyTheLaterEntry(int writersBroker)
     {
+        using var writer = await RespClient.ConnectAsync(_user, broker: writersBroker);
         using var reader = await RespClient.ConnectAsync(_user);
         var sessions = secure.Cluster.Services[0].GetRequiredService<RedisGateway>().Sessions;
         var session = sessions[long.Parse((await reader.RunAsync("CLIENT ID"))[1..], provider: null)];
@@ -103,11 +106,28 @@ public sealed class RedisOpenTransactionTests(SecureCluster secure) : IAsyncLife
         var reading = reader.RunAsync($"XREAD BLOCK 10000 STREAMS {Key} $");
         await UntilLeaderAsync(static led => led.Waits.Count > 0);
 
-        var id = await _redis.RunAsync($"XADD {Key} * later 1");
+        // Ids tell only the millisecond.
+        var arrivedMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        await GatewayCluster.UntilAsync(() =>
+            Task.FromResult(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() > arrivedMs + 1));
+        var id = await writer.RunAsync($"XADD {Key} * later 1");
         Assert.False(session.IsBlocked);
         await open.AbortAsync(_user.Token);
 
         Assert.Equal($"[[{Key} [[{id} [later 1]]]]]", await reading);
+    }
+
+    [Fact]
+    public async Task BlockingRead_ArrivesWhileItsConnectionsXaddWaits_StartsAfterThatEntry()
+    {
+        var key = $"{Key}:new";
+        var read = RespClient.Encode("XREAD", "BLOCK", "1", "STREAMS", key, "$");
+
+        await _redis.SendAsync(RespClient.Encode("XADD", key, "*", "n", "1") + read[..^1]);
+        await _redis.SendAsync(read[^1..]);
+
+        Assert.Matches("^[0-9]+-0$", await _redis.ReadAsync());
+        Assert.Equal("nil", await _redis.ReadAsync());
     }
 
     /// <summary>Waits until a call has set the transaction's deadline. Then clears that, and ends the wait.</summary>
