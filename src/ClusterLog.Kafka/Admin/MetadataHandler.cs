@@ -206,7 +206,7 @@ internal sealed class MetadataHandler(ClientServices services)
             hasLeader ? KafkaError.None : KafkaError.LeaderNotAvailable,
             partition.Partition,
             hasLeader ? partition.LeaderId : -1,
-            epochs.Of(partition.LeaderTerm),
+            epochs.InMetadata(partition.LeaderTerm, hasLeader),
             brokers,
             hasLeader ? [.. inSync] : [],
             [.. replicas[ReplicaHealth.Offline]]);

@@ -57,6 +57,7 @@ public sealed class RecreatedTopicTests(KafkaCluster cluster, SingleBroker singl
         Assert.Equal(Offset.Unset, consumer.Committed([partition], Patience)[0].Offset);
         AssertStored(new(partition, 0, old));
         AssertStored(new(partition, 5));
+        AssertStored(new(partition, 4, leaderEpoch: 0));
         AssertStored(new(partition, 1, single.Read(topic, 1)[0].LeaderEpoch));
 
         void AssertRefused(TopicPartitionOffset offset)
@@ -73,6 +74,30 @@ public sealed class RecreatedTopicTests(KafkaCluster cluster, SingleBroker singl
             var stored = consumer.Committed([partition], Patience)[0];
             Assert.Equal(offset.Offset, stored.Offset);
             Assert.NotEqual(old, stored.LeaderEpoch);
+        }
+    }
+
+    [Fact]
+    public async Task IdempotentProducer_ThatContinuesItsSequence_IsStoredFromItsOldestBatch()
+    {
+        var topic = await single.CreateTopicAsync();
+        await RecreateAsync(single, topic);
+        await ProduceAsync(single, topic, "new", 1);
+        using var client = single.Connect();
+
+        Assert.Equal(KafkaError.NotLeaderOrFollower, await SendAsync(sequence: 7));
+        Assert.Equal(KafkaError.NotLeaderOrFollower, await SendAsync(sequence: 8));
+        Assert.Equal(KafkaError.None, await SendAsync(sequence: 7));
+        Assert.Equal(KafkaError.None, await SendAsync(sequence: 8));
+
+        // It was never stored here, so it must not pass as a duplicate. A gap is reported at the second attempt.
+        Assert.Equal(KafkaError.NotEnoughReplicas, await SendAsync(sequence: 6));
+        Assert.Equal(KafkaError.OutOfOrderSequenceNumber, await SendAsync(sequence: 6));
+
+        async Task<KafkaError> SendAsync(int sequence)
+        {
+            var request = RawClient.Produce(topic, RawClient.Batch(producer: 42, sequence: sequence));
+            return (await client.AskAsync<ProduceResponse>(request)).Topics[0].Partitions[0].Error;
         }
     }
 

@@ -22,13 +22,14 @@ internal static class ForeignPositions
                 continue;
             }
 
-            if (topic.Epochs.Excludes(offset.LeaderEpoch))
-            {
-                foreign.Add(index);
-            }
-            else if (offset.LeaderEpoch < 0)
+            // No record has epoch 0, and Sarama commits it in place of none.
+            if (offset.LeaderEpoch <= 0)
             {
                 withoutEpoch.Add((index, offset.Offset, topic.Partitions[offset.Partition]));
+            }
+            else if (topic.Epochs.Excludes(offset.LeaderEpoch))
+            {
+                foreign.Add(index);
             }
         }
 

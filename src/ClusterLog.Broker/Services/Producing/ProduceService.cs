@@ -101,6 +101,8 @@ internal sealed class ProduceService(ClientServices services)
 
     private void PostWhenValidated(ServiceRequest request, ProduceWork work, bool isFromKafka)
     {
+        work.MayContinueSequence = isFromKafka
+            && services.Metadata.Snapshot.Topics.GetValueOrDefault(work.Address.Topic)?.Epochs.Generation > 0;
         if (work.Address.Config.Splits is { } splits)
         {
             // The parent's fence judges a batch that names its count, so its keys need not delay the split.

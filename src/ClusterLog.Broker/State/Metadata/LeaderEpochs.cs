@@ -31,6 +31,12 @@ internal readonly record struct LeaderEpochs(int Generation)
         return First + (int)Math.Min(term, RangeSize - 1);
     }
 
+    /// <summary>
+    /// The epoch that Metadata reports; -1 for none. librdkafka checks its position only when the epoch rises, and
+    /// gives up if there is no leader then. So a re-created topic shows an epoch only together with its leader.
+    /// </summary>
+    public int InMetadata(ulong term, bool hasLeader) => hasLeader || Generation == 0 ? Of(term) : -1;
+
     /// <summary>Whether a client's epoch provably comes from another topic. A negative one means none.</summary>
     public bool Excludes(int epoch) => Generation > 0 && epoch >= 0 && epoch / RangeSize != Generation;
 }

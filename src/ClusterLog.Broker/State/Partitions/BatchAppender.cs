@@ -72,7 +72,7 @@ internal sealed class BatchAppender : IPartitionFeature
 
         var check = work.HoldsLetters
             ? _deduplication.CheckLetters(work.Header)
-            : _resumption.Review(_partition, Producers, _deduplication, work.Header);
+            : _resumption.Review(_partition, Producers, _deduplication, work);
         if (check.Code != ErrorCode.None)
         {
             _gate.Refuse(work, check);

@@ -72,6 +72,9 @@ internal sealed partial class ProduceWork : Proposal, IMessageIdWork
     /// <summary>The count by which the producer has placed the records; 0 or less if it has named none.</summary>
     public int PartitionCount { get; set; }
 
+    /// <summary>Whether its sequence may continue that of an earlier topic. Kafka producers go by the name.</summary>
+    public bool MayContinueSequence { get; set; }
+
     /// <summary>The message ids, one for each record and the default for those without; null where the batch has none.</summary>
     public KeyDigest[]? MessageIds { get; set; }
 
@@ -250,6 +253,7 @@ internal sealed partial class ProduceWork : Proposal, IMessageIdWork
         (Tenant, FreesSpace, Inherited) = (null, false, null);
         HasMetPace = false;
         PartitionCount = 0;
+        MayContinueSequence = false;
         home?.Add(this);
     }
 

@@ -7,7 +7,8 @@ using ClusterLog.Replication.Shards;
 namespace ClusterLog.Broker.State.Partitions;
 
 /// <summary>
-/// Decides at which sequence an unknown producer continues, in a partition that evicts producers. Leader only.
+/// Decides at which sequence an unknown producer continues, in a partition that evicts producers or whose topic has
+/// replaced the one that the producer wrote to. Leader only.
 /// </summary>
 /// <remarks>
 /// Kafka takes the first batch that it sees. If an earlier batch is still being retried, the two change places. Here
@@ -28,13 +29,13 @@ internal sealed class ProducerResumption
     private Term _trackingProposedIn;
 
     /// <summary>
-    /// Judges a batch as <see cref="Deduplication"/> does, unless its producer may have been evicted.
+    /// Judges a batch as <see cref="Deduplication"/> does, unless its producer may continue from elsewhere.
     /// </summary>
-    public SequenceCheck Review(
-        Partition partition, ProducerTable table, Deduplication known, in RecordBatchHeader batch)
+    public SequenceCheck Review(Partition partition, ProducerTable table, Deduplication known, ProduceWork work)
     {
         var replica = partition.Replica;
-        if (!table.MayHaveEvicted || !known.IsUnknown(batch.ProducerId)
+        var batch = work.Header;
+        if (!(table.MayHaveEvicted || work.MayContinueSequence) || !known.IsUnknown(batch.ProducerId)
             || replica.Services.FeatureLevel() < FeatureLevel.Resilience)
         {
             return known.Check(batch);
@@ -48,7 +49,7 @@ internal sealed class ProducerResumption
 
         return SequenceCheck.Refuse(
             ErrorCode.LeaderNotAvailable,
-            $"{partition.Address} has evicted idle producers, and does not know producer {batch.ProducerId}. "
+            $"{partition.Address} has no state for producer {batch.ProducerId}. "
             + "Retry from the oldest unacknowledged batch to continue.");
     }
 

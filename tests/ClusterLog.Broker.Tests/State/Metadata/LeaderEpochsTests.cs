@@ -15,6 +15,13 @@ public sealed class LeaderEpochsTests
         _state = _state with { FeatureLevel = FeatureLevel.TopicEpochs };
     }
 
+    [Theory]
+    [InlineData(0, false, 3)]
+    [InlineData(1, false, -1)]
+    [InlineData(1, true, LeaderEpochs.RangeSize + 3)]
+    public void InMetadata_OfARecreatedTopic_ComesOnlyWithALeader(int generation, bool hasLeader, int expected) =>
+        Assert.Equal(expected, new LeaderEpochs(generation).InMetadata(term: 3, hasLeader));
+
     [Fact]
     public void Create_AfterEachDeletion_GetsHigherEpochsThanAnyBefore()
     {
