@@ -70,8 +70,11 @@ internal static class DiskFaults
     {
         var broker = strike.Cluster[strike.Broker];
         await using var down = await broker.TakeDownAsync(inOrder: true);
+
+        // A broker that has lost both copies of its keyring rightly waits for an operator.
+        var spared = strike.Random.Next(2) == 0 ? "KEYRING" : "KEYRING.copy";
         var files = Directory.GetFiles(broker.Place.Data, "*", SearchOption.AllDirectories)
-            .Where(static path => new FileInfo(path).Length > 0)
+            .Where(path => new FileInfo(path).Length > 0 && Path.GetFileName(path) != spared)
             .Order(StringComparer.Ordinal)
             .ToArray();
         var flips = strike.Random.Next(1, FlipsMax + 1);
