@@ -128,11 +128,14 @@ public sealed class AuditTests
     }
 
     [Theory]
-    [InlineData(0, false, false)]
-    [InlineData(1, false, true)]
-    [InlineData(1, true, false)]
-    public void Compaction_ByAnotherPartition_NeedsAGrowth(int laterPartition, bool isGrown, bool isLost)
+    [InlineData(0, false, false, false)]
+    [InlineData(1, false, false, true)]
+    [InlineData(1, true, false, false)]
+    [InlineData(1, false, true, false)]
+    public void Compaction_ByAnotherPartition_NeedsAGrowthOrTheLastRelease(
+        int laterPartition, bool isGrown, bool isUpgraded, bool isLost)
     {
+        _rules.IsUpgraded = isUpgraded;
         _rules.Topic["cleanup"] = "compact";
         Send(entry => entry with { Key = "k" }, isStored: false);
         Send(entry => entry with { Key = "k" }, partition: laterPartition);

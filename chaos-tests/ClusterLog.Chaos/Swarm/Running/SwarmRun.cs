@@ -28,8 +28,10 @@ internal sealed class SwarmRun(Situation situation, SwarmSettings settings, Time
     private bool LosesPower => settings.Existing is not null
         || situation.Of(FeatureKind.Fault).Any(static fault => NemesisTable.PowerLosses.Contains(fault.Name));
 
+    private bool IsUpgraded => situation.Of(FeatureKind.Release).Count > 0;
+
     // The last release lacks the setting.
-    private bool HasEmptyMarkers => situation.Of(FeatureKind.Release).Count == 0
+    private bool HasEmptyMarkers => !IsUpgraded
         && situation.Of(FeatureKind.Broker).Any(static setting => setting.Name == SettingFeatures.EmptyMarkers);
 
     public async Task<SwarmResult> RunAsync(CancellationToken cancellationToken)
@@ -115,6 +117,7 @@ internal sealed class SwarmRun(Situation situation, SwarmSettings settings, Time
             Topic = setup.TopicSettings,
             Queue = setup.QueueSettings,
             HasFaults = HasFaults,
+            IsUpgraded = IsUpgraded,
             PowerLossesEnd = LosesPower ? TimeSpan.MaxValue : TimeSpan.Zero,
         };
         var lane = new LaneContext
