@@ -13,6 +13,10 @@ precompiled=$scratch/precompiled
 # without W^X, and with only the hottest methods optimized (4,096 calls), they need a fifth less.
 runtime_settings=(DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=0x1000)
 
+# The simulator computes for minutes, so profiling pays. It allocates much, and each GC stops all its threads.
+simulator_settings=(DOTNET_TieredCompilation=1 DOTNET_TieredPGO=1 DOTNET_TC_CallCountThreshold=0x100
+  DOTNET_GCgen0size=0x8000000)
+
 # The one build that tests, scenarios, packages and the site all use.
 build() {
   # The compiler gains only from the first of the runtime settings.
@@ -35,9 +39,9 @@ use_precompiled() {
   await_job precompile && export CLUSTERLOG_TOOLS=$precompiled
 }
 
-# build_releases VERSION...: a compiler server of their own keeps a job's low priority away from other builds.
+# build_releases VERSION...
 build_releases() {
-  check "release $* builds" env -u DOTNET_TC_CallCountThreshold SharedCompilationId=clusterlog-releases \
+  check "release $* builds" env -u DOTNET_TC_CallCountThreshold \
     timeout 3600 "$python" chaos-tests/harness/versions.py "$@"
 }
 
@@ -81,6 +85,7 @@ simulator() {
 
 # check_seeds NAME OPTION...: a failure's replay command is repeated in the result.
 check_seeds() {
+  local -x "${simulator_settings[@]}"
   check "$1" simulator run "${@:2}" && return
   local line
   grep -aw replay "$scratch/check.log" | head -n 5 | while IFS= read -r line; do
