@@ -3,27 +3,21 @@
 
 Needs `prometheus` on the PATH, confluent-kafka and pika.
 """
-import contextlib
 import json
 import math
-import pathlib
 import subprocess
-import tempfile
-import urllib.parse
-import urllib.request
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from typing import Any
 
 import cluster as harness
 import confluent_kafka
 import dev_server
 import pika
-from cluster import say, wait_for
+import prometheus
+from cluster import say
 
-MONITORING = harness.ROOT / "deploy/monitoring"
 BASE = harness.PORT_BASE
-SOURCE_BASE, PROMETHEUS_PORT = BASE + 30, BASE + 60
-BROKERS = 3
+SOURCE_BASE = BASE + 30
 RECORDS_PER_SECOND = 4
 
 # Shorter than a load, so that what preceded it is in no rate.
@@ -41,7 +35,7 @@ def main() -> None:
 
 
 def check(protocol: str, load: Callable[[int], int], seconds: int) -> None:
-    with dev_server.running("--link-allow", "127.0.0.1"), prometheus():
+    with dev_server.running("--link-allow", "127.0.0.1"), prometheus.running("10s"):
         create_idle_resources()
         received = load(seconds)
         assert received > 0, f"the {protocol} client received nothing"
@@ -50,7 +44,7 @@ def check(protocol: str, load: Callable[[int], int], seconds: int) -> None:
         empty = [f"{title}: {expression}" for title, expression in queries if not has_data(expression)]
         assert not empty, f"no data under {protocol} clients:\n" + "\n".join(empty)
 
-        rules = [rule for group in ask("rules")["groups"] for rule in group["rules"]]
+        rules = [rule for group in prometheus.ask("rules")["groups"] for rule in group["rules"]]
         failing = [rule["name"] for rule in rules if rule["health"] != "ok"]
         assert rules and not failing, f"rules that Prometheus cannot evaluate: {failing}"
         assert not alerts("firing"), f"alerts on a healthy cluster: {alerts('firing')}"
@@ -103,51 +97,19 @@ def amqp_load(seconds: int) -> int:
 
 def dashboard_queries() -> list[tuple[str, str]]:
     """Each panel's title and query, with the values that Grafana would give its variables."""
-    panels = json.loads((MONITORING / "dashboard.json").read_text())["panels"]
+    panels = json.loads((prometheus.MONITORING / "dashboard.json").read_text())["panels"]
     return [(panel["title"], target["expr"].replace("$instance", ".*").replace("$__rate_interval", RATE_INTERVAL))
             for panel in panels for target in panel.get("targets", [])]
 
 
 def has_data(expression: str) -> bool:
-    return any(math.isfinite(float(sample["value"][1])) for sample in query(expression))
+    return any(math.isfinite(float(sample["value"][1])) for sample in prometheus.query(expression))
 
 
 def alerts(state: str) -> list[str]:
     """The alerts that have been in a state since Prometheus started."""
-    samples = query(f'last_over_time(ALERTS{{alertstate="{state}"}}[1d])')
+    samples = prometheus.query(f'last_over_time(ALERTS{{alertstate="{state}"}}[1d])')
     return sorted({sample["metric"]["alertname"] for sample in samples})
-
-
-@contextlib.contextmanager
-def prometheus() -> Iterator[None]:
-    """Runs Prometheus with the shipped rules, until the block ends."""
-    harness.refuse_used([PROMETHEUS_PORT])
-    targets = [f"127.0.0.1:{BASE + 10 * broker + 2}" for broker in range(BROKERS)]
-    with tempfile.TemporaryDirectory(prefix="clusterlog-prometheus-") as folder:
-        config = pathlib.Path(folder, "prometheus.yaml")
-        config.write_text(json.dumps({
-            "global": {"scrape_interval": "10s", "evaluation_interval": "10s"},
-            "rule_files": [str(MONITORING / "alerts.yaml")],
-            "scrape_configs": [{"job_name": "clusterlog", "static_configs": [{"targets": targets}]}],
-        }))
-        server = subprocess.Popen([
-            "prometheus", f"--config.file={config}", f"--storage.tsdb.path={folder}/data", "--log.level=warn",
-            f"--web.listen-address=127.0.0.1:{PROMETHEUS_PORT}"])
-        try:
-            wait_for("the start of Prometheus", lambda: harness.listens(PROMETHEUS_PORT), 120, 0.2)
-            yield
-        finally:
-            server.kill()
-            server.wait()
-
-
-def query(expression: str) -> list[Any]:
-    return ask("query?" + urllib.parse.urlencode({"query": expression}))["result"]
-
-
-def ask(path: str) -> Any:
-    with urllib.request.urlopen(f"http://127.0.0.1:{PROMETHEUS_PORT}/api/v1/{path}", timeout=60) as response:
-        return json.load(response)["data"]
 
 
 def cli(port: int, *arguments: str) -> None:

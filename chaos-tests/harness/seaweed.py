@@ -1,6 +1,7 @@
 """A SeaweedFS S3 server on loopback, started with `weed` from PATH."""
 import os
 import pathlib
+import re
 import subprocess
 import time
 import urllib.error
@@ -11,6 +12,7 @@ class Seaweed:
     """Uses eight ports from `port`. Give `env` to the processes that use the store, at s3://`bucket`."""
 
     bucket = "clusterlog"
+    location = f"s3://{bucket}"
 
     def __init__(self, directory, port):
         self.directory, self.port, self.process = pathlib.Path(directory).resolve(), port, None
@@ -57,6 +59,14 @@ class Seaweed:
         """Sends an unsigned request for a path in the bucket, and returns the open response."""
         request = urllib.request.Request(f"{self.endpoint}/{self.bucket}{path}", body, {"Content-Type": "application/octet-stream"}, method=method)
         return urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=30)
+
+    def segment_bytes(self, prefix: str) -> int:
+        with self.request(f"?list-type=2&prefix={prefix}") as listing:
+            return sum(map(int, re.findall(rb"(?s)\.seg</Key>.*?<Size>(\d+)", listing.read())))
+
+    def has_unfinished_uploads(self) -> bool:
+        with self.request("?uploads") as listing:
+            return b"<Upload>" in listing.read()
 
     def _is_writable(self):
         for path, method, body in ("", "PUT", None), ("/probe", "PUT", b"probe"), ("/probe", "DELETE", None):

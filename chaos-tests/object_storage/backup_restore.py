@@ -4,7 +4,8 @@
 The load has a consumer group, queues, dead letters, transactions, tiered storage, compaction and cleanup=acked.
 A broker is killed during the last backup.
 After the restore the same applications finish the work: no order may be skipped, and no transaction may take effect twice.
-With --s3, the backup goes to SeaweedFS, and the clusters and the backup are encrypted.
+With --s3, the backup goes to SeaweedFS, and with --azure to Azurite, with an account key.
+The clusters and the backup are then encrypted.
 """
 import concurrent.futures
 import contextlib
@@ -21,6 +22,7 @@ import tempfile
 import time
 
 import cluster as harness
+from azurite import Azurite
 from cluster import Cluster, say, wait_for
 from seaweed import Seaweed
 
@@ -139,15 +141,20 @@ def main():
     parser.add_argument("--rate", type=int, default=500, help="orders per second")
     parser.add_argument("--brokers", type=int, default=5, help="size of the new cluster")
     parser.add_argument("--s3", action="store_true")
+    parser.add_argument("--azure", action="store_true")
     arguments = parser.parse_args()
+    is_remote = arguments.s3 or arguments.azure
     harness.build("chaos-tests/ClusterLog.TaskWorker")
     with contextlib.ExitStack() as stack:
         folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="clusterlog-backup-")))
         extra, location = COMPACT_OFTEN, [str(folder / "backups")]
-        if arguments.s3:
-            os.environ.update(stack.enter_context(Seaweed(folder / "weed", harness.PORT_BASE + 90)).env)
+        if is_remote:
+            place = (folder / "store", harness.PORT_BASE + 90)
+            store = stack.enter_context(Azurite(*place, "key") if arguments.azure else Seaweed(*place))
+            os.environ.update(store.env)
             (key := folder / "key").write_text(secrets.token_hex(32))
-            extra, location = (*extra, "--set", f"Encryption.KeyFile={key}"), [f"s3://{Seaweed.bucket}/prod", "--key-file", str(key)]
+            extra = (*extra, "--set", f"Encryption.KeyFile={key}")
+            location = [f"{store.location}/prod", "--key-file", str(key)]
         expected = back_up(arguments, extra, folder / "old", location)
         destroyed_at = datetime.datetime.now(datetime.UTC)
         tiered = len(list(folder.glob("old/**/*.seg")))
@@ -158,7 +165,7 @@ def main():
             say(cluster.cli("backup", "restore", "--from", *location))
             compare(cluster, *expected, destroyed_at)
             require(any(folder.glob("new/**/*.seg")), "the restored history is in the new object store")
-            if arguments.s3:
+            if is_remote:
                 plain = subprocess.run(cluster.command("backup", "create", "--to", location[0]), capture_output=True, text=True, check=False)
                 require(plain.returncode == 1 and "--key-file" in plain.stderr, "an unencrypted backup of encrypted data is refused")
     say("PASSED")

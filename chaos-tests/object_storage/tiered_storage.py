@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""A topic of ten times its local retention is read back whole through broker kills and outages of SeaweedFS.
+"""A topic of ten times its local retention is read back whole through broker kills and outages of the object store.
 
-Needs `weed` on PATH. Also checks that a replaced disk gets only the local tail, and that no orphan remains.
+The store is SeaweedFS, which needs `weed` on PATH, or with --azure, Azurite and a managed identity.
+Also checks that a replaced disk gets only the local tail, and that no orphan remains.
 """
 import hashlib
 import re
@@ -12,6 +13,7 @@ import tempfile
 import threading
 
 import cluster as harness
+from azurite import Azurite
 from cluster import Cluster, say, wait_for
 from seaweed import Seaweed
 
@@ -31,16 +33,6 @@ def total(cluster, metric):
 def errors(cluster, operation):
     pages = "".join(cluster.http(broker, "/metrics") or "" for broker in cluster.ids())
     return sum(map(float, re.findall(rf'{PREFIX}errors_total{{.*"{operation}".*}} (\S+)', pages)))
-
-
-def stored_bytes(store):
-    with store.request("?list-type=2&prefix=data/") as listing:
-        return sum(map(int, re.findall(rb"(?s)\.seg</Key>.*?<Size>(\d+)", listing.read())))
-
-
-def has_unfinished_uploads(store):
-    with store.request("?uploads") as listing:
-        return b"<Upload>" in listing.read()
 
 
 def kill_leader(cluster, wipe=False):
@@ -102,14 +94,18 @@ def read(cluster, store, count):
 def main():
     parser = harness.parser(__doc__)
     parser.add_argument("--local-mib", type=int, default=100, help="local retention, at least 16 (default 100)")
-    local_mib = parser.parse_args().local_mib
+    parser.add_argument("--azure", action="store_true")
+    arguments = parser.parse_args()
+    local_mib = arguments.local_mib
     if local_mib < 16:
         parser.error("--local-mib must be at least 16")
     harness.build()
     harness.refuse_used(range(harness.PORT_BASE + 40, harness.PORT_BASE + 48))
-    extra = ["--tiered-storage", f"s3://{Seaweed.bucket}/data", "--set", "TieredStorage.CollectInterval=1s"]
-    with (tempfile.TemporaryDirectory(prefix="clusterlog-weed-") as folder, Seaweed(folder, harness.PORT_BASE + 40) as store,
-          Cluster(extra=extra, environment_of=lambda _: store.env) as cluster):
+    port = harness.PORT_BASE + 40
+    with (tempfile.TemporaryDirectory(prefix="clusterlog-store-") as folder,
+          Azurite(folder, port, "identity") if arguments.azure else Seaweed(folder, port) as store,
+          Cluster(extra=["--tiered-storage", f"{store.location}/data", "--set", "TieredStorage.CollectInterval=1s"],
+                  environment_of=lambda _: store.env) as cluster):
         cluster.cli("topic", "create", TOPIC, "--partitions", "1", "--replicas", "3",
                     "--config", "remote.storage=true", "--config", f"local.retention.bytes={local_mib}MiB")
         count = 10 * local_mib * LINES_PER_MIB
@@ -119,9 +115,11 @@ def main():
         copied = cluster.metric(wiped, "clusterlog_broker_wal_bytes_total") / (1 << 20)
         assert 0 < copied < 2 * local_mib, f"the new replica copied {copied:.0f} MiB"
         say(f"the new replica copied {copied:.0f} MiB of {10 * local_mib}")
-        wait_for("orphans being deleted", lambda: stored_bytes(store) == total(cluster, "size_bytes"), 120, 0.2)
+        wait_for("orphans being deleted",
+                 lambda: store.segment_bytes("data/") == total(cluster, "size_bytes"), 120, 0.2)
         cluster.cli("topic", "delete", TOPIC, "--yes")
-        wait_for("the store being empty", lambda: not stored_bytes(store) and not has_unfinished_uploads(store), 120, 0.2)
+        wait_for("the store being empty",
+                 lambda: not store.segment_bytes("data/") and not store.has_unfinished_uploads(), 120, 0.2)
     print("ok")
 
 

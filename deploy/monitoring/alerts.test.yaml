@@ -16,6 +16,19 @@ tests:
         exp_samples:
           - {labels: '{alertname="ClusterLogBrokerDown", instance="b"}', value: 1}
 
+  - name: partitions that no broker can reach, and a broker that is cut off
+    interval: 1m
+    input_series:
+      - {series: 'clusterlog_broker_partitions_offline{job="down", instance="a"}', values: "0 2x10"}
+      - {series: 'clusterlog_broker_partitions_offline{job="down", instance="b"}', values: "0 2x10"}
+      - {series: 'clusterlog_broker_partitions_offline{job="cut", instance="a"}', values: "0 5x10"}
+      - {series: 'clusterlog_broker_partitions_offline{job="cut", instance="b"}', values: "0x11"}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="ClusterLogPartitionsOffline", job="down"}', value: 1}
+
   - name: states of groups and directories
     interval: 1m
     input_series:

@@ -29,6 +29,15 @@ groups:
           summary: Partitions on {{ $labels.instance }} have had no leader for {{ $value | humanizeDuration }}.
           runbook: docs/operations/alerts.md#clusterlognoleader
 
+      # The minimum leaves out a broker that is cut off from the others.
+      - alert: ClusterLogPartitionsOffline
+        expr: min by (job) (clusterlog_broker_partitions_offline) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: All replicas of {{ $value }} partitions are on brokers that are down.
+          runbook: docs/operations/alerts.md#clusterlogpartitionsoffline
+
       - alert: ClusterLogUnderReplicated
         expr: clusterlog_broker_groups_under_replicated > 0
         for: 10m

@@ -52,6 +52,7 @@ internal sealed class BrokerGaugeReader(BrokerParts parts, MetricsSurvey survey,
             FeatureLevel = metadata.FeatureLevel,
             IsUpgradeHeld = FeatureGate.AwaitsFinalize(metadata),
             BrokenPaths = parts.Checks.Paths.Broken.Count(path => path.From == parts.Options.BrokerId),
+            PartitionsOffline = CountOffline(metadata),
             GroupsDiverged = parts.Checks.Diverged,
             DivergenceFound = parts.Checks.Disputes.Found,
             Registry = GaugeSchemas(metadata.Schemas),
@@ -70,6 +71,21 @@ internal sealed class BrokerGaugeReader(BrokerParts parts, MetricsSurvey survey,
             Directories = DirectoryGauges.Of(parts.Storage),
             Peers = [.. parts.Mesh.Status.Select(GaugePeer)],
         };
+    }
+
+    // No replica is left to report that such a partition has no leader.
+    private int CountOffline(MetadataSnapshot metadata)
+    {
+        var connected = metadata.Brokers.Keys
+            .Where(broker => broker == parts.Options.BrokerId || parts.Mesh.IsConnected(new(broker)))
+            .ToList();
+        if (connected.Count == metadata.Brokers.Count)
+        {
+            return 0;
+        }
+
+        return metadata.ByGroup.Values.Count(
+            partition => connected.TrueForAll(broker => partition.RunningOn(broker).IsNone));
     }
 
     private static PeerGauges GaugePeer(PeerStatus peer) => new(

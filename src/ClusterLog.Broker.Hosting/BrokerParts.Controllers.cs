@@ -193,8 +193,9 @@ internal sealed partial class BrokerParts
             () => Shards.PostToAll(new ClockChangedWork()),
             logger);
         events.Connected = Clocks.OnPeerUp;
-        Health.ClockProblem = () => Clocks.Problem;
-        Health.LinkProblems = () => Mesh.Status.Select(static peer => peer.Problem).OfType<string>();
+        var problems = new BrokerProblems(this);
+        Health.CheckProblems = problems.Find;
+        Clients.StatusDetails = new(Clients, Survey, problems.FindInTls);
         events.Attach(
             Shards,
             Mesh,

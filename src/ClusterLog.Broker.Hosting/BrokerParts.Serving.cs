@@ -114,7 +114,7 @@ internal sealed partial class BrokerParts
             Metadata, MetadataService, Clients.CatalogPeers, Time, loggers.CreateLogger(LogCategories.BrokerHost))
         {
             Snapshots = new(Metadata, MetadataService, Clients.Clock),
-            Guard = new QueueEndGuard(Clients).RequireNothingOwedAsync,
+            Guard = (command, token) => new QueueEndGuard(Clients).AllowsAsync(command, waits: false, token),
         };
         LimitRaiser = new(Metadata, MetadataService, Options, Time, loggers.CreateLogger(LogCategories.BrokerHost));
         Letters = new LetterBox(

@@ -240,8 +240,6 @@ internal sealed partial class BrokerParts : IAsyncDisposable
         CreateMembership(loggers);
         AuditBuffers = AuditSetup.NewBuffers(Options, Metrics, Time, loggers, () => Metadata.Snapshot);
         CreateClients(logger);
-        Health.CheckProblems = Moves.AddWarningsTo(
-            () => Checks.DescribeProblems().Concat(Clients.RetiredQueues.Warnings).Concat(Balancer.Warnings));
         Clients.Links = new(Clients, loggers, Fail);
         Clients.Moves = Moves;
         Clients.CanReach = Checks.CanReach;

@@ -3,6 +3,7 @@ using ClusterLog.Broker.Controllers.Paths;
 using ClusterLog.Broker.Controllers.Repair;
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Messages;
 using ClusterLog.Protocol.Text;
 using ClusterLog.Replication.Foundation.Threads;
 using ClusterLog.Replication.Peers;
@@ -89,15 +90,35 @@ internal sealed class ClusterChecks : IAsyncDisposable
     public bool CanReach(int broker) =>
         broker == _broker || (_peers.IsConnected(new(broker)) && !Probe.Closed.Contains(broker));
 
-    public IEnumerable<string> DescribeProblems()
+    public IEnumerable<HealthProblem> FindProblems()
     {
+        foreach (var path in Paths.Warnings)
+        {
+            yield return new(ProblemKind.PathBroken, path);
+        }
+
+        var saturated = Links().Select(static peer => peer.Problem).OfType<string>();
+        foreach (var link in SlowLinks.Warnings.Concat(saturated))
+        {
+            yield return new(ProblemKind.NetworkSlow, link);
+        }
+
         var named = Disputes.Disputed.Take(DisputesNamedMax).ToArray();
-        var problems = Paths.Warnings.Concat(SlowLinks.Warnings)
-            .Concat(named.Select(static partition => partition.Dispute!.Advise(partition)));
+        foreach (var partition in named)
+        {
+            yield return new(ProblemKind.ReplicasDiverged, partition.Dispute!.Advise(partition))
+            {
+                Topic = partition.Topic,
+                Partition = partition.Partition,
+            };
+        }
+
         var count = Diverged;
-        return count > named.Length
-            ? problems.Append($"the replicas of {HumanFormat.Count(count, "partition")} have diverged")
-            : problems;
+        if (count > named.Length)
+        {
+            yield return new(
+                ProblemKind.ReplicasDiverged, $"the replicas of {HumanFormat.Count(count, "partition")} have diverged");
+        }
     }
 
     /// <summary>Null if the broker does not answer in time.</summary>

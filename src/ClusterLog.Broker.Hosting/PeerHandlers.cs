@@ -51,7 +51,7 @@ internal static class PeerHandlers
             .Add(GatewayQuestions.Call, question => clients.GatewayQuestions.AnswerAsync(question))
             .Add(PauseLink.Call, (_, question, token) => new PauseLink(clients).AnswerAsync(question, token))
             .Add(OffsetCopyLink.Call, new OffsetCopyLink(clients).AnswerAsync)
-            .Add(RetiredQueues.Call, clients.RetiredQueues.AnswerAsync)
+            .Add(OwedLetterProbe.Call, new OwedLetterProbe(clients).AnswerAsync)
             .Add(ShareLeaders.Call, new ShareLeaders(clients).AnswerAsync);
         clients.Transactions.Link.AddHandlers(router);
         clients.Links.AddHandlers(router);

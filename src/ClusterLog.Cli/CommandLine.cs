@@ -35,6 +35,7 @@ internal sealed class CommandLine
             ("schema", SchemaCommand.Create),
             ("group", GroupCommand.Create),
             ("transaction", TransactionCommand.Create),
+            ("why", WhyCommand.Create),
         ]),
         ("Queues and routing",
         [
@@ -57,6 +58,7 @@ internal sealed class CommandLine
         ]),
         ("Running a cluster",
         [
+            ("doctor", DoctorCommand.Create),
             ("cluster", ClusterCommand.Create),
             ("broker", BrokerCommand.Create),
             ("partition", PartitionCommand.Create),
@@ -65,6 +67,7 @@ internal sealed class CommandLine
             ("backup", BackupCommand.Create),
             ("link", LinkCommand.Create),
             ("bench", BenchCommand.Create),
+            ("support-bundle", SupportBundleCommand.Create),
         ]),
         ("Security",
         [

@@ -18,6 +18,12 @@ internal static class ExitCode
     /// <summary><c>schema check</c> found that the schema is incompatible.</summary>
     public const int Incompatible = 3;
 
+    /// <summary>The worst finding of <c>doctor</c> is a warning.</summary>
+    public const int Warnings = 3;
+
+    /// <summary><c>doctor</c> found a critical problem.</summary>
+    public const int Critical = 4;
+
     /// <summary>
     /// Ctrl-C or SIGTERM ended the command before its work was complete (128 + SIGINT, as shells count).
     /// </summary>

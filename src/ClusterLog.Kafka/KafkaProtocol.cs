@@ -37,7 +37,13 @@ internal sealed class KafkaProtocol : IClientProtocol
 
     public FrozenDictionary<short, KafkaApi> Apis { get; }
 
-    public FramedConnection Accept(ConnectionContext transport) => new KafkaConnection(transport, Apis, _services);
+    public RemovedClients RemovedClients { get; } = new();
+
+    /// <exception cref="InvalidDataException">The broker does not serve that API.</exception>
+    public KafkaApi GetApi(short key) =>
+        Apis.GetValueOrDefault(key) ?? throw new InvalidDataException($"API {key} is not supported");
+
+    public FramedConnection Accept(ConnectionContext transport) => new KafkaConnection(transport, this, _services);
 
     private KafkaApi[] Session() =>
     [

@@ -16,9 +16,6 @@ namespace ClusterLog.ObjectStorage;
 internal sealed class S3ObjectStore(
     string bucket, string prefix, string? endpoint, string? region, AWSCredentials? credentials) : IObjectStore
 {
-    // S3 allows 10,000 parts of at least 5 MiB.
-    private const int PartBytes = 5 << 20;
-
     // Includes the SDK's retries and the body of the response, which its own timeout does not.
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(60);
 
@@ -37,27 +34,9 @@ internal sealed class S3ObjectStore(
     public async Task PutAsync(string key, IAsyncEnumerable<ReadOnlyMemory<byte>> chunks, CancellationToken cancellationToken)
     {
         var upload = new S3Upload(this, bucket, prefix, key);
-        var (buffer, length) = (ObjectBuffers.Pool.Rent(PartBytes), 0);
         try
         {
-            await foreach (var chunk in chunks.WithCancellation(cancellationToken))
-            {
-                for (var rest = chunk; !rest.IsEmpty;)
-                {
-                    if (length == PartBytes)
-                    {
-                        await upload.PutPartAsync(buffer, length, cancellationToken);
-                        length = 0;
-                    }
-
-                    var count = Math.Min(rest.Length, PartBytes - length);
-                    rest[..count].CopyTo(buffer.AsMemory(length));
-                    rest = rest[count..];
-                    length += count;
-                }
-            }
-
-            await upload.FinishAsync(buffer, length, cancellationToken);
+            await PartWriter.WriteAsync(upload, chunks, cancellationToken);
         }
         catch (Exception error) when (upload.Id is { } id && error is not (IOException or OperationCanceledException))
         {
@@ -65,10 +44,6 @@ internal sealed class S3ObjectStore(
             // The caller needs that error, not one of this cleanup.
             await AbortAsync(key, id, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
-        }
-        finally
-        {
-            ObjectBuffers.Pool.Return(buffer);
         }
     }
 

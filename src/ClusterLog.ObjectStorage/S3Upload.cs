@@ -6,7 +6,7 @@ using Amazon.S3.Model;
 namespace ClusterLog.ObjectStorage;
 
 /// <summary>Writes one object: in a single request, or as a multipart upload once it has a second part.</summary>
-internal sealed class S3Upload(S3ObjectStore store, string bucket, string prefix, string key)
+internal sealed class S3Upload(S3ObjectStore store, string bucket, string prefix, string key) : IUpload
 {
     private readonly List<PartETag> _parts = [];
 

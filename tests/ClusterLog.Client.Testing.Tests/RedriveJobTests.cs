@@ -169,6 +169,26 @@ public sealed class RedriveJobTests : IAsyncLifetime
     }
 
     [Fact(Timeout = TimeoutMs)]
+    public async Task Redrive_CopiesIntoATopicThatIsFullByAge_FailsAfterTheRequestTimeoutAndKeepsTheLetter()
+    {
+        await CreateAsync();
+        await KillAsync("a");
+        await _client.Admin.AlterTopicAsync(Name, Parse("depth.age=1s"), Token);
+        await UntilFullAsync();
+        await using var client = _cluster.CreateClient(
+            static options => options.RequestTimeout = TimeSpan.FromSeconds(5));
+        var inThisProcess = new RedriveOptions { Copies = true, Where = static _ => true };
+
+        var error = await Assert.ThrowsAsync<ClusterLogException>(
+            () => client.Admin.RedriveAsync(Name, inThisProcess, Token));
+
+        // The broker's refusal itself: an expired delivery timeout would wrap it.
+        Assert.Equal(ErrorCode.QueueFull, error.Code);
+        Assert.StartsWith($"{Name}/0 is full", error.Message, StringComparison.Ordinal);
+        Assert.Equal("a", await LettersAsync());
+    }
+
+    [Fact(Timeout = TimeoutMs)]
     public async Task Redrive_ConcurrentCallersWithDelegates_CopyEachLetterOnce()
     {
         await _client.Admin.Queues.CreateAsync("dead", cancellationToken: Token);
@@ -225,6 +245,14 @@ public sealed class RedriveJobTests : IAsyncLifetime
         {
             await _client.Admin.TrimTopicAsync(Name, StartPosition.Latest, cancellationToken: Token);
         }
+    }
+
+    private async Task UntilFullAsync()
+    {
+        await using var producer = _client.CreateProducer(new() { DeliveryTimeout = TimeSpan.FromSeconds(1) });
+        await UntilAsync(async () =>
+            await Record.ExceptionAsync(() => producer.ProduceAsync(new(Name, "x"u8.ToArray()), Token))
+                is ClusterLogException { Code: ErrorCode.QueueFull });
     }
 
     private async Task<string> LettersAsync() =>

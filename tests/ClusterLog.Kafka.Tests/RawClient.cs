@@ -20,17 +20,19 @@ internal sealed class RawClient : IDisposable
 
     public RawClient(IPEndPoint broker) => _tcp.Connect(broker);
 
+    public string ClientId { get; set; } = "raw";
+
     public static ApiAttribute ApiOf(object request) => request.GetType().GetCustomAttribute<ApiAttribute>()!;
 
     /// <summary>A request without its length prefix.</summary>
-    public static byte[] Encode(object request, short version, int id = 0)
+    public static byte[] Encode(object request, short version, int id = 0, string clientId = "raw")
     {
         var output = new ArrayBufferWriter<byte>();
         var (header, body) = (new KafkaWriter(output), new KafkaWriter(output, version, version >= ApiOf(request).Flexible));
         header.Write(ApiOf(request).Key);
         header.Write(version);
         header.Write(id);
-        header.WriteString("raw");
+        header.WriteString(clientId);
         body.WriteNoTags();
         MessageCodec.Of(request.GetType()).Write(body, request);
         return output.WrittenSpan.ToArray();
@@ -75,7 +77,7 @@ internal sealed class RawClient : IDisposable
     {
         var sent = (Id: ++_nextId, Version: version ?? ApiOf(request).Max, ApiOf(request));
         _pending.Enqueue(sent);
-        return Frame(Encode(request, sent.Version, sent.Id));
+        return Frame(Encode(request, sent.Version, sent.Id, ClientId));
     }
 
     public async Task<T> ReceiveAsync<T>()

@@ -88,20 +88,21 @@ console:
 
 # Tiered storage.
 objectStorage:
-  # s3://bucket/prefix
+  # s3://bucket/prefix or azure://account/container/prefix
   location: ""
   # For stores other than AWS, such as http://seaweedfs.storage:8333.
   endpoint: ""
   region: ""
-  # Holds AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  # Holds AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AZURE_STORAGE_KEY.
   credentialsSecret: ""
   # The source of keyless credentials that the network policy opens: webIdentity, podIdentity or instanceProfile.
-  # Default: webIdentity if serviceAccountAnnotations names a role, else podIdentity if there is no credentialsSecret.
+  # Default: webIdentity if serviceAccountAnnotations names a role or an Azure client id. Otherwise, without a
+  # credentialsSecret: podIdentity for S3, and instanceProfile, the node's managed identity, for Azure.
   identity: ""
 
 # Scheduled backups. They use the endpoint, region and credentials of objectStorage.
 backup:
-  # s3://bucket/prefix. Empty turns them off.
+  # A location as above. Empty turns them off.
   location: ""
   interval: 24h
   # Daily backups start this long after midnight UTC.

@@ -50,7 +50,10 @@ internal static class HttpListenerSetup
 
         // Room for a bearer token of 32 KiB, as on the other ports.
         limits.MaxRequestHeadersTotalSize = 48 << 10;
-        limits.MaxRequestLineSize = 4 << 10;
+
+        // Room for a search condition of 4,096 characters, each of up to 9 bytes in a URL. Kestrel answers a longer
+        // request line with an empty 414, so the route must get the chance to name its own limit.
+        limits.MaxRequestLineSize = 48 << 10;
         limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
         limits.KeepAliveTimeout = TimeSpan.FromMinutes(2);
 

@@ -52,7 +52,7 @@ internal sealed class ApiTable
             .. ConnectionRoutes.Of(new(services)),
             .. ChannelRoutes.Of(new(services)),
             .. EncryptionRoutes.Of(new(services)),
-            .. InspectionRoutes.Of(new(services), new(services)),
+            .. InspectionRoutes.Of(new(services), new(services), new(services)),
             .. features.SelectMany(feature => feature.Register(services)),
         ];
         Routes = routes.ToFrozenDictionary(static route => route.Api);
@@ -260,6 +260,7 @@ internal sealed class ApiTable
                 TopicsLackingReplicas = request.Caller.WantsIds ? lacking : [],
                 Health = health,
                 Summary = body.Topics is null ? null : await SummaryReader.ReadAsync(request.Services),
+                Details = body.WantsDetails ? await request.Services.StatusDetails.ReadAsync(request) : null,
             });
         }),
     ];

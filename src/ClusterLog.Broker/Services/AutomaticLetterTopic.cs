@@ -1,6 +1,7 @@
 using ClusterLog.Broker.Foundation.Options;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 using ClusterLog.Protocol.Security;
 
 namespace ClusterLog.Broker.Services;
@@ -50,6 +51,13 @@ internal static class AutomaticLetterTopic
         }
 
         var topic = SubscriptionFilter.ApplyToTopic(names, subscription.FormerName, settings.DeadLetterTopic);
+        if (DeadLetterRoute.QueueOf(settings.DeadLetterTopic) is not null)
+        {
+            // Its route was deleted with it, so a new topic of that name would keep the letters.
+            return $"Dead-lettering records are parked, because topic '{topic}', which passed them on to an exchange, "
+                + $"was deleted. To move them to a queue or another topic, run: {alter}";
+        }
+
         var remedy = $"Dead-lettering records are parked, because topic '{topic}' does not exist. Create it";
 
         // A pattern's dead-letter topic cannot be changed.

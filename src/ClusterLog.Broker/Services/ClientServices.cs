@@ -178,6 +178,9 @@ internal sealed class ClientServices
     /// <summary>Set while the broker is built.</summary>
     public MoveScheduler Moves { get; set; } = null!;
 
+    /// <summary>Set while the broker is built.</summary>
+    public StatusDetailsReader StatusDetails { get; set; } = null!;
+
     /// <summary>When the broker started, as a time stamp.</summary>
     public required long StartedAt { get; init; }
 
@@ -195,12 +198,8 @@ internal sealed class ClientServices
     public StaleWrites StaleWrites => field ?? LazyInitializer.EnsureInitialized(ref field, () => new(Metrics, Time));
 
     /// <summary>Makes a probe for the current feature level.</summary>
-    public PartitionProbe NewProbe(bool countsQueues = false, StreamsQuestion? streams = null) =>
-        new(Options.BrokerId, Shards, Leaders, Peers, Metadata.Snapshot.FeatureLevel)
-        {
-            CountsQueues = countsQueues,
-            Streams = streams,
-        };
+    public PartitionProbe NewProbe(StreamsQuestion? streams = null) =>
+        new(Options.BrokerId, Shards, Leaders, Peers, Metadata.Snapshot.FeatureLevel) { Streams = streams };
 
     /// <summary>The broker of a replica, if it is known and is not this one.</summary>
     public BrokerInfo? OtherBroker(ReplicaId replica) =>

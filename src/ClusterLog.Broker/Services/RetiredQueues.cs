@@ -1,30 +1,15 @@
 using ClusterLog.Broker.State.Metadata;
-using ClusterLog.Broker.State.Partitions;
 using ClusterLog.Broker.State.Queues;
-using ClusterLog.Protocol.Serialization;
 using ClusterLog.Raft;
 using ClusterLog.Replication.Foundation;
 using ClusterLog.Replication.Foundation.Threads;
-using ClusterLog.Replication.Peers;
-using ClusterLog.Replication.Shards;
 
 namespace ClusterLog.Broker.Services;
 
-/// <summary>
-/// Asks the leaders of partitions whether a queue owes dead letters. On the controller, it deletes each retired queue
-/// once all of them have said no.
-/// <code>
-/// request   [118, [[group, subscription id, isRetired] ...]]
-/// response  [[isClear ...]]      in the order of the request; false also if that is unknown
-/// </code>
-/// </summary>
+/// <summary>On the controller, deletes each retired queue once it owes no dead letters in any partition.</summary>
 internal sealed class RetiredQueues(ClientServices services)
 {
-    public static readonly PeerCall<OwedRequest, OwedResponse> Call = new(118);
-
     private const int QueuesPerRoundMax = 256;
-    private const int PartitionsPerRequest = 256;
-    private const int TimeoutMs = 2_000;
 
     /// <summary>A queue can wait for days, and each question wakes its partitions.</summary>
     private const long PauseMsMax = 30_000;
@@ -81,9 +66,6 @@ internal sealed class RetiredQueues(ClientServices services)
         await Task.WhenAll(clear.Select(queue => DeleteAsync(queue, cancellationToken)));
     }
 
-    public async Task<OwedResponse> AnswerAsync(OwedRequest request) =>
-        new(await Task.WhenAll(request.Queues.Select(IsClearHereAsync)));
-
     /// <summary>A missing topic may be about to be created again, so only a user can give the letters up.</summary>
     private string[] DescribeStuck(MetadataSnapshot snapshot)
     {
@@ -122,48 +104,8 @@ internal sealed class RetiredQueues(ClientServices services)
         // A mirror's queue is deleted by its link, and a restored one has yet to get its state.
         queues = queues.FindAll(queue =>
             !snapshot.TopicsOf(queue).Any(static topic => topic.Config.IsReadOnly || topic.Config.IsRestoring));
-        OwingQueue[] asked =
-        [
-            .. from queue in queues
-               from topic in snapshot.TopicsOf(queue)
-               from partition in topic.Partitions
-               select new OwingQueue(partition.Group, queue.Id, queue.Settings.IsRetired),
-        ];
-        var call = services.LeaderPaths.For(Call, AnswerAsync, TimeSpan.FromMilliseconds(TimeoutMs));
-        var answers = await call.AskEachAsync(
-            asked,
-            static queue => queue.Group,
-            static led => led.Chunk(PartitionsPerRequest).Select(static some => (new OwedRequest(some), some.Length)),
-            static response => response.IsClear,
-            missing: false,
-            cancellationToken);
-        var owing = asked.Where((_, index) => !answers[index]).Select(static queue => queue.Subscription).ToHashSet();
+        var owing = await new OwedLetterProbe(services).FindOwingAsync(snapshot, queues, only: null, cancellationToken);
         return queues.FindAll(queue => !owing.Contains(queue.Id));
-    }
-
-    private async Task<bool> IsClearHereAsync(OwingQueue asked)
-    {
-        if (services.Metadata.Snapshot.ByGroup.GetValueOrDefault(asked.Group) is not { IsInternal: false })
-        {
-            return false;
-        }
-
-        try
-        {
-            return await new LeaderWork<Partition, bool>(asked.Group, IsClear)
-                .PostAsync(services.Shards, services.Time.GetMilliseconds() + TimeoutMs);
-        }
-        catch (BrokerException)
-        {
-            // Another broker leads, and is asked next time.
-            return false;
-        }
-
-        // Until it knows that the queue is retired, a leader takes further records and rejections.
-        bool IsClear(Partition partition) =>
-            partition.Address.FindSubscription(asked.Subscription) is { } queue
-            && queue.Settings.IsRetired == asked.IsRetired
-            && !partition.Queues.Owed.AreAny(queue);
     }
 
     private async Task DeleteAsync(SubscriptionInfo queue, CancellationToken cancellationToken)
@@ -186,12 +128,3 @@ internal sealed class RetiredQueues(ClientServices services)
         public bool IsOwing { get; set; }
     }
 }
-
-[WireRecord]
-internal sealed partial record OwedRequest(IReadOnlyList<OwingQueue> Queues) : IPeerMessage<OwedRequest>;
-
-[WireRecord]
-internal readonly partial record struct OwingQueue(GroupId Group, LogIndex Subscription, bool IsRetired);
-
-[WireRecord]
-internal sealed partial record OwedResponse(IReadOnlyList<bool> IsClear) : IPeerMessage<OwedResponse>;

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Managing;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Commands;
@@ -16,6 +17,15 @@ internal static class PartialResult
             var more = partitions.Count > NamedMax ? $" and {partitions.Count - NamedMax} more" : "";
             var named = string.Join(", ", partitions.Take(NamedMax));
             context.Warn($"The result is incomplete: no leader answered for {named}{more}.");
+        }
+    }
+
+    /// <summary>For a read that ended at open transactions, if there were any.</summary>
+    public static void WarnHeld(this CommandContext context, IReadOnlyList<HeldOffsets> held)
+    {
+        if (HeldOffsets.Warning(held) is { } warning)
+        {
+            context.Warn($"{warning} See `clusterlog transaction list`.");
         }
     }
 

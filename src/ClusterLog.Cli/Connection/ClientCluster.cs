@@ -1,5 +1,6 @@
 using ClusterLog.Client;
 using ClusterLog.Client.FrontEnds;
+using ClusterLog.Client.Managing;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Steps;
 
@@ -103,6 +104,16 @@ internal sealed class ClientCluster : ICluster
     /// <inheritdoc/>
     public Task<IReadOnlyList<ConsumerGroupSummary>> ListGroupsAsync(CancellationToken cancellationToken) =>
         _client.Admin.ListGroupsAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<ConsumerGroupSummary>> MeasureGroupsAsync(
+        IReadOnlyList<ConsumerGroupSummary> groups, CancellationToken cancellationToken) =>
+        _client.Admin.MeasureGroupsAsync(groups, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<HeldOffsets>> FindHeldOffsetsAsync(
+        string topic, IReadOnlyList<int>? partitions, CancellationToken cancellationToken) =>
+        _client.Admin.FindHeldOffsetsAsync(topic, partitions, cancellationToken);
 
     /// <inheritdoc/>
     public Task<ConsumerGroupDescription> DescribeGroupAsync(string name, CancellationToken cancellationToken) =>

@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Managing;
 using ClusterLog.Protocol;
 using ClusterLog.Protocol.Steps;
 
@@ -77,8 +78,16 @@ internal interface ICluster : IAsyncDisposable
     Task<IReadOnlyList<PartitionOffset>> ListOffsetsAsync(
         string topic, StartPosition position, CancellationToken cancellationToken);
 
+    /// <summary>What open transactions keep from the readers of these partitions, or of all.</summary>
+    Task<IReadOnlyList<HeldOffsets>> FindHeldOffsetsAsync(
+        string topic, IReadOnlyList<int>? partitions, CancellationToken cancellationToken);
+
     /// <summary>Every consumer group.</summary>
     Task<IReadOnlyList<ConsumerGroupSummary>> ListGroupsAsync(CancellationToken cancellationToken);
+
+    /// <summary>The same groups with their lag.</summary>
+    Task<IReadOnlyList<ConsumerGroupSummary>> MeasureGroupsAsync(
+        IReadOnlyList<ConsumerGroupSummary> groups, CancellationToken cancellationToken);
 
     /// <summary>One group, its members, and how far it is.</summary>
     Task<ConsumerGroupDescription> DescribeGroupAsync(string name, CancellationToken cancellationToken);

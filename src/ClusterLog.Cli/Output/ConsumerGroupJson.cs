@@ -14,6 +14,7 @@ internal sealed record ConsumerGroupListJson(IReadOnlyList<ConsumerGroupSummaryJ
                 group.Name, ConsumerGroupText.State(group.State), group.MemberCount, group.Epoch, group.Coordinator)
             {
                 IsPaused = group.IsPaused,
+                Lag = group.Lag,
             }),
         ]);
 }
@@ -22,6 +23,9 @@ internal sealed record ConsumerGroupListJson(IReadOnlyList<ConsumerGroupSummaryJ
 internal sealed record ConsumerGroupSummaryJson(string Name, string State, int Members, long Epoch, int Coordinator)
 {
     public bool IsPaused { get; init; }
+
+    /// <summary>Null without a committed offset, and if a leader did not answer.</summary>
+    public long? Lag { get; init; }
 }
 
 /// <summary>A group, as `group describe` writes it; its lag is null while a partition is unanswered.</summary>

@@ -23,11 +23,12 @@ internal static class ConsumerGroupText
             return "No consumer groups.\n";
         }
 
-        var table = new TextTable("GROUP", "STATE", ">MEMBERS", ">COORDINATOR");
+        var table = new TextTable("GROUP", "STATE", ">MEMBERS", ">COORDINATOR", ">LAG");
         foreach (var group in groups)
         {
             var state = StateCell(group.State, group.IsPaused);
-            table.Add(group.Name, state, TopicText.Number(group.MemberCount), TopicText.Number(group.Coordinator));
+            var lag = group.Lag is null && !group.IsLagUnknown ? None : TopicText.Number(group.Lag);
+            table.Add(group.Name, state, TopicText.Number(group.MemberCount), TopicText.Number(group.Coordinator), lag);
         }
 
         var text = new StringBuilder();

@@ -68,10 +68,17 @@ internal static class HelpText
     {
         var path = string.Join(
             ' ', Lineage(command).Reverse().Select(one => one is RootCommand ? CommandLine.ProgramName : one.Name));
-        var arguments = string.Concat(command.Arguments.Select(argument => " " + Label(argument)));
+        var arguments = string.Concat(command.Arguments.Select(argument => " " + Syntax(argument)));
         var required = string.Concat(
             command.Options.Where(option => option.Required).Select(option => $" {option.Name} {option.HelpName}"));
         return command.Subcommands.Count > 0 ? path + " COMMAND [options]" : path + arguments + required + " [options]";
+    }
+
+    /// <summary>The placeholder, with dots if the argument repeats, and in brackets if it is optional.</summary>
+    private static string Syntax(Argument argument)
+    {
+        var label = argument.Arity.MaximumNumberOfValues > 1 ? Label(argument) + "..." : Label(argument);
+        return argument.Arity.MinimumNumberOfValues == 0 ? $"[{label}]" : label;
     }
 
     private static IEnumerable<Command> Lineage(Command command)

@@ -1,3 +1,4 @@
+using ClusterLog.Client.Administration;
 using ClusterLog.Client.Groups;
 using ClusterLog.Client.Managing;
 using ClusterLog.Client.Metadata;
@@ -19,6 +20,19 @@ public sealed partial class Admin
     /// </exception>
     public Task<IReadOnlyList<ConsumerGroupSummary>> ListGroupsAsync(CancellationToken cancellationToken = default) =>
         _access.RetryAsync(new GroupCollector(_access).CollectAsync, cancellationToken);
+
+    /// <summary>
+    /// Returns the groups with their <see cref="ConsumerGroupSummary.Lag"/>, which can be slightly stale. It reads no
+    /// records, so it suits thousands of groups. A lag stays null if a broker does not answer within 10 seconds.
+    /// </summary>
+    /// <param name="groups">Some or all of the result of <see cref="ListGroupsAsync"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task<IReadOnlyList<ConsumerGroupSummary>> MeasureGroupsAsync(
+        IReadOnlyList<ConsumerGroupSummary> groups, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(groups);
+        return GroupMeter.MeasureAsync(_access, groups, cancellationToken);
+    }
 
     /// <summary>
     /// Gets a group's members, their assignments, and its lag in offsets and in time. The time lag is found by reading

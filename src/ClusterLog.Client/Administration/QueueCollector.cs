@@ -29,8 +29,7 @@ internal static class QueueCollector
             .ToHashSet(StringComparer.Ordinal);
         return
         [
-            .. subscriptions.Where(one => !helpers.Contains(one.Name) && SnapshotNames.Parse(one.Name) is null)
-                .Where(static one => !RouteTopics.IsDelayed(one.Name) && !GroupLetters.IsTracker(one.Name))
+            .. subscriptions.Where(one => !helpers.Contains(one.Name) && !IsInternal(one.Name))
                 .Select(one => Summarize(one, [.. entries[one.Name]]))
                 .OrderBy(static queue => queue.VirtualHost, StringComparer.Ordinal)
                 .ThenBy(static queue => queue.Name, StringComparer.Ordinal),
@@ -52,6 +51,10 @@ internal static class QueueCollector
 
         return names;
     }
+
+    /// <summary>Whether a subscription's name shows that it serves a feature, and is nobody's queue.</summary>
+    public static bool IsInternal(string name) =>
+        SnapshotNames.Parse(name) is not null || RouteTopics.IsDelayed(name) || GroupLetters.IsTracker(name);
 
     private static async Task<ILookup<string, CatalogEntry>> ListAsync(
         CatalogAdmin catalog, string[] kinds, CancellationToken cancellationToken)

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using ClusterLog.Client.Managing;
 using ClusterLog.Client.Metadata;
@@ -23,11 +22,10 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
 
     private IReadOnlyList<SubscriptionDescription>? _subscriptions;
 
+    public CopySender Sender { get; } = new(access, subscription, redrive);
+
     /// <summary>Why the first requested copy that could not be made was left; null if there was none.</summary>
     public ClusterLogException? Refusal { get; private set; }
-
-    /// <summary>Whether any copy was stored.</summary>
-    public bool HasCopied { get; private set; }
 
     /// <summary>False if copies only stand in for missing originals. Then a refused copy is no error.</summary>
     private bool AreRequested => redrive.Copies || redrive.IsMove || _groupQueue is not null;
@@ -37,7 +35,9 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
     public async Task<CopyBatch> ProduceAsync(IEnumerable<LeasedRecord> letters, CancellationToken cancellationToken)
     {
         var groups = letters.GroupBy(TopicOf).ToArray();
-        var producers = (Plain: NewProducer(CompressionType.None), Compressing: NewProducer(CompressionType.Zstd));
+        var producers = (
+            Plain: Sender.NewProducer(CompressionType.None),
+            Compressing: Sender.NewProducer(CompressionType.Zstd));
         await using var closingPlain = producers.Plain.ConfigureAwait(false);
         await using var closingCompressing = producers.Compressing.ConfigureAwait(false);
         var batch = new CopyBatch();
@@ -56,25 +56,20 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
         return batch;
     }
 
-    /// <summary>
-    /// The message id that makes a repeated copy of this letter a duplicate. The timestamp tells it from a record whose
-    /// offset a recovery reused, and the value from an edited copy.
-    /// </summary>
-    private static string IdOf(ConsumedRecord letter, ProducerRecord copy, string prefix)
+    /// <summary>The letters that have their record's content, and a topic that their copy may go to.</summary>
+    public async Task<IReadOnlyList<LeasedRecord>> FindCopyableAsync(
+        IEnumerable<LeasedRecord> letters, CancellationToken cancellationToken)
     {
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var place = $"{letter.TopicId}/{letter.Partition}/{letter.Offset}/{letter.Timestamp.ToUnixTimeMilliseconds()}";
-        hash.AppendData(Encoding.UTF8.GetBytes(letter.GetHeader(LetterHeaders.Id) ?? place));
-        hash.AppendData(copy.Value.GetValueOrDefault().Span);
-        return prefix + Convert.ToHexString(hash.GetHashAndReset(), 0, 16).ToLowerInvariant();
-    }
+        List<LeasedRecord> copyable = [];
+        foreach (var topic in letters.GroupBy(TopicOf))
+        {
+            if (await FindTargetAsync(topic.Key, cancellationToken).ConfigureAwait(false) is not null)
+            {
+                copyable.AddRange(topic.Where(letter => LetterOrigin.FindDefect(subscription, letter.Record) is null));
+            }
+        }
 
-    private Producer NewProducer(CompressionType compression)
-    {
-        // The size limit is the broker's to enforce.
-        var options = new ProducerOptions { Linger = TimeSpan.Zero, AllowDuplicateHeaders = true };
-        (options.RecordBytesMax, options.Compression) = ((int)options.BufferBytesMax, compression);
-        return new Producer(access, options);
+        return copyable;
     }
 
     /// <summary>Whether a Kafka producer may have stored the original only because it compressed it.</summary>
@@ -131,7 +126,7 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
             }
 
             var producer = isLarge ? producers.Compressing : producers.Plain;
-            copies.Add((letter, TrySendAsync(producer, letter, copy, cancellationToken)));
+            copies.Add((letter, Sender.TrySendAsync(producer, letter, copy, cancellationToken)));
             if (isLarge || copy.MessageId is not null)
             {
                 // A topic that still remembers the id does not store the copy. That has to be known before the next.
@@ -193,61 +188,6 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
         // Another key can belong to another partition.
         var isSameKey = edited.Key.GetValueOrDefault().Span.SequenceEqual(original.Key.GetValueOrDefault().Span);
         return isSameKey ? edited : edited with { Partition = null };
-    }
-
-    /// <returns>Null once the copy is stored.</returns>
-    private async Task<ClusterLogException?> TrySendAsync(
-        Producer producer, LeasedRecord letter, ProducerRecord copy, CancellationToken cancellationToken)
-    {
-        if (LetterOrigin.FindDefect(subscription, letter.Record) is { } defect)
-        {
-            return new(ErrorCode.InvalidArgument, defect);
-        }
-
-        // Schema validation lets an unchanged copy back into its topic. Any other is a new record.
-        var isChanged = redrive.EditCopy is not null
-            || (redrive.Destination is { } queue && queue != letter.Record.GetHeader(LetterHeaders.Subscription));
-        var prefix = isChanged ? RedriveMessageId.ChangedPrefix : RedriveMessageId.Prefix;
-        var ownId = IdOf(letter.Record, copy, prefix);
-        try
-        {
-            var report = await SendAsync(copy.MessageId ?? ownId).ConfigureAwait(false);
-            if (report.IsDuplicate && copy.MessageId is not null)
-            {
-                // The duplicate may be the original, which will not be delivered again.
-                report = await SendAsync(redrive.Copies ? null : ownId).ConfigureAwait(false);
-            }
-
-            if (report.IsDuplicate && letter.Deliveries == 1 && !redrive.IsMove)
-            {
-                // No interrupted run had this letter: it was redriven before, and made pending again on purpose.
-                // The new id is never a duplicate, and still tells the broker that this is a copy.
-                report = await SendAsync($"{prefix}{Guid.NewGuid():N}").ConfigureAwait(false);
-            }
-
-            HasCopied = true;
-            redrive.OnCopied?.Invoke(report);
-            return null;
-        }
-        catch (ClusterLogException error)
-        {
-            return error;
-        }
-
-        async Task<DeliveryReport> SendAsync(string? id)
-        {
-            try
-            {
-                return await producer.ProduceAsync(copy with { MessageId = id }, cancellationToken)
-                    .ConfigureAwait(false);
-            }
-            catch (ClusterLogException error)
-                when (error.Code == ErrorCode.SchemaViolation && !isChanged && !RedriveMessageId.IsOfUnchanged(id))
-            {
-                // Only its own id shows the broker that this is a copy.
-                return await SendAsync(ownId).ConfigureAwait(false);
-            }
-        }
     }
 
     private void Account(LeasedRecord letter, ClusterLogException? error, CopyBatch batch)

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using ClusterLog.Client.Managing;
 using ClusterLog.Client.Metadata;
 using ClusterLog.Client.Queues;
 using ClusterLog.Protocol;
@@ -25,9 +27,23 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
     private long _redriven;
     private long _gone;
 
+    // The letters that ReleaseKeysAsync has left to the next pass. They count toward the limit.
+    private long _deferred;
+    private bool _hasReleasedKeys;
+
+    private delegate Task BatchStep(
+        ILetterSource source, IReadOnlyList<LeasedRecord> letters, CancellationToken cancellationToken);
+
+    /// <summary>Whether the letters are of records that a subscription can get again, or may have parked.</summary>
+    [MemberNotNullWhen(true, nameof(_originals))]
+    private bool HasOriginals => _originals is not null && !options.IsMove;
+
+    /// <summary>How many more letters the limit allows.</summary>
+    private long Remaining => options.RecordsMax - _redriven - _deferred;
+
     /// <summary>How many letters may be redriven next: with a rate, about those of a tenth of a second.</summary>
     private int BatchMax => (int)Math.Clamp(
-        Math.Min(options.RecordsMax - _redriven, options.Rate / 10 ?? DeadLetterQueue.BatchMax),
+        Math.Min(Remaining, options.Rate / 10 ?? DeadLetterQueue.BatchMax),
         1,
         DeadLetterQueue.BatchMax);
 
@@ -39,7 +55,7 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
             var held = new WaitingLetters(access, subscription).CountHeldAsync(_topics, cancellationToken);
             return result with { Held = await held.ConfigureAwait(false) };
         }
-        catch (ClusterLogException error) when (_redriven > 0 || _copies.HasCopied)
+        catch (ClusterLogException error) when (_redriven > 0 || _copies.Sender.HasCopied || _hasReleasedKeys)
         {
             throw DeadLetterQueue.AfterProgress(error);
         }
@@ -47,13 +63,42 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
 
     private async Task<RedriveResult> ProcessAsync(CancellationToken cancellationToken)
     {
+        try
+        {
+            await RunPassAsync(RedriveAllAsync, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.QueueFull && HasOriginals)
+        {
+            var depth = await new QueueCounter(access).CountAsync(subscription, cancellationToken)
+                .ConfigureAwait(false);
+            if (depth.Parked == 0)
+            {
+                throw;
+            }
+
+            // The records behind parked ones can fill the queue, and they wait for this redrive.
+            await RunPassAsync(ReleaseKeysAsync, cancellationToken).ConfigureAwait(false);
+            _deferred = 0;
+            _gone = 0;
+            _copies.Sender.RestartWait();
+            await RunPassAsync(RedriveAllAsync, cancellationToken).ConfigureAwait(false);
+        }
+
+        return _copies.Refusal is { } refusal
+            ? throw new ClusterLogException(
+                refusal.Code, $"{_redriven} dead letters were redriven, {_gone} were not. {refusal.Message}", refusal)
+            : new RedriveResult(_redriven, _gone);
+    }
+
+    /// <summary>Hands the selected letters to a step, from the oldest on, within the limit and the rate.</summary>
+    private async Task RunPassAsync(BatchStep step, CancellationToken cancellationToken)
+    {
         var source = await OpenAsync(cancellationToken).ConfigureAwait(false);
         await using var closing = source.ConfigureAwait(false);
         var due = access.Time.GetTimestamp();
 
         // A move stops at its first refusal: it would hide the rest of a live queue from its consumers.
-        while ((_redriven < options.RecordsMax || _counted.Count > 0)
-            && !(options.IsMove && _copies.Refusal is not null))
+        while ((Remaining > 0 || _counted.Count > 0) && !(options.IsMove && _copies.Refusal is not null))
         {
             var ahead = access.Time.GetElapsedTime(access.Time.GetTimestamp(), due);
             await Task.Delay(ahead > TimeSpan.Zero ? ahead : TimeSpan.Zero, access.Time, cancellationToken)
@@ -64,17 +109,12 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
                 break;
             }
 
-            await RedriveAllAsync(source, letters, cancellationToken).ConfigureAwait(false);
+            await step(source, letters, cancellationToken).ConfigureAwait(false);
 
             // Counted from this batch, so that a stall is not followed by a burst.
             var seconds = Math.Min((_redriven - before) / options.Rate ?? 0, PauseSecondsMax);
             due = start + (long)(seconds * access.Time.TimestampFrequency);
         }
-
-        return _copies.Refusal is { } refusal
-            ? throw new ClusterLogException(
-                refusal.Code, $"{_redriven} dead letters were redriven, {_gone} were not. {refusal.Message}", refusal)
-            : new RedriveResult(_redriven, _gone);
     }
 
     private async Task<ILetterSource> OpenAsync(CancellationToken cancellationToken)
@@ -105,7 +145,7 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
     /// <summary>At the limit, takes only letters that are already counted.</summary>
     private async Task<IReadOnlyList<LeasedRecord>> TakeAsync(ILetterSource source, CancellationToken cancellationToken)
     {
-        var isAtLimit = _redriven >= options.RecordsMax;
+        var isAtLimit = Remaining <= 0;
         var lettersMax = isAtLimit ? Math.Min(_counted.Count, DeadLetterQueue.BatchMax) : BatchMax;
         var letters = await source.TakeAsync(lettersMax, cancellationToken).ConfigureAwait(false);
         var counted = letters.Where(letter => _counted.Contains(PositionOf(letter))).ToList();
@@ -147,24 +187,15 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
     private async Task<IReadOnlyList<LeasedRecord>> RedriveAsync(
         ILetterSource source, IReadOnlyList<LeasedRecord> letters, CancellationToken cancellationToken)
     {
-        // Letters that are delivered but not removed would be redriven twice, so a cancelled batch gets time to finish.
-        using var grace = new CancellationTokenSource(Timeout.InfiniteTimeSpan, access.Time);
-        using var link = cancellationToken.Register(() => grace.CancelAfter(access.Options.RequestTimeout));
-        letters = await source.ConfirmAsync(letters, grace.Token).ConfigureAwait(false);
-        if (letters.Count > 0 && _originals is not null && !options.Copies && !options.IsMove)
-        {
-            var requeued = await _originals.RedeliverAsync(letters, grace.Token).ConfigureAwait(false);
-            await FinishAsync(source, requeued, gone: 0, grace.Token).ConfigureAwait(false);
-            letters = [.. letters.ExceptBy(requeued.Select(PlaceOf), PlaceOf)];
-        }
-
+        using var grace = new GracePeriod(access, cancellationToken);
+        letters = await RequeueAsync(source, letters, grace.Token).ConfigureAwait(false);
         if (letters.Count == 0)
         {
             return [];
         }
 
         var batch = await _copies.ProduceAsync(letters, grace.Token).ConfigureAwait(false);
-        if (_originals is not null && !options.IsMove)
+        if (HasOriginals)
         {
             // A parked original would hold back its copy.
             await _originals.DropAsync(batch.Copied, grace.Token).ConfigureAwait(false);
@@ -172,6 +203,36 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
 
         await FinishAsync(source, batch.Copied, batch.Gone, grace.Token).ConfigureAwait(false);
         return batch.Failure is { } failure ? throw failure : batch.Postponed;
+    }
+
+    /// <summary>
+    /// Releases the keys of a batch's parked records without needing room: it requeues the originals, or drops those
+    /// that copies will replace. The letters of those stay until their copies are stored.
+    /// </summary>
+    private async Task ReleaseKeysAsync(
+        ILetterSource source, IReadOnlyList<LeasedRecord> letters, CancellationToken cancellationToken)
+    {
+        using var grace = new GracePeriod(access, cancellationToken);
+        letters = await RequeueAsync(source, letters, grace.Token).ConfigureAwait(false);
+        var copyable = await _copies.FindCopyableAsync(letters, grace.Token).ConfigureAwait(false);
+        _hasReleasedKeys |= copyable.Count > 0;
+        await _originals!.DropAsync(copyable, grace.Token).ConfigureAwait(false);
+        _deferred += copyable.Count;
+    }
+
+    /// <returns>The letters that need copies.</returns>
+    private async Task<IReadOnlyList<LeasedRecord>> RequeueAsync(
+        ILetterSource source, IReadOnlyList<LeasedRecord> letters, CancellationToken cancellationToken)
+    {
+        letters = await source.ConfirmAsync(letters, cancellationToken).ConfigureAwait(false);
+        if (letters.Count == 0 || !HasOriginals || options.Copies)
+        {
+            return letters;
+        }
+
+        var requeued = await _originals.RedeliverAsync(letters, cancellationToken).ConfigureAwait(false);
+        await FinishAsync(source, requeued, gone: 0, cancellationToken).ConfigureAwait(false);
+        return [.. letters.ExceptBy(requeued.Select(PlaceOf), PlaceOf)];
 
         static (TopicPartition, Offset) PlaceOf(LeasedRecord letter) => (letter.Record.Partition, letter.Record.Offset);
     }
@@ -194,5 +255,29 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
         }
 
         options.OnProgress?.Invoke(new(_redriven, _gone));
+    }
+
+    /// <summary>
+    /// Gives a cancelled batch a request timeout to finish. Letters that are delivered but not removed would be
+    /// redriven twice.
+    /// </summary>
+    private sealed class GracePeriod : IDisposable
+    {
+        private readonly CancellationTokenSource _source;
+        private readonly CancellationTokenRegistration _link;
+
+        public GracePeriod(ClusterAccess access, CancellationToken cancellationToken)
+        {
+            _source = new CancellationTokenSource(Timeout.InfiniteTimeSpan, access.Time);
+            _link = cancellationToken.Register(() => _source.CancelAfter(access.Options.RequestTimeout));
+        }
+
+        public CancellationToken Token => _source.Token;
+
+        public void Dispose()
+        {
+            _link.Dispose();
+            _source.Dispose();
+        }
     }
 }

@@ -1,3 +1,4 @@
+using ClusterLog.Broker.Services;
 using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Kafka.Wire;
 using ClusterLog.Raft;
@@ -9,7 +10,7 @@ namespace ClusterLog.Kafka.Connections;
 /// commits its positions without a member id, which an empty group takes for an operator's reset. If a topic was
 /// re-created meanwhile, that would skip the new one's records.
 /// </summary>
-internal sealed class ClassicMembership
+internal sealed class ClassicMembership(Caller caller, RemovedClients removed)
 {
     private string? _group;
     private bool _isRemoved;
@@ -22,6 +23,7 @@ internal sealed class ClassicMembership
         _group = group;
         _isRemoved = false;
         _joinedAt = metadataVersion;
+        removed.Remove(caller, group);
     }
 
     /// <summary>Call it with the answer to each request that names a member.</summary>
@@ -34,18 +36,33 @@ internal sealed class ClassicMembership
 
         if (_group != group)
         {
-            OnJoined(group, LogIndex.Zero);
+            _group = group;
+            _joinedAt = LogIndex.Zero;
         }
 
         _isRemoved = true;
+        removed.Add(caller, group, _joinedAt);
     }
 
     /// <summary>The client takes its positions from the group again, as after <c>assign()</c>.</summary>
-    public void OnOffsetsFetched(string group) => _isRemoved &= _group != group;
+    public void OnOffsetsFetched(string group)
+    {
+        _isRemoved &= _group != group;
+        removed.Remove(caller, group);
+    }
 
-    /// <summary>Whether the client was removed from a group, and one of these topics is newer than its join.</summary>
-    public bool MayHaveOldPositions(string group, IEnumerable<string> topics, MetadataSnapshot metadata) =>
-        _isRemoved
-        && _group == group
-        && topics.Any(topic => metadata.Topics.GetValueOrDefault(topic)?.CreatedAt > _joinedAt);
+    /// <summary>Whether the client was removed from a group, and the topic is newer than its join.</summary>
+    public bool MayHaveOldPositions(string group, TopicInfo topic)
+    {
+        if (_isRemoved && _group == group)
+        {
+            return topic.CreatedAt > _joinedAt;
+        }
+
+        // It may have lost that connection. But an admin tool can have the same client id and host, so this holds
+        // only for a topic that has replaced another.
+        return topic.Epochs.Generation > 0
+            && removed.FindJoin(caller, group) is { } joinedAt
+            && topic.CreatedAt > joinedAt;
+    }
 }

@@ -18,7 +18,7 @@ namespace ClusterLog.Kafka.Connections;
 /// overlap, so that they share fsyncs. The protocol has no general error response: a request that cannot be served closes the connection.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, link or wait handle.")]
-internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDictionary<short, KafkaApi> apis, ClientServices services)
+internal sealed class KafkaConnection(ConnectionContext transport, KafkaProtocol protocol, ClientServices services)
     : FramedConnection(transport, services, isBigEndian: true)
 {
     /// <summary>Clients pause for the reported time once more. A quota's bucket saves one second of credit, so that costs no throughput.</summary>
@@ -47,7 +47,7 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
 
     public Enlistments Enlistments => field ??= new(Services);
 
-    public ClassicMembership Membership => field ??= new();
+    public ClassicMembership Membership => field ??= new(Caller, protocol.RemovedClients);
 
     public MetadataRefresh Refresh => field ??= new(this);
 
@@ -253,7 +253,7 @@ internal sealed class KafkaConnection(ConnectionContext transport, IReadOnlyDict
     {
         var reader = new KafkaReader(request.Frame);
         var key = reader.ReadInt16();
-        request.Api = apis.GetValueOrDefault(key) ?? throw new InvalidDataException($"API {key} is not supported");
+        request.Api = protocol.GetApi(key);
         (request.Version, request.CorrelationId) = (reader.ReadInt16(), reader.ReadInt32());
         Caller.ClientName = reader.ReadString() ?? string.Empty;
         return reader.Rest;

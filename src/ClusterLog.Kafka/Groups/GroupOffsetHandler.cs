@@ -1,5 +1,7 @@
 using ClusterLog.Broker.Services.Groups;
 using ClusterLog.Broker.State.Groups;
+using ClusterLog.Broker.State.Groups.Kafka;
+using ClusterLog.Broker.State.Metadata;
 using ClusterLog.Broker.State.Transactions;
 using ClusterLog.Kafka.Connections;
 using ClusterLog.Kafka.Wire;
@@ -12,18 +14,10 @@ internal sealed class GroupOffsetHandler(KafkaOffsetService offsets)
 {
     public async Task<OffsetCommitResponse> CommitAsync(KafkaRequest request, OffsetCommitRequest body)
     {
-        var membership = request.Connection.Membership;
-        var topics = body.Topics.Select(static topic => topic.Name);
-        var metadata = request.Services.Metadata.Snapshot;
-        if (body.Generation < 0 && membership.MayHaveOldPositions(body.Group, topics, metadata))
-        {
-            return Answer(request, body, static () => KafkaError.UnknownMemberId);
-        }
-
         var response = await CommitAsync(request, body, transaction: null);
         if (body.Generation >= 0 && response.Topics is [{ Partitions: [var first, ..] }, ..])
         {
-            membership.OnAnswer(body.Group, first.Error);
+            request.Connection.Membership.OnAnswer(body.Group, first.Error);
         }
 
         return response;
@@ -34,12 +28,18 @@ internal sealed class GroupOffsetHandler(KafkaOffsetService offsets)
         CommittedOffset[] wanted = [.. body.Topics.SelectMany(
             static topic => topic.Partitions,
             static (topic, one) => new CommittedOffset(topic.Name, CreatedAt: 0, one.Partition, Epoch: 0, one.Offset, one.Metadata ?? "", one.LeaderEpoch))];
+        var claim = new MemberClaim(body.MemberId, body.InstanceId ?? "", body.Generation);
         var (error, _, outcomes) = await request.CallGroupAsync(
-            call => offsets.CommitAsync(call, body.Group, new(body.MemberId, body.InstanceId ?? "", body.Generation), wanted, transaction));
+            call => offsets.CommitAsync(call, body.Group, claim, wanted, transaction, HasOldPositionsIn));
         error = error == KafkaError.StaleMemberEpoch && transaction is not null ? KafkaError.IllegalGeneration : error;
         error = error is KafkaError.GroupMaxSizeReached or KafkaError.InvalidRequest ? KafkaError.InvalidCommitOffsetSize : error;
         var next = 0;
         return Answer(request, body, NextError);
+
+        bool HasOldPositionsIn(TopicInfo topic) =>
+            body.Generation < 0
+            && transaction is null
+            && request.Connection.Membership.MayHaveOldPositions(body.Group, topic);
 
         KafkaError NextError() => outcomes is null ? error : ErrorOfCommit(outcomes[next++], transaction is not null);
     }

@@ -66,7 +66,7 @@ internal static class BackupHistory
 
 /// <summary>One run of a backup. Times are by the clock of the machine that ran it.</summary>
 /// <param name="RunId">Random.</param>
-/// <param name="Location">A directory or an S3 URL, which never holds credentials.</param>
+/// <param name="Location">A directory or the URL of a store, which never holds credentials.</param>
 /// <param name="UpdatedAt">The end of a finished run. Otherwise its last sign of life.</param>
 internal sealed record RecordedBackup(Guid RunId, string Location, DateTimeOffset StartedAt, DateTimeOffset UpdatedAt)
 {

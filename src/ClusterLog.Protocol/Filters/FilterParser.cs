@@ -38,8 +38,8 @@ internal sealed class FilterParser
     /// <summary>Reads a filter.</summary>
     /// <exception cref="FilterException">It breaks a rule; the message says where and which.</exception>
     /// <param name="nameOfPath">
-    /// Allows what searches add to the grammar: TRUE, FALSE, and paths such as <c>a.b[0]</c>. It returns the header
-    /// name under which a path's value will be passed. Null for a subscription's filter.
+    /// Allows what searches add to the grammar: TRUE, FALSE, numbers of any size, and paths such as <c>a.b[0]</c>. It
+    /// returns the header name under which a path's value will be passed. Null for a subscription's filter.
     /// </param>
     public static FilterCondition Parse(string text, Func<string[], string>? nameOfPath = null)
     {
@@ -218,13 +218,23 @@ internal sealed class FilterParser
             return new FilterValue(Encoding.UTF8.GetBytes(Take().Text));
         }
 
-        if (_token.Kind == FilterTokenKind.Number && FilterValue.TryParse(_token.Text, out var number))
+        if (_token.Kind == FilterTokenKind.Number && ParseNumber(_token.Text) is { } number)
         {
             Take();
             return number;
         }
 
         throw Expected("a string in single quotes or a number");
+    }
+
+    private FilterValue? ParseNumber(string text)
+    {
+        if (_nameOfPath is null)
+        {
+            return FilterValue.TryParse(text, out var number) ? number : null;
+        }
+
+        return ExactNumber.Parse(Encoding.UTF8.GetBytes(text)) is { } exact ? new FilterValue(exact) : null;
     }
 
     private FilterToken ReadText() => _token.Kind == FilterTokenKind.Text

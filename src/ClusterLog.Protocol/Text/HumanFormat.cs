@@ -16,6 +16,13 @@ internal static class HumanFormat
     public static string Count(long value, string noun) =>
         Count(value) + " " + noun + (value == 1 ? string.Empty : "s");
 
+    /// <summary>The first names of a list: "a, b and 3 more".</summary>
+    public static string List(IReadOnlyCollection<string> names, int namedMax)
+    {
+        var named = string.Join(", ", names.Take(namedMax));
+        return names.Count > namedMax ? $"{named} and {Count(names.Count - namedMax)} more" : named;
+    }
+
     /// <summary>999 B, 1.23 kB, 71.4 MB.</summary>
     public static string Bytes(double bytes)
     {

@@ -9,26 +9,79 @@ namespace ClusterLog.Replication.Shards;
 /// </summary>
 internal sealed class LeaderTable : ILeaderLookup
 {
-    private readonly ConcurrentDictionary<GroupId, (ReplicaId Leader, Term Term)> _leaders = new();
+    private readonly ConcurrentDictionary<GroupId, Entry> _entries = new();
 
     /// <summary>Told of each group that has another leader, or none any more. On any thread; must not block.</summary>
     public Action<GroupId> OnChanged { get; set; } = static _ => { };
 
     /// <summary>Takes what is newer: a later term, or a leader where none was known in the same term.</summary>
-    public void Update(GroupId group, Term term, ReplicaId leader)
+    /// <param name="leader">None if this broker's own replica knows no leader in its term.</param>
+    public void Update(GroupId group, Term term, ReplicaId leader) => Change(group, known =>
     {
-        var heard = (leader, term);
+        if (leader.IsNone)
+        {
+            return term > known.OwnTerm ? known with { OwnTerm = term } : known;
+        }
+
+        return term >= known.Term ? known with { Leader = leader, Term = term } : known;
+    });
+
+    /// <summary>A broker has gone: what its replicas led has no leader that is known.</summary>
+    public void ForgetLeader(ReplicaId broker)
+    {
+        foreach (var (group, known) in _entries)
+        {
+            if (known.Leader.IsSameBroker(broker))
+            {
+                Resign(group, broker, known.Term);
+            }
+        }
+    }
+
+    /// <summary>Another broker's replica of a group has stopped: if it led, no leader is known.</summary>
+    public void ForgetLeader(GroupId group, ReplicaId broker) => Change(group, known => known.Without(broker));
+
+    /// <summary>
+    /// This broker's replica of a group has stopped. Its last term no longer counts, because the others may never hear
+    /// of it, and keep their leader.
+    /// </summary>
+    public void OnOwnReplicaStopped(GroupId group, ReplicaId broker) =>
+        Change(group, known => known.Without(broker) with { OwnTerm = Term.Zero });
+
+    /// <summary>A broker no longer leads in this term. The news may come after it has won a later one.</summary>
+    public void Resign(GroupId group, ReplicaId broker, Term term) =>
+        Change(group, known => known.Term <= term ? known.Without(broker) : known);
+
+    public void Forget(GroupId group) => _entries.TryRemove(group, out _);
+
+    /// <inheritdoc/>
+    public (ReplicaId Leader, Term Term) LeaderOf(GroupId group) => _entries.GetValueOrDefault(group).Current;
+
+    /// <summary>
+    /// As <see cref="LeaderOf"/>, but always with the term of the last known leader. Clients ignore leaders of terms
+    /// before the highest that they were told, so they must not hear of one that only a candidate has reached.
+    /// </summary>
+    public (ReplicaId Leader, Term Term) LeaderForClients(GroupId group)
+    {
+        var known = _entries.GetValueOrDefault(group);
+        return (known.Current.Leader, known.Term);
+    }
+
+    private void Change(GroupId group, Func<Entry, Entry> change)
+    {
         while (true)
         {
-            var isKnown = _leaders.TryGetValue(group, out var known);
-            if (term < known.Term || (term == known.Term && (leader.IsNone || leader == known.Leader)))
+            var isKnown = _entries.TryGetValue(group, out var known);
+            var changed = change(known);
+            if (changed == known)
             {
                 return;
             }
 
-            if (isKnown ? _leaders.TryUpdate(group, heard, known) : _leaders.TryAdd(group, heard))
+            if (isKnown ? _entries.TryUpdate(group, changed, known) : _entries.TryAdd(group, changed))
             {
-                if (!leader.IsNone || !known.Leader.IsNone)
+                var (before, after) = (known.Current, changed.Current);
+                if (before != after && !(before.Leader.IsNone && after.Leader.IsNone))
                 {
                     OnChanged(group);
                 }
@@ -38,43 +91,14 @@ internal sealed class LeaderTable : ILeaderLookup
         }
     }
 
-    /// <summary>A broker has gone: what its replicas led has no leader that is known.</summary>
-    public void ForgetLeader(ReplicaId broker)
+    /// <param name="Leader">The leader of <paramref name="Term"/>; none once it is known to have gone.</param>
+    /// <param name="Term">The latest term in which a leader was known.</param>
+    /// <param name="OwnTerm">The latest term in which this broker's running replica knew no leader.</param>
+    private readonly record struct Entry(ReplicaId Leader, Term Term, Term OwnTerm)
     {
-        foreach (var (group, known) in _leaders)
-        {
-            ForgetLeader(group, broker, known);
-        }
-    }
+        public (ReplicaId Leader, Term Term) Current => OwnTerm > Term ? (ReplicaId.None, OwnTerm) : (Leader, Term);
 
-    /// <summary>A broker's replica of a group has stopped: if it led, no leader is known.</summary>
-    public void ForgetLeader(GroupId group, ReplicaId broker)
-    {
-        if (_leaders.TryGetValue(group, out var known))
-        {
-            ForgetLeader(group, broker, known);
-        }
-    }
-
-    /// <summary>A broker no longer leads in this term. The news may come after it has won a later one.</summary>
-    public void Resign(GroupId group, ReplicaId broker, Term term)
-    {
-        if (_leaders.TryGetValue(group, out var known) && known.Term <= term)
-        {
-            ForgetLeader(group, broker, known);
-        }
-    }
-
-    public void Forget(GroupId group) => _leaders.TryRemove(group, out _);
-
-    /// <inheritdoc/>
-    public (ReplicaId Leader, Term Term) LeaderOf(GroupId group) => _leaders.GetValueOrDefault(group);
-
-    private void ForgetLeader(GroupId group, ReplicaId broker, (ReplicaId Leader, Term Term) known)
-    {
-        if (known.Leader.IsSameBroker(broker) && _leaders.TryUpdate(group, (ReplicaId.None, known.Term), known))
-        {
-            OnChanged(group);
-        }
+        public Entry Without(ReplicaId broker) =>
+            Leader.IsSameBroker(broker) ? this with { Leader = ReplicaId.None } : this;
     }
 }

@@ -198,7 +198,7 @@ internal sealed partial class Replica
         Machine.OnStopped();
 
         // Others go on, and nobody will say again who leads them.
-        _shard.Services.Leaders.ForgetLeader(Group, Identity);
+        _shard.Services.Leaders.OnOwnReplicaStopped(Group, Identity);
     }
 
     /// <summary>The broker stops: those who wait for a commit cannot be told its outcome any more.</summary>

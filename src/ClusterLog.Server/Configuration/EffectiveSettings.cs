@@ -5,10 +5,14 @@ namespace ClusterLog.Server.Configuration;
 /// <summary>The settings of a running broker, as its administrators see them.</summary>
 internal static class EffectiveSettings
 {
-    /// <summary>Lets the broker answer DescribeSettings.</summary>
+    /// <summary>Lets the broker answer DescribeSettings, and report its unsafe settings.</summary>
     /// <param name="origins">As in <see cref="LoadedConfiguration"/>.</param>
-    public static void Publish(ServerOptions options, IReadOnlyDictionary<string, string>? origins = null) =>
+    public static void Publish(ServerOptions options, IReadOnlyDictionary<string, string>? origins = null)
+    {
         options.Broker.ListSettings = () => List(options, origins);
+        options.Broker.ListOpenListeners = () => OpenListeners.Find(options.Broker)
+            .Select(static listener => $"{listener.Address} lacks {listener.Missing}");
+    }
 
     /// <summary>A setting's value without secrets.</summary>
     public static string Show(Setting setting, ServerOptions options)

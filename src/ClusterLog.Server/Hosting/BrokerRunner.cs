@@ -111,6 +111,7 @@ internal sealed class BrokerRunner
     {
         var loggers = _options.Count == 1 ? _logs.Factory : _logs.ForBroker(options.BrokerId);
         options.AddHttpServices = _logs.ForHttpRequests(options.BrokerId).AddTo;
+        options.ReadRecentLog = () => _logs.Recent.Read(options.BrokerId);
         WebHosting.AddTo(options);
         GatewayHosting.AddTo(options);
         BackupHosting.AddTo(options);

@@ -45,6 +45,7 @@ internal sealed class ServerLogging : IDisposable
         }
 
         configuration.Filter.ByIncludingOnly(entry => IsImportant(entry) || output.AdmitRoutine());
+        configuration.WriteTo.Sink(Recent);
 
         // The default theme of Windows writes a line in several parts, which the queue could drop separately.
         _logger = (format == LogFormat.Json
@@ -59,6 +60,8 @@ internal sealed class ServerLogging : IDisposable
     }
 
     public ILoggerFactory Factory { get; }
+
+    public RecentLog Recent { get; } = new();
 
     /// <summary>A factory whose messages say which broker they are about, for several in one process.</summary>
     public ILoggerFactory ForBroker(int brokerId) =>

@@ -3,17 +3,30 @@ using System.Text.RegularExpressions;
 namespace ClusterLog.Storage.Objects;
 
 /// <summary>
-/// Parses the location of an object store: a directory, or <c>s3://bucket/prefix</c> with optional parameters for
-/// server-side encryption. They start with <c>?sse</c>; any other question mark is part of the prefix.
+/// Parses the location of an object store: a directory, an <see cref="AzureLocation"/>, or <c>s3://bucket/prefix</c>
+/// with optional parameters for server-side encryption. They start with <c>?sse</c>; any other question mark is part
+/// of the prefix.
 /// </summary>
 internal static partial class StoreLocation
 {
-    public const string Expected =
-        "a directory or s3://bucket/prefix, optionally with ?sse=AES256 or ?sse=aws:kms[&sse-kms-key-id=KEY]";
+    public const string Expected = "a directory, azure://account/container/prefix or s3://bucket/prefix, "
+        + "optionally with ?sse=AES256 or ?sse=aws:kms[&sse-kms-key-id=KEY]";
 
     /// <summary>A mistyped or unknown URL scheme is not accepted as a directory name.</summary>
-    public static bool IsValid(string location) =>
-        !string.IsNullOrWhiteSpace(location) && !location.Any(char.IsControl) && (ParseS3(location) is not null || !Scheme().IsMatch(location));
+    public static bool IsValid(string location)
+    {
+        if (string.IsNullOrWhiteSpace(location) || location.Any(char.IsControl))
+        {
+            return false;
+        }
+
+        return ParseS3(location) is not null
+            || AzureLocation.Parse(location) is not null
+            || !(Scheme().IsMatch(location) || LooksLikeAzure(location));
+    }
+
+    /// <summary>Whether it was probably meant for Azure, as a connection string or the URL of a blob is.</summary>
+    public static bool LooksLikeAzure(string location) => AzureWords().IsMatch(location);
 
     /// <summary>The prefix is empty or ends with '/'. Null if the location is not a valid S3 URL.</summary>
     public static (string Bucket, string Prefix)? ParseS3(string location) =>
@@ -36,6 +49,11 @@ internal static partial class StoreLocation
     [GeneratedRegex(
         @"\?sse=(?:(?<sse>AES256)|(?<sse>aws:kms(?::dsse)?)(?:&sse-kms-key-id=(?<key>[A-Za-z0-9:/_-]+))?)$")]
     private static partial Regex Parameters();
+
+    [GeneratedRegex(
+        @"^azure:|^(https?://)?\w+\.blob\.core\.|[?&]sig=|(Account(Key|Name)|BlobEndpoint|UseDevelopmentStorage)=",
+        RegexOptions.IgnoreCase)]
+    private static partial Regex AzureWords();
 
     [GeneratedRegex(@"^\s*[A-Za-z][A-Za-z0-9]+:")]
     private static partial Regex Scheme();

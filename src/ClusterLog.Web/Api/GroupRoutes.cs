@@ -10,7 +10,7 @@ internal static class GroupRoutes
     public static void Map(IEndpointRouteBuilder api)
     {
         var groups = api.MapGroup("/groups").WithTags("Groups");
-        groups.MapList("", static call => call.Admin.ListGroupsAsync(call.Aborted), static one => one.Name).Named("listGroups", "List consumer groups");
+        groups.MapGet("", ListAsync).Named("listGroups", "List consumer groups with their lag");
         groups.MapGet("/{group}", static (ApiCall call, string group) => call.Admin.DescribeGroupAsync(group, call.Aborted))
             .Named("describeGroup", "Get a group's members, offsets and lag");
         groups.MapDelete("/{group}", static (ApiCall call, string group) => call.Admin.DeleteGroupAsync(group, call.Aborted).NoContentAsync())
@@ -22,6 +22,13 @@ internal static class GroupRoutes
                 call.Admin.ResumeGroupAsync(group, call.Aborted).NoContentAsync())
             .Named("resumeGroup", "Resume delivery to a group");
         groups.MapPost("/{group}/reset", ResetAsync).Named("resetGroup", "Reset a group's offsets, or preview the change");
+    }
+
+    private static async Task<Page<ConsumerGroupSummary>> ListAsync(ApiCall call, int? limit, string? cursor)
+    {
+        var groups = await call.Admin.ListGroupsAsync(call.Aborted);
+        var page = new PageQuery(limit, cursor).Of(groups, static group => group.Name);
+        return page with { Items = await call.Admin.MeasureGroupsAsync(page.Items, call.Aborted) };
     }
 
     private static Task<GroupOffsetChanges> ResetAsync(ApiCall call, string group, ResetBody body) => call.Admin.ResetGroupAsync(

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ClusterLog.Client;
 using ClusterLog.Client.Administration;
+using ClusterLog.Client.Managing;
 using ClusterLog.Web.Records;
 
 namespace ClusterLog.Web.Api;
@@ -20,6 +21,9 @@ internal sealed class SearchResult(
 
     public required string FileName { get; init; }
 
+    /// <summary>What open transactions keep from the search.</summary>
+    public required IReadOnlyList<HeldOffsets> Held { get; init; }
+
     public required bool IsCsv { get; init; }
 
     public required int Limit { get; init; }
@@ -31,6 +35,11 @@ internal sealed class SearchResult(
         var response = httpContext.Response;
         response.ContentType = IsCsv ? "text/csv; charset=utf-8" : JsonLines;
         response.Headers.ContentDisposition = $"attachment; filename=\"{FileName}\"";
+        if (HeldOffsets.Warning(Held) is { } warning)
+        {
+            response.Headers.Warning = $"299 - \"{warning}\"";
+        }
+
         var output = new RecordOutput(response.BodyWriter, call.Memory, call.Aborted);
         try
         {
@@ -123,7 +132,9 @@ internal sealed class SearchResult(
             return true;
         }
 
-        AppendLine(output.Text, new { Progress = new { Searched = _searched, Total = _total, Found = _found } });
+        var heldBack = Held.Sum(static range => range.End - range.Start);
+        var progress = new { Searched = _searched, Total = _total, Found = _found, HeldBack = heldBack };
+        AppendLine(output.Text, new { Progress = progress });
         return await output.TrySendAsync();
     }
 

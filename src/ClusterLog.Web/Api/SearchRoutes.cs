@@ -63,11 +63,13 @@ internal static class SearchRoutes
             throw new ClusterLogException(ErrorCode.LeaderNotAvailable, $"A partition of '{topic}' has no leader.");
         }
 
+        var held = await TopicReader.FindHeldAsync(call.Admin, topic, spans, call.Aborted);
         var reader = new TopicReader(call.Client, call.Memory, topic, found.Id);
         spans = await reader.FromAsync(spans, start, call.Aborted);
         return new(call, reader, spans, filter, json.Value.SerializerOptions)
         {
             FileName = $"{topic}.{format}",
+            Held = held,
             IsCsv = format == "csv",
             Limit = Require.Range(limit, 1, int.MaxValue, nameof(limit)),
             ReportsProgress = progress,

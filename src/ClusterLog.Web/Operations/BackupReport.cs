@@ -1,6 +1,6 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Diagnosis;
 using ClusterLog.Protocol.Catalog;
-using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Web.Operations;
 
@@ -14,8 +14,6 @@ internal sealed record BackupReport(
     IReadOnlyList<string> Warnings,
     IReadOnlyList<BackupAttempt> Runs)
 {
-    private static readonly TimeSpan SilenceMax = 4 * RecordedBackup.UpdateInterval;
-
     public static async Task<BackupReport> ReadAsync(ClusterLogClient client, CancellationToken cancellationToken)
     {
         // This call is denied without Describe on the cluster, where the catalog would just look empty.
@@ -23,7 +21,7 @@ internal sealed record BackupReport(
         var entries = await client.Admin.Catalog.ListAsync(BackupHistory.Kind, cancellationToken);
         return Of(
             BackupHistory.Decode(entries.FirstOrDefault(static one => one.Key == BackupHistory.Key)),
-            status.Brokers.Any(static broker => broker.IsReachable && !broker.HasNoBackupSchedule),
+            BackupRules.IsScheduled(status),
             client.Options.TimeProvider.GetUtcNow());
     }
 
@@ -31,29 +29,15 @@ internal sealed record BackupReport(
     {
         var runs = recorded.ConvertAll(run => ToAttempt(run, now));
         var success = runs.Find(static one => one.State == BackupState.Succeeded);
-        var interval = recorded.Find(static one => one.Interval is not null)?.Interval;
-        List<string> warnings = [];
-        if (success is null)
-        {
-            warnings.Add("No backup of this cluster has been recorded. Replication does not protect against deletion.");
-        }
-        else if (isScheduled && (now - success.StartedAt) / 2 > interval)
-        {
-            warnings.Add($"The last backup is overdue: it is {HumanFormat.Duration(now - success.StartedAt)} old.");
-        }
-
-        if (runs.Find(static one => one.State != BackupState.Running) is { Error: { } error })
-        {
-            warnings.Add($"The last run failed: {error}");
-        }
-
-        return new(isScheduled, success, runs.Find(static one => one.Error is not null), warnings, runs);
+        var warnings = BackupRules.Check(recorded, isScheduled, now).Select(static finding => finding.Evidence);
+        return new(isScheduled, success, runs.Find(static one => one.Error is not null), [.. warnings], runs);
     }
 
     private static BackupAttempt ToAttempt(RecordedBackup run, DateTimeOffset now)
     {
+        var error = BackupRules.FindError(run, now);
         var state = run.BackupId is not null ? BackupState.Succeeded
-            : run.Error is not null || now - run.UpdatedAt > SilenceMax ? BackupState.Failed
+            : error is not null ? BackupState.Failed
             : BackupState.Running;
         return new(
             state,
@@ -65,7 +49,7 @@ internal sealed record BackupReport(
             run.BackupId,
             run.SizeBytes,
             run.NewBytes,
-            run.Error ?? (state == BackupState.Failed ? "Its process stopped reporting before it finished." : null));
+            error);
     }
 }
 

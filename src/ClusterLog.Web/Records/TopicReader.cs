@@ -1,6 +1,8 @@
 using System.Runtime.CompilerServices;
 using ClusterLog.Client;
 using ClusterLog.Client.Administration;
+using ClusterLog.Client.FrontEnds;
+using ClusterLog.Client.Managing;
 using ClusterLog.Client.Records;
 using ClusterLog.Gateways.Responses;
 using ClusterLog.Protocol;
@@ -20,6 +22,11 @@ internal sealed class TopicReader(ClusterLogClient client, ResponseShare memory,
            where (partition ?? one.Partition) == one.Partition && one is { Leader: not null, EarliestOffset: not null, LatestOffset: not null }
            select new OffsetSpan(one.Partition, one.EarliestOffset!.Value.Value, one.LatestOffset!.Value.Value),
     ];
+
+    /// <summary>What open transactions hold back at the ends of the spans.</summary>
+    public static Task<IReadOnlyList<HeldOffsets>> FindHeldAsync(
+        Admin admin, string topic, OffsetSpan[] spans, CancellationToken cancellationToken) =>
+        admin.FindHeldOffsetsAsync(topic, Array.ConvertAll(spans, static span => span.Partition), cancellationToken);
 
     /// <summary>The parts of the spans from a position on.</summary>
     public async Task<OffsetSpan[]> FromAsync(OffsetSpan[] spans, StartPosition position, CancellationToken cancellationToken)

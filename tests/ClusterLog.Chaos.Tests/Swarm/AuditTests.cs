@@ -219,6 +219,11 @@ public sealed class AuditTests
 
         Assert.Empty(Judge());
         Assert.Equal((1, 2), _ledger.Read(ledger => new Audit(ledger, Observe()).CountDeletedWork()));
+        Assert.Equal(1, _ledger.Read(ledger => new Audit(ledger, Observe()).CountTrimmedWork()));
+
+        // It may now have expired first, which another counter counts.
+        _rules.Queue["ttl"] = "2s";
+        Assert.Equal(0, _ledger.Read(ledger => new Audit(ledger, Observe()).CountTrimmedWork()));
     }
 
     [Fact]

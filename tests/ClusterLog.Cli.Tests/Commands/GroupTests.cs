@@ -42,7 +42,9 @@ public sealed class GroupTests
         using var runner = new CommandRunner { Cluster = NewCluster(hasMembers: true).WithGroup("audit") };
         Assert.Equal(0, await runner.RunAsync("group", "list"));
         Assert.Equal(
-            "GROUP    STATE   MEMBERS  COORDINATOR\nbilling  stable        1            3\naudit    empty         0            3\n",
+            "GROUP    STATE   MEMBERS  COORDINATOR  LAG\n"
+            + "billing  stable        1            3    -\n"
+            + "audit    empty         0            3    -\n",
             runner.Output);
 
         using var json = new CommandRunner { Cluster = runner.Cluster };

@@ -77,6 +77,16 @@ public sealed class IncompleteResultTests
     }
 
     [Fact]
+    public async Task GroupList_UnansweredPartition_SaysThatTheLagIsUnknown()
+    {
+        using var runner = new CommandRunner { Cluster = new MemoryCluster().WithGroup("g") };
+        runner.Cluster.Groups["g"] = runner.Cluster.Groups["g"] with { Unanswered = [new TopicPartition("t", 1)] };
+        Assert.Equal(0, await runner.RunAsync("group", "list"));
+        Assert.EndsWith(" ?\n", runner.Output, StringComparison.Ordinal);
+        Assert.Contains("The lag of 1 group is unknown", runner.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task GroupDescribe_UnansweredPartition_HasNoTotalLag()
     {
         using var runner = new CommandRunner { Cluster = new MemoryCluster().WithGroup("g") };

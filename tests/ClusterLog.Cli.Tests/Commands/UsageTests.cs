@@ -13,6 +13,8 @@ public sealed class UsageTests
     [InlineData("topic create", "error: TOPIC is missing.")]
     [InlineData("partition move T --to 1", "error: PARTITION is missing.")]
     [InlineData("subscription trace jobs --partition 0", "here. Usage: clusterlog subscription trace ")]
+    [InlineData("why", "usage: clusterlog why NAME [POSITION] [options]")]
+    [InlineData("topic demote", "usage: clusterlog topic demote TOPIC... [options]")]
     [InlineData("broker drain abc", "ID must be a whole number; found 'abc'.")]
     [InlineData("partition move T x --to 1", "PARTITION must be a whole number; found 'x'.")]
     [InlineData("topic create a b", "'b' is not expected here.")]

@@ -1,5 +1,6 @@
 using ClusterLog.Cli.Connection;
 using ClusterLog.Client;
+using ClusterLog.Client.Managing;
 using ClusterLog.Protocol;
 
 namespace ClusterLog.Cli.Tests.Support;
@@ -42,6 +43,15 @@ internal sealed partial class MemoryCluster
     public Task<IReadOnlyList<ConsumerGroupSummary>> ListGroupsAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<ConsumerGroupSummary>>(
             [.. Groups.Values.Select(group => new ConsumerGroupSummary(group.Name, group.State, group.Members.Count, group.Epoch, 3))]);
+
+    public Task<IReadOnlyList<ConsumerGroupSummary>> MeasureGroupsAsync(
+        IReadOnlyList<ConsumerGroupSummary> groups, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<ConsumerGroupSummary>>(
+            [.. groups.Select(group => group with { IsLagUnknown = Groups[group.Name].Unanswered.Count > 0 })]);
+
+    public Task<IReadOnlyList<HeldOffsets>> FindHeldOffsetsAsync(
+        string topic, IReadOnlyList<int>? partitions, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<HeldOffsets>>([]);
 
     public Task<ConsumerGroupDescription> DescribeGroupAsync(string name, CancellationToken cancellationToken)
     {

@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Text;
 using System.Text.Json;
 using ClusterLog.Client.Administration;
@@ -26,6 +27,7 @@ public sealed class RecordPredicateTests
     [Theory]
     [InlineData("a.b = 1")]
     [InlineData("a = TRUE")]
+    [InlineData("a = 1e30")]
     public void SubscriptionFilter_WithTheSyntaxOfSearches_IsStillRefused(string text) =>
         Assert.NotNull(RecordFilter.Refuse("", text));
 
@@ -56,6 +58,78 @@ public sealed class RecordPredicateTests
             Assert.True(error is null or FormatException, $"seed {seed}: {error}");
         }
     }
+
+    [Theory]
+    [InlineData("1e30", "> 100")]
+    [InlineData("-1E+400", "< -1e399")]
+    [InlineData("1e-40", "> 0")]
+    [InlineData("-0.0e7", "= 0")]
+    [InlineData("123456789012345678901234567890123", "> 123456789012345678901234567890122")]
+    [InlineData("0.10000000000000000000000000000000001", "> .1")]
+    [InlineData("1e99999999999999999999", "> 9e99999999999999999998")]
+    [InlineData("\"+012.\"", "IN (1, 1.2e1)")]
+    public void Matches_ANumberOfAnySize_ComparesExactly(string number, string test) =>
+        Assert.True(Matches(number, $"value.n {test}"));
+
+    [Theory]
+    [InlineData("\"\"")]
+    [InlineData("\".\"")]
+    [InlineData("\"1e\"")]
+    [InlineData("\"1.2.3\"")]
+    [InlineData("\"--1\"")]
+    [InlineData("true")]
+    public void Matches_NoNumber_IsUnknown(string json) => Assert.False(Matches(json, "value.n = 1 OR value.n <> 1"));
+
+    [Fact]
+    public void Matches_AnExponentLongerThanAnyCondition_StillCompares()
+    {
+        var (inRecord, inCondition) = (new string('1', 100_000), new string('9', 4_000));
+
+        Assert.True(Matches($"1e{inRecord}", $"value.n > 1e{inCondition}"));
+        Assert.True(Matches($"1e-{inRecord}", $"value.n > 0 AND value.n < 1e-{inCondition}"));
+    }
+
+    [Fact]
+    public void Matches_RandomNumbers_AgreesWithIntegerArithmetic()
+    {
+        for (var seed = 0; seed < 3_000; seed++)
+        {
+            // Both numbers are multiples of one power of ten. Most are equal or neighbors, where rounding would show.
+            var random = new Random(seed);
+            var scale = random.Next(-400, 400);
+            var left = RandomInteger(random);
+            var right = random.Next(4) == 0 ? RandomInteger(random) : left + random.Next(-1, 2);
+            var (stored, literal) = (Spell(left, scale, random), Spell(right, scale, random));
+
+            var found = (Has("<"), Has("="), Has(">"));
+
+            Assert.True(found == (left < right, left == right, left > right), $"seed {seed}: {stored} and {literal}");
+
+            bool Has(string sign) => Matches(stored, $"value.n {sign} {literal}");
+        }
+    }
+
+    private static BigInteger RandomInteger(Random random)
+    {
+        var bytes = new byte[random.Next(30)];
+        random.NextBytes(bytes);
+        return new BigInteger(bytes) * BigInteger.Pow(10, random.Next(3));
+    }
+
+    /// <summary>One of the many ways in which JSON writes <paramref name="units"/> times 10 to the scale.</summary>
+    private static string Spell(BigInteger units, int scale, Random random)
+    {
+        var decimals = random.Next(80);
+        var digits = $"{BigInteger.Abs(units)}".PadLeft(decimals + 1, '0');
+        var fraction = digits[(digits.Length - decimals)..] + new string('0', random.Next(3));
+        var sign = units.Sign < 0 ? "-" : "";
+        var point = fraction.Length > 0 ? "." : "";
+        return FormattableString.Invariant(
+            $"{sign}{digits[..(digits.Length - decimals)]}{point}{fraction}{"eE"[random.Next(2)]}{scale + decimals}");
+    }
+
+    private static bool Matches(string json, string condition) =>
+        new RecordPredicate(condition).Matches(RecordOf(Encoding.UTF8.GetBytes($"{{\"n\":{json}}}")));
 
     private static DecodedRecord RecordOf(byte[] value) =>
         new(new(new("t", 0), default, default, "k"u8.ToArray(), value, [RecordHeader.Text("region", "eu")]));

@@ -27,7 +27,9 @@ public sealed class BatchingTests : IAsyncDisposable
         var first = cluster.AddTopic("t", Partitions)[0];
         await using var client = cluster.CreateClient();
         await using var producer = client.CreateProducer(new() { Linger = TimeSpan.FromMilliseconds(1) });
-        await producer.ProduceAsync(Text.Record("connects"), Cancel);
+
+        // Not to the first partition, which would take a slow answer for a long network path and space its batches.
+        await producer.ProduceAsync(Text.Record("connects", partition: 1), Cancel);
         var gate = new TaskCompletionSource();
         cluster.ProduceGate = gate.Task;
         for (var partition = 0; partition < Partitions; partition++)
@@ -44,7 +46,7 @@ public sealed class BatchingTests : IAsyncDisposable
 
         gate.SetResult();
 
-        await cluster.WaitUntilAsync(() => first.Records.Count() == SendWindow.BusyRequests + 2);
+        await cluster.WaitUntilAsync(() => first.Records.Count() == SendWindow.BusyRequests + 1);
         Assert.Equal(Partitions + 2, cluster.ReceivedProduces);
     }
 

@@ -161,9 +161,13 @@ public sealed class RepartitioningTests : IAsyncDisposable
         var sending = producer.ProduceAsync(RecordOf(number), Cancel);
         await _cluster.WaitUntilAsync(() => _cluster.ProduceFaults.IsEmpty && CountStored() == (wasStored ? 2 : 1));
 
-        // Only the news of another leader ends the pause.
-        Grow(4);
-        _cluster.MoveLeader(_cluster.Topics["t"][HashOf(number, 2)], brokerId: 1);
+        // Only the news of another leader ends the pause. In one step, so that no answer has the count without it.
+        lock (_cluster.Gate)
+        {
+            Grow(4);
+            _cluster.MoveLeader(_cluster.Topics["t"][HashOf(number, 2)], brokerId: 1);
+        }
+
         await LearnAsync(producer, 4);
 
         Assert.Equal(HashOf(number, wasStored ? 2 : 4), (await sending).Partition.Partition);

@@ -164,6 +164,7 @@ public sealed partial class NativeAccessTests(AccessCluster cluster) : IClassFix
             "Describe Channel b-shop", variant: "count"),
         Of(_ => new DescribeSettingsRequest(), "DescribeConfigs Cluster *"),
         Of(_ => new DescribeTieringRequest(), Describe),
+        Of(_ => new ReadDiagnosticsRequest(), Alter),
         Of(n => new AlterSecurityRequest(SecurityChange.NewId(), new(SecurityAction.DeleteUser, $"{n}-user"), 0),
             Alter),
         Of(_ => new DescribeSecurityRequest(SecuritySection.Users), Describe) with { Lists = "b-shop" },

@@ -58,7 +58,7 @@ public sealed class DiscardedRecordTests : IAsyncLifetime
         await redis.RunAsync("PEXPIRE events 1");
 
         await GatewayCluster.UntilAsync(async () =>
-            (await redis.RunAsync("XLEN events")).Contains("kept until 1 dead records", StringComparison.Ordinal));
+            (await redis.RunAsync("XLEN events")).Contains("kept until 'work' is known", StringComparison.Ordinal));
         var problem = (await Admin.DescribeSubscriptionAsync("work", Token)).DeadLetterProblem;
         Assert.Contains("topic 'work.dead' does not exist", problem, StringComparison.Ordinal);
 

@@ -87,6 +87,7 @@ public sealed class RecreatedTopicTests(KafkaCluster cluster, SingleBroker singl
         var topic = await single.CreateTopicAsync();
         using var joining = single.Connect();
         using var other = single.Connect();
+        await RawShareGroup.FindCoordinatorAsync(other, topic);
         var join = new JoinGroupRequest(topic, 60_000, 60_000, "", null, "consumer", [new("range", [])], null);
         JoinGroupResponse joined = null!;
         await UntilAsync(
@@ -98,10 +99,16 @@ public sealed class RecreatedTopicTests(KafkaCluster cluster, SingleBroker singl
 
         var heartbeat = new HeartbeatRequest(topic, joined.Generation, joined.MemberId, null);
         Assert.Equal(KafkaError.UnknownMemberId, (await client.AskAsync<HeartbeatResponse>(heartbeat)).Error);
-        Assert.Equal(isRecreated ? KafkaError.UnknownMemberId : KafkaError.None, await CommitAsync(client));
-        Assert.Equal(KafkaError.None, await CommitAsync(reconnects ? joining : other));
+        var expected = isRecreated ? KafkaError.UnknownMemberId : KafkaError.None;
+        Assert.Equal(expected, await CommitAsync(client));
+        using var nextConnection = single.Connect();
+        Assert.Equal(expected, await CommitAsync(nextConnection));
+        using var adminTool = single.Connect();
+        adminTool.ClientId = "admin";
+        Assert.Equal(KafkaError.None, await CommitAsync(adminTool));
         await client.AskAsync<OffsetFetchResponse>(new OffsetFetchRequest(topic, null, [], false), 7);
         Assert.Equal(KafkaError.None, await CommitAsync(client));
+        Assert.Equal(KafkaError.None, await CommitAsync(nextConnection));
 
         async Task<KafkaError> CommitAsync(RawClient over)
         {

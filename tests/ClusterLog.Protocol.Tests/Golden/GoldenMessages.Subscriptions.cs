@@ -164,6 +164,8 @@ internal static partial class GoldenMessages
         new GoldenRequest<DescribeTieringRequest>("DescribeTieringRequest", 171, new()),
         Response(ApiKey.DescribeTiering, 171, new DescribeTieringResponse(
             "l", [new("t", 2, 1, 3, 4, 5, 6)], [new("Read", 7, 8, "m")])),
+        new GoldenRequest<ReadDiagnosticsRequest>("ReadDiagnosticsRequest", 172, new()),
+        Response(ApiKey.ReadDiagnostics, 172, new ReadDiagnosticsResponse("m"u8.ToArray(), "l"u8.ToArray())),
         new GoldenRequest<ExportPartitionRequest>("ExportPartitionRequest", 58, new("t", 2, default, ExportStep.End, 7)),
         Response(ApiKey.ExportPartition, 58, new ExportPartitionResponse(50, 10, 20, [30, 35], new(new byte[] { 1 }), [new("g", "t", 9, 2, 40, "m")])),
         new GoldenRequest<ExportRecordsRequest>("ExportRecordsRequest", 59, new("t", 2, default, 40, 1000)),

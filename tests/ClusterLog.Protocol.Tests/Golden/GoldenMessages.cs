@@ -223,6 +223,9 @@ internal static partial class GoldenMessages
             10,
             StatusWithHealth() with { Summary = new(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, [100], [14, 15]) },
             "ClusterStatusResponse.Health.Lacking.Summary"),
+        new GoldenRequest<ClusterStatusRequest>(
+            "ClusterStatusRequest.Selection.Details", 10, new() { Topics = [], WantsDetails = true }),
+        Response(ApiKey.ClusterStatus, 10, StatusWithDetails(), "ClusterStatusResponse.Health.Lacking.Summary.Details"),
         new GoldenRequest<ResizeTopicRequest>("ResizeTopicRequest.Ids.Force", 1, new(Topic, 2, 3, 5) { TopicId = TopicId, Force = true }),
         .. Schemas(),
         .. LinkAdmin(),
@@ -290,6 +293,12 @@ internal static partial class GoldenMessages
         new(Topic, 1, ErrorCode.UnknownPartition, -1, -1),
         new("logs", 2, ErrorCode.None, 9, 1700000000001),
     ]);
+
+    private static ClusterStatusResponse StatusWithDetails() => StatusWithHealth() with
+    {
+        Summary = new(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, [100], [14, 15]),
+        Details = new([new("k", "t") { Topic = "p", Partition = 1 }], [new("g", "t", 2, 3)], [new("g", 4)]),
+    };
 
     private static ClusterStatusResponse StatusWithHealth() => Status() with
     {

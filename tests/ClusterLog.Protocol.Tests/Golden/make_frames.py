@@ -256,6 +256,8 @@ FRAMES = {
     "DescribeSettingsResponse": [170, 0, [["n", "v", "d", False, "s", "t"]]],
     "DescribeTieringRequest": [171, 1, 171],
     "DescribeTieringResponse": [171, 0, "l", [["t", 2, 1, 3, 4, 5, 6]], [["Read", 7, 8, "m"]]],
+    "ReadDiagnosticsRequest": [172, 1, 172],
+    "ReadDiagnosticsResponse": [172, 0, b"m", b"l"],
     "ExportPartitionRequest": [58, 1, 58, "t", 2, bytes(16), 4, 7],
     "ExportPartitionResponse": [58, 0, 50, 10, 20, [30, 35], b"\1", [["g", "t", 9, 2, 40, "m"]]],
     "ExportRecordsRequest": [59, 1, 59, "t", 2, bytes(16), 40, 1000],
@@ -358,6 +360,9 @@ FRAMES = {
 FRAMES["ClusterStatusResponse.Health.Lacking"] = FRAMES["ClusterStatusResponse.Health"] + [["__groups"]]
 FRAMES["ClusterStatusRequest.Selection"] = FRAMES["ClusterStatusRequest"] + [["orders"], 200]
 FRAMES["ClusterStatusResponse.Health.Lacking.Summary"] = FRAMES["ClusterStatusResponse.Health"] + [[], [*range(1, 14), [100], [14, 15]]]
+FRAMES["ClusterStatusRequest.Selection.Details"] = FRAMES["ClusterStatusRequest"] + [[], 0, True]
+FRAMES["ClusterStatusResponse.Health.Lacking.Summary.Details"] = [
+    *FRAMES["ClusterStatusResponse.Health.Lacking.Summary"], [[["k", "t", "p", 1]], [["g", "t", 2, 3]], [["g", 4]]]]
 FRAMES["ResizeTopicRequest.Ids.Force"] = FRAMES["ResizeTopicRequest.Ids"] + [True]
 
 SCHEMA = [1, b"t", [["n", "r", 2]], b"{}"]

@@ -40,7 +40,8 @@ public class WireArrayTests
             plain => plain with { Records = 4, LocalBytes = 5, TieredBytes = 0 });
         HoldAppended(new StatusFollower(1, true, false, 2, 3), plain => plain with { IsRefilling = true });
         HoldAppended(
-            new StatusHealth(false, ["r"], 2), plain => plain with { HasNoBackupSchedule = true, IdleReason = "i" });
+            new StatusHealth(false, ["r"], 2),
+            plain => plain with { HasNoBackupSchedule = true, IdleReason = "i", Problems = [new("k", "r")] });
         HoldAppended(
             new MetadataTopic("t", ErrorCode.None, 3, [new(0, 1, 2, [3])]),
             plain => plain with
@@ -67,10 +68,19 @@ public class WireArrayTests
                 Produced = 12,
                 Parent = 0,
                 WaitsPerKey = true,
+                PostponedMs = 13,
             });
         HoldAppended(
             new SubscriptionPartition(1, 2, 3, 4, 5, 6, 7, 8),
-            plain => plain with { Uncounted = 9, Parent = 11, SplitOffset = -1, Uninspected = 12, WaitsPerKey = true });
+            plain => plain with
+            {
+                Uncounted = 9,
+                Parent = 11,
+                SplitOffset = -1,
+                Uninspected = 12,
+                WaitsPerKey = true,
+                PostponedMs = 13,
+            });
     }
 
     [Fact]

@@ -31,7 +31,7 @@ internal sealed partial class BrokerLife
             .Add(LetterQuestion.Call, letters.AnswerAsync)
             .Add(CatalogPeers.Call, (_, request, token) => Sessions.Peers.AnswerAsync(request, token))
             .Add(OffsetCopyLink.Call, new OffsetCopyLink(Services.Shared).AnswerAsync)
-            .Add(RetiredQueues.Call, Services.Shared.RetiredQueues.AnswerAsync)
+            .Add(OwedLetterProbe.Call, new OwedLetterProbe(Services.Shared).AnswerAsync)
             .Add(ShareLeaders.Call, new ShareLeaders(Services.Shared).AnswerAsync);
         Transactions.Link.AddHandlers(router);
         Services.Shared.Links.AddHandlers(router);

@@ -136,7 +136,7 @@ internal sealed class IncidentWorkload(World world) : IWorkload
             $"all follow {third}, and both ends name the path",
             Invariant.UnreachableBrokersLeadNothing,
             () => world.Brokers.SelectMany(static any => any.Replicas).All(any => any.Leader.Value == third.Id)
-                && new[] { one, other }.All(end => end.Life!.Checks.DescribeProblems().Contains(text)));
+                && new[] { one, other }.All(end => end.Life!.Checks.Paths.Warnings.Contains(text)));
         await WriteAsync();
         world.Network.Join();
         await UntilAsync(

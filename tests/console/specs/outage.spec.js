@@ -21,6 +21,7 @@ test('a killed broker is reported by the others and by its own page, until it is
   await screenshot(orphan, 'disconnected');
   await expect(health(page)).toContainText('Broker 3 is down');
   await expect(row(page, 'without a leader')).toContainText('Critical');
+  await expect(row(page, 'Broker 3 is down')).toContainText('systemctl restart clusterlog');
   await screenshot(page, 'overview-outage');
   await page.getByRole('link', { name: 'under-replicated' }).click();
   await expectPage(page, 'Partitions');

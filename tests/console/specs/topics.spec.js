@@ -75,8 +75,7 @@ test('a type is set, listed as text and searched exactly', async ({ page, cluste
   const markup = '<b>order</b>';
   await post(cluster, 'topics', { name: 'typed', partitions: 1 });
   await post(cluster, 'topics/typed/records', numbered(1));
-  await logIn('/topics');
-  await follow(page, 'typed');
+  await logIn('/topics/view?name=typed');
   await expect(page.locator('td.value')).toHaveCount(1);
   await expect(types).toHaveCount(0);
 

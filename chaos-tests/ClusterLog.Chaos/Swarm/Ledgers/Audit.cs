@@ -79,6 +79,13 @@ internal sealed class Audit(LedgerView ledger, Observation seen)
         return (min, max);
     }
 
+    /// <summary>
+    /// How much of that must be counted as deleted by retention, because nothing else could delete it. In the sum of
+    /// all counters, the expiries of another lane can hide what this one lacks.
+    /// </summary>
+    public long CountTrimmedWork() => ledger.Queues.Where(queue => !CanDiscardWork(queue))
+        .Sum(queue => ledger.Confirmed.LongCount(entry => MustBeCounted(entry, queue)));
+
     private bool MustBeCounted(Entry entry, Account queue)
     {
         // A forwarded record may not have arrived yet. Without a worker, only a record that is gone has surely expired.
@@ -88,9 +95,14 @@ internal sealed class Audit(LedgerView ledger, Observation seen)
 
     private bool CanDeleteWork(Account queue)
     {
-        string[] ofTopic = ["retention.time", "retention.bytes", "overflow", "cleanup"];
+        string[] ofTopic = ["retention.time", "retention.bytes", "cleanup"];
+        return ofTopic.Any(name => _rules.TopicValues(name).Any()) || CanDiscardWork(queue);
+    }
+
+    private bool CanDiscardWork(Account queue)
+    {
         string[] ofQueue = ["ttl", "overflow", "dead.letter.topic"];
-        return ofTopic.Any(name => _rules.TopicValues(name).Any())
+        return _rules.TopicValues("overflow").Any()
             || ofQueue.Any(name => _rules.QueueValues(queue, name).Any())
             || ledger.Entries.Any(static entry => entry.Ttl is not null)
             || _rules.Has(Effect.Deletes)

@@ -7,10 +7,11 @@ namespace ClusterLog.Chaos.Swarm.Running;
 internal static class DeletedWorkCounters
 {
     private const int AttemptsMax = 30;
+    private const string Trimmed = "clusterlog_broker_queue_trimmed_total";
 
     private static readonly string[] Names =
     [
-        "clusterlog_broker_queue_trimmed_total",
+        Trimmed,
         "clusterlog_broker_queue_shed_total",
         "clusterlog_broker_queue_ttl_expired_total",
         "clusterlog_broker_queue_discarded_total",
@@ -21,22 +22,29 @@ internal static class DeletedWorkCounters
     {
         var min = lanes.Sum(static lane => lane.DeletedWork.Min);
         var max = lanes.Sum(static lane => lane.DeletedWork.Max);
+        var trimmedMin = lanes.Sum(static lane => lane.TrimmedWork);
         using var http = HttpClients.NewHttpClient();
-        var counted = await SumAsync(http, site, cancellationToken);
-        for (var attempt = 1; attempt < AttemptsMax && counted < min; attempt++)
+        var counts = await ReadAsync(http, site, cancellationToken);
+        for (var attempt = 1; attempt < AttemptsMax && IsShort(); attempt++)
         {
             await Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken);
-            counted = await SumAsync(http, site, cancellationToken);
+            counts = await ReadAsync(http, site, cancellationToken);
         }
 
+        var counted = counts.Values.Sum();
         var ofLanes = string.Join(", ", lanes.Select(static lane => lane.DeletedWork.Min));
-        var text = $"the brokers counted {counted} deleted records of work; expected {min} ({ofLanes}) to {max}";
-        return (counted >= min && counted <= max, text);
+        var text = $"the brokers counted {counted} deleted records of work; expected {min} ({ofLanes}) to {max}. "
+            + $"For retention they counted {counts[Trimmed]}; expected at least {trimmedMin}";
+        return (!IsShort() && counted <= max, text);
+
+        bool IsShort() => counts.Values.Sum() < min || counts[Trimmed] < trimmedMin;
     }
 
-    private static async Task<double> SumAsync(HttpClient http, Site site, CancellationToken cancellationToken)
+    /// <summary>Each counter's sum over the brokers.</summary>
+    private static async Task<Dictionary<string, double>> ReadAsync(
+        HttpClient http, Site site, CancellationToken cancellationToken)
     {
-        var sum = 0.0;
+        var sums = Names.ToDictionary(static name => name, static _ => 0.0);
         foreach (var broker in site.Brokers)
         {
             var metrics = await http.GetStringAsync(new Uri($"http://{broker.Http}/metrics"), cancellationToken);
@@ -46,11 +54,11 @@ internal static class DeletedWorkCounters
                 if (Array.Find(Names, name => line.StartsWith(name, StringComparison.Ordinal)) is { } name)
                 {
                     var rest = line[Math.Max(name.Length, line.LastIndexOf('}') + 1)..];
-                    sum += double.Parse(rest.Trim().Split(' ')[0], CultureInfo.InvariantCulture);
+                    sums[name] += double.Parse(rest.Trim().Split(' ')[0], CultureInfo.InvariantCulture);
                 }
             }
         }
 
-        return sum;
+        return sums;
     }
 }

@@ -14,6 +14,9 @@ internal sealed record LaneResult(IReadOnlyList<Violation> Violations, IReadOnly
     /// <inheritdoc cref="Audit.CountDeletedWork"/>
     public (long Min, long Max) DeletedWork { get; init; }
 
+    /// <inheritdoc cref="Audit.CountTrimmedWork"/>
+    public long TrimmedWork { get; init; }
+
     /// <summary>Its commands, refusals and clients' errors.</summary>
     public IReadOnlyList<string> Timeline { get; init; } = [];
 }

@@ -67,6 +67,7 @@ internal sealed class LaneRun : IAsyncDisposable
         var mayBeHeld = Ledger.Read(Refusals.MayBeFull);
         _stopSending.CancelAfter(mayBeHeld ? 2 * LaneContext.RequestTimeout : StandstillMax);
         await Task.WhenAll(_senders).WaitAsync(2 * StandstillMax, _lane.Time, cancellationToken);
+        await WaitForShortDelaysAsync(cancellationToken);
         var (seen, violations) = await DrainAsync(cancellationToken);
         if (violations.Count == 0)
         {
@@ -117,6 +118,19 @@ internal sealed class LaneRun : IAsyncDisposable
         }
 
         _followers.Add(_observer.WatchStartsAsync(_stopReading.Token));
+    }
+
+    // Where a rule may drop any record, one that is not due yet is no debt, and would pass for dropped.
+    private async Task WaitForShortDelaysAsync(CancellationToken cancellationToken)
+    {
+        var lastDueAt = Ledger.Read(static ledger => ledger.Confirmed
+            .Where(static entry => !entry.IsDueAfterRun)
+            .Max(static entry => entry.AnsweredAt + entry.Delay));
+        var wait = lastDueAt + Explanations.ClockTolerance - Ledger.Now;
+        if (wait > TimeSpan.Zero)
+        {
+            await Task.Delay(wait.Value, _lane.Time, cancellationToken);
+        }
     }
 
     /// <summary>Waits until nothing is owed, or until that has not become less for a long time.</summary>
@@ -210,6 +224,7 @@ internal sealed class LaneRun : IAsyncDisposable
             Confirmed = ledger.Confirmed.Count(),
             Deliveries = ledger.Entries.Sum(static entry => entry.Receipts.Count),
             DeletedWork = audit.CountDeletedWork(),
+            TrimmedWork = audit.CountTrimmedWork(),
             Timeline = [.. ledger.Notes.Select(note => Story.Line(note.At, $"{_lane.Topic}: {note.Text}"))],
         };
     }

@@ -32,7 +32,8 @@ links:
 
 {{/* Egress rules to the services that the brokers are configured to use. Takes the chart's context. */}}
 {{- define "clusterlog.egress" -}}
-{{- $services := include "clusterlog.effectiveSettings" . | fromYaml | include "clusterlog.settingPorts" | fromYaml }}
+{{- $settings := include "clusterlog.effectiveSettings" . | fromYaml }}
+{{- $services := include "clusterlog.settingPorts" $settings | fromYaml }}
 {{- $ports := list }}
 {{- range $name, $derived := $services }}
 {{- $given := get ($.Values.networkPolicy.podPorts | default dict) $name }}
@@ -43,8 +44,12 @@ links:
 
 {{- $identity := "" }}
 {{- if $services.objectStorage }}
-{{- $hasRole := hasKey (.Values.serviceAccountAnnotations | default dict) "eks.amazonaws.com/role-arn" }}
-{{- $keyless := empty .Values.objectStorage.credentialsSecret | ternary "podIdentity" "" }}
+{{- $account := .Values.serviceAccountAnnotations | default dict }}
+{{- $hasClientId := hasKey $account "azure.workload.identity/client-id" }}
+{{- $hasRole := or (hasKey $account "eks.amazonaws.com/role-arn") $hasClientId }}
+{{- $locations := print (get $settings "TieredStorage.Location") " " (get $settings "Backup.Location") | lower }}
+{{- $ambient := contains "azure://" $locations | ternary "instanceProfile" "podIdentity" }}
+{{- $keyless := empty .Values.objectStorage.credentialsSecret | ternary $ambient "" }}
 {{- $identity = .Values.objectStorage.identity | default (ternary "webIdentity" $keyless $hasRole) }}
 {{- end }}
 {{- if eq $identity "webIdentity" }}

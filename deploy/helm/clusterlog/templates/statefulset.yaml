@@ -23,7 +23,12 @@ spec:
   minReadySeconds: {{ .Values.rollout.minReadySeconds }}
   template:
     metadata:
+      {{- if hasKey (.Values.serviceAccountAnnotations | default dict) "azure.workload.identity/client-id" }}
+      {{- /* Azure's webhook gives its token only to pods with this label. */}}
+      labels: {{ set (fromYaml $labels) "azure.workload.identity/use" "true" | toJson }}
+      {{- else }}
       labels: {{ $labels }}
+      {{- end }}
       annotations: {{ toJson .Values.podAnnotations }}
     spec:
       serviceAccountName: {{ .Release.Name }}

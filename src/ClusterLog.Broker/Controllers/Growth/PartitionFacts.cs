@@ -9,8 +9,5 @@ internal readonly record struct PartitionFacts(long FirstOffset, long EndOffset,
     /// <summary>The size of the leader's replica; 0 from a broker below feature level 23.</summary>
     public long DiskBytes { get; init; }
 
-    /// <summary>If asked for: the records whose dead letters are not stored yet, over all subscriptions.</summary>
-    public long DeadRecords { get; init; }
-
     public bool HasRecords => EndOffset > FirstOffset;
 }

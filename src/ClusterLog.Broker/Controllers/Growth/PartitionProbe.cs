@@ -13,8 +13,8 @@ namespace ClusterLog.Broker.Controllers.Growth;
 /// <summary>
 /// Asks partition leaders for <see cref="PartitionFacts"/>. Answers are in the order of the request. Thread safe.
 /// <code>
-/// request   [11, [group ...], countsQueues?, streamsQuestion?]
-/// response  [[firstOffset ...], [endOffset ...], [resizeObstacle ...], [diskBytes ...], [dead ...]?]
+/// request   [11, [group ...], streamsQuestion?]
+/// response  [[firstOffset ...], [endOffset ...], [resizeObstacle ...], [diskBytes ...]]
 /// </code>
 /// </summary>
 internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup leaders, IPeerRequests peers, int featureLevel)
@@ -25,9 +25,6 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
 
     // A heartbeat's answer may wait for it.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
-
-    /// <summary>Whether to count the dead records of subscriptions. Release 0.4.0 and earlier report none.</summary>
-    public bool CountsQueues { get; init; }
 
     /// <summary>Group coordinators answer it in place of an obstacle, except in release 0.4.0 and earlier.</summary>
     public StreamsQuestion? Streams { get; init; }
@@ -52,7 +49,6 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
             Array.ConvertAll(facts, static one => one.ResizeObstacle))
         {
             DiskBytes = Array.ConvertAll(facts, static one => one.DiskBytes),
-            DeadRecords = request.CountsQueues ? Array.ConvertAll(facts, static one => one.DeadRecords) : null,
         };
     }
 
@@ -62,7 +58,6 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
             new(partition.FirstOffset, partition.HighWatermark, ResizeRules.FindObstacle(partition) ?? string.Empty)
             {
                 DiskBytes = partition.Replica.Log.DiskBytes,
-                DeadRecords = request.CountsQueues ? partition.OpenQueues.Sum(static queue => queue.Runs.Dead) : 0,
             },
         { IsReadyToServe: true, Machine: GroupCoordinator coordinator } when request.Streams is { } streams =>
             new(0, 0, streams.FindApplication(coordinator.Groups.Values)),
@@ -72,11 +67,7 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
     private async Task<PartitionFacts[]> AskAsync(ReplicaId leader, PartitionInfo[] partitions, CancellationToken cancellationToken)
     {
         var call = new LeaderPaths(brokerId, leaders, peers).For(Call, one => AnswerAsync(shards, one), Timeout);
-        var request = new ProbeRequest([.. partitions.Select(static one => one.Group)])
-        {
-            CountsQueues = CountsQueues,
-            Streams = Streams,
-        };
+        var request = new ProbeRequest([.. partitions.Select(static one => one.Group)]) { Streams = Streams };
         if (await call.TryAskAsync(leader, request, cancellationToken) is not { } response)
         {
             return [];
@@ -84,11 +75,7 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
 
         var sizes = response.DiskBytes ?? [];
         var facts = response.FirstOffsets.Zip(response.EndOffsets, response.ResizeObstacles).Select((one, i) =>
-            new PartitionFacts(one.First, one.Second, one.Third)
-            {
-                DiskBytes = sizes.ElementAtOrDefault(i),
-                DeadRecords = response.DeadRecords?.ElementAtOrDefault(i) ?? 0,
-            });
+            new PartitionFacts(one.First, one.Second, one.Third) { DiskBytes = sizes.ElementAtOrDefault(i) });
         return [.. facts];
     }
 }
@@ -96,9 +83,6 @@ internal sealed class PartitionProbe(int brokerId, IShards shards, ILeaderLookup
 [WireRecord]
 internal sealed partial record ProbeRequest(IReadOnlyList<GroupId> Groups) : IPeerMessage<ProbeRequest>
 {
-    [WireOptional]
-    public bool CountsQueues { get; init; }
-
     [WireOptional]
     public StreamsQuestion? Streams { get; init; }
 }
@@ -110,7 +94,4 @@ internal sealed partial record ProbeResponse(
 {
     [WireOptional(IfNull = NullField.WriteNil)]
     public IReadOnlyList<long>? DiskBytes { get; init; }
-
-    [WireOptional]
-    public IReadOnlyList<long>? DeadRecords { get; init; }
 }

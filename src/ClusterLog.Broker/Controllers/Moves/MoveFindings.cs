@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Metadata;
+using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Broker.Controllers.Moves;
 
@@ -20,16 +21,19 @@ internal sealed class MoveFindings
         StuckCount = conditions.Stuck.Count + blocked.Count;
         var disks = conditions.OpenLedger(snapshot);
         _pressure = conditions.Disks.Keys.ToDictionary(static broker => broker, broker => disks.PressureOf(broker));
-        List<string> problems =
+        List<HealthProblem> problems =
         [
-            .. conditions.Stuck.Select(
-                stuck => $"the move of {snapshot.ByGroup[stuck.Key]} is stuck: {stuck.Value.Reason}"),
-            .. blocked.Select(static move => $"{move.Partition} cannot move: {move.Why}"),
-            .. cancelled,
+            .. conditions.Stuck.Select(stuck => Describe(snapshot.ByGroup[stuck.Key], stuck.Value)),
+            .. blocked.Select(static move =>
+                new HealthProblem(ProblemKind.MoveBlocked, $"{move.Partition} cannot move: {move.Why}")),
+            .. cancelled.Select(static text => new HealthProblem(ProblemKind.MoveCancelled, text)),
         ];
-        Warnings = problems.Count <= NamedMax
-            ? problems
-            : [.. problems.Take(NamedMax), $"other stuck, blocked or cancelled moves: {problems.Count - NamedMax}"];
+        Problems = problems;
+        if (problems.Count > NamedMax)
+        {
+            var others = $"other stuck, blocked or cancelled moves: {problems.Count - NamedMax}";
+            Problems = [.. problems.Take(NamedMax), new(problems[NamedMax].Kind, others)];
+        }
     }
 
     public MoveConditions Conditions { get; }
@@ -38,7 +42,14 @@ internal sealed class MoveFindings
     public int StuckCount { get; }
 
     /// <summary>The stuck, blocked and cancelled moves, for the controller's status.</summary>
-    public IReadOnlyList<string> Warnings { get; }
+    public IReadOnlyList<HealthProblem> Problems { get; }
 
     public DiskPressure PressureOf(int broker) => _pressure.GetValueOrDefault(broker);
+
+    private static HealthProblem Describe(PartitionInfo partition, StuckMove move) =>
+        new(ProblemKind.MoveStuck, $"the move of {partition} is stuck: {move.Reason}")
+        {
+            Topic = partition.Topic,
+            Partition = partition.Partition,
+        };
 }

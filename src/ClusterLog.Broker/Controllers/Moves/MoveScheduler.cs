@@ -71,10 +71,6 @@ internal sealed class MoveScheduler : IAsyncDisposable
     /// <summary>How full a broker's disk was in the last round. Any thread.</summary>
     public DiskPressure PressureOf(int broker) => _findings?.PressureOf(broker) ?? DiskPressure.Low;
 
-    /// <summary>Extends a source of status warnings by the stuck, blocked and cancelled moves.</summary>
-    public Func<IEnumerable<string>> AddWarningsTo(Func<IEnumerable<string>> others) =>
-        () => others().Concat(_findings?.Warnings ?? []);
-
     public void Start() => _rounds.Start();
 
     public ValueTask DisposeAsync() => _rounds.DisposeAsync();

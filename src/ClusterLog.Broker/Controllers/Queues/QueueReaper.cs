@@ -25,14 +25,16 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
 
     private (long AtMs, CatalogEntry[] All) _seals = (0, []);
     private Rounds? _rounds;
+    private long _lastTriedId = long.MinValue;
     private (long Since, long Last)? _watching;
     private (MetadataSnapshot? Source, Watched[] All) _watched = (null, []);
 
     /// <summary>Runs in the same rounds.</summary>
     public SnapshotReaper? Snapshots { get; init; }
 
-    /// <summary>Runs before each removal, and postpones it by throwing <see cref="BrokerException"/>.</summary>
-    public Func<CatalogCommand, CancellationToken, Task> Guard { get; init; } = static (_, _) => Task.CompletedTask;
+    /// <summary>Runs before each removal, and postpones it by returning false.</summary>
+    public Func<CatalogCommand, CancellationToken, Task<bool>> Guard { get; init; } =
+        static (_, _) => Task.FromResult(true);
 
     public void Start() => (_rounds = new(Interval, time, RunOnceAsync, logger.ReaperFailed)).Start();
 
@@ -106,8 +108,23 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
             // Judged as of the question: a heartbeat may have reached a peer after its answer.
             var overdue = _watched.All.Where(one => one.KeptUntilMs <= nowMs).Where(one =>
                 Math.Min(peers.Activity.AgeOf(one.Id) - (time.GetMilliseconds() - askedAt), askedAt - since) > one.TimeoutMs);
-            await Task.WhenAll(overdue.Take(RemovalsPerRoundMax).Select(one => RemoveAsync(one, cancellationToken)));
+            await Task.WhenAll(TakeTurn(overdue).Select(one => RemoveAsync(one, cancellationToken)));
         }
+    }
+
+    // Each round continues where the last one ended, so that postponed removals cannot keep the others waiting.
+    private List<Watched> TakeTurn(IEnumerable<Watched> overdue)
+    {
+        var turn = overdue.OrderBy(watched => watched.Id <= _lastTriedId)
+            .ThenBy(static watched => watched.Id)
+            .Take(RemovalsPerRoundMax)
+            .ToList();
+        if (turn.Count > 0)
+        {
+            _lastTriedId = turn[^1].Id;
+        }
+
+        return turn;
     }
 
     private async Task RemoveOldSealsAsync(CancellationToken cancellationToken)
@@ -158,7 +175,11 @@ internal sealed class QueueReaper(IMetadataGroup metadata, MetadataService servi
     {
         try
         {
-            await Guard(overdue.Removal, cancellationToken);
+            if (!await Guard(overdue.Removal, cancellationToken))
+            {
+                return;
+            }
+
             await service.ProposeAsync(overdue.Removal, cancellationToken);
             if (!overdue.IsAbandoned)
             {

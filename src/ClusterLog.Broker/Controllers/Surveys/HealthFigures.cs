@@ -9,7 +9,9 @@ namespace ClusterLog.Broker.Controllers.Surveys;
 /// <param name="CatchingUp">Its replicas that are not in sync.</param>
 /// <param name="Failed">Replicas that have stopped.</param>
 /// <param name="Lost">Partitions whose only replica was here, and is lost.</param>
-/// <param name="FollowerEntriesBehind">The most entries that a follower lacks of one of the groups that it leads.</param>
+/// <param name="FollowerEntriesBehind">
+/// The most entries that a follower lacks of one group: a follower of this broker, or its own replica that is behind.
+/// </param>
 /// <param name="FollowerBytesBehind">About the most bytes.</param>
 internal sealed record HealthFigures(
     int Groups,

@@ -30,6 +30,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     private readonly Settling _settling;
     private readonly Refills _refills;
     private readonly Readiness _readiness;
+    private readonly CatchUpProgress _progress;
     private volatile TaskCompletionSource _nextLook = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile GroupId[]? _refilling;
     private volatile int _outOfSync;
@@ -52,6 +53,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
         _settling = new Settling(time);
         _refills = new Refills(broker, shards);
         _readiness = new Readiness(time);
+        _progress = new CatchUpProgress(time);
         CatchUp = new StartCatchUp(shards, () => RunningAsync(shards), time);
         Sync = sync;
         Sync.Start(DescribeSelf);
@@ -79,20 +81,14 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     /// <summary>Partitions whose only replica was here, and is lost.</summary>
     public Func<IReadOnlyCollection<string>> Lost { get; set; } = static () => [];
 
-    /// <summary>What is wrong with the brokers' clocks; null if nothing is.</summary>
-    public Func<string?> ClockProblem { get; set; } = static () => null;
-
-    /// <summary>The saturated links to other brokers.</summary>
-    public Func<IEnumerable<string>> LinkProblems { get; set; } = static () => [];
-
     /// <summary>Whether leaders are about to move away from a path that has just broken.</summary>
     public Func<bool> IsDiverting { get; set; } = static () => false;
 
     /// <summary>Whether readiness must wait for the tiered store. Asked only when all else is ready.</summary>
     public Func<bool> AwaitsStore { get; set; } = static () => false;
 
-    /// <summary>Broken paths and diverged replicas.</summary>
-    public Func<IEnumerable<string>> CheckProblems { get; set; } = static () => [];
+    /// <summary>What other parts of the broker have found, such as broken paths and stuck moves.</summary>
+    public Func<IEnumerable<HealthProblem>> CheckProblems { get; set; } = static () => [];
 
     /// <inheritdoc cref="StatusHealth.IdleReason"/>
     public Func<string?> IdleReason { get; set; } = static () => null;
@@ -125,31 +121,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
     private bool IsSettled => _settling.IsSettled;
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Warnings =>
-    [
-        .. _storage.Closed.Select(static closed =>
-            $"the data directory {closed.Directory} could not be opened: {closed.Reason.Message}"),
-        .. _storage.Engines.Where(static engine => engine.Failure is not null).Select(static engine =>
-            $"the data directory {engine.Directory} has failed: {engine.Failure!.Message}"),
-        .. _storage.Engines.Where(static engine => engine.State == StorageState.Full).Select(static engine =>
-            $"the disk of data directory {engine.Directory} is full: records are refused"),
-        .. _storage.Engines.Where(static engine => engine.Counters.IsFullWithDamagedFiles).Select(static engine =>
-            $"files in {engine.Directory}/damaged take up space: list them with 'clusterlog-server damaged', and "
-            + "delete those that you do not need"),
-        .. _storage.Engines.Where(static engine => engine.IsStalled).Select(static engine =>
-            $"the disk of data directory {engine.Directory} is not responding to writes"),
-        .. Lost().Order(StringComparer.Ordinal).Take(LostNamedMax).Select(static partition =>
-            $"the only replica of {partition} was on this broker and is lost: the partition is unavailable"),
-        .. _keys.Problem is { } problem ? [problem] : Array.Empty<string>(),
-        .. CheckProblems(),
-        .. LinkProblems(),
-        .. RecoveryWarning.Of(_metadata.Snapshot),
-        .. IsSettled && Replicas.WithoutLeader > 0
-            ? [$"{Replicas.WithoutLeader} of {Replicas.Groups} replicas have had no leader for "
-                + $"{WithoutLeaderFor.TotalSeconds:F0} s"]
-            : Array.Empty<string>(),
-        .. ClockProblem() is { } clock ? [clock] : Array.Empty<string>(),
-    ];
+    public IReadOnlyList<string> Warnings => [.. FindWarnings().Select(static problem => problem.Text)];
 
     /// <inheritdoc/>
     public HealthFigures Figures
@@ -166,46 +138,23 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
                 CatchingUp,
                 replicas.Failed,
                 Lost().Count,
-                lag.EntriesByBroker.Values.DefaultIfEmpty().Max(),
-                lag.BytesByBroker.Values.DefaultIfEmpty().Max());
+                lag.EntriesByBroker.Values.Append(_progress.Lag.EntriesMax).Max(),
+                lag.BytesByBroker.Values.Append(_progress.Lag.BytesMax).Max());
         }
     }
 
-    /// <summary>The same for clients.</summary>
-    public StatusHealth Describe() => new(IsReady, Reasons, Lost().Count) { IdleReason = IdleReason() ?? "" };
-
     /// <inheritdoc/>
-    public IReadOnlyList<string> Reasons
-    {
-        get
-        {
-            var reasons = new List<string>();
-            var replicas = Replicas;
-            reasons.AddRange(Warnings);
-            Add(IsStopping, "the broker is stopping");
-            Add(!IsRegistered, "the broker is not registered with the cluster yet");
-            Add(
-                !IsRegistered && _metadata.Leader.IsNone && _time.GetElapsedTime(_startedAt) > TimeSpan.FromMinutes(1),
-                "no controller is known: if most brokers have lost their data, see 'clusterlog-server recover --help'");
-            Add(replicas.WithoutLeader > 0, $"{replicas.WithoutLeader} of {replicas.Groups} replicas have no leader");
-            Add(replicas.CatchingUp > 0, $"{replicas.CatchingUp} of {replicas.Groups} replicas are catching up");
-            Add(
-                CatchUp.Behind > 0,
-                $"{CatchUp.Behind} replicas have not caught up with their leaders since the broker started");
-            Add(_outOfSync > 0, $"{_outOfSync} replicas are not in sync: do not stop another broker");
-            Add(Repairing() > 0, $"{Repairing()} replicas have lost data and are being replaced");
-            Add(replicas.Failed > 0, $"{replicas.Failed} of {replicas.Groups} replicas have stopped");
-            Add(IsServing && _readiness.IsReady && AwaitsStore(), "the broker is registering in the tiered store");
-            return reasons;
+    public IReadOnlyList<string> Reasons => [.. FindProblems().Select(static problem => problem.Text)];
 
-            void Add(bool holds, string reason)
-            {
-                if (holds)
-                {
-                    reasons.Add(reason);
-                }
-            }
-        }
+    /// <summary>The same for clients.</summary>
+    public StatusHealth Describe()
+    {
+        var problems = FindProblems();
+        return new(IsReady, problems.ConvertAll(static problem => problem.Text), Lost().Count)
+        {
+            IdleReason = IdleReason() ?? "",
+            Problems = problems,
+        };
     }
 
     /// <summary>Completes when the broker is ready, and not merely within its grace period.</summary>
@@ -223,6 +172,66 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
         await _running;
         await Sync.DisposeAsync();
         _stopping.Dispose();
+    }
+
+    private List<HealthProblem> FindProblems()
+    {
+        var problems = FindWarnings();
+        var replicas = Replicas;
+        if (!IsRegistered && StorageProblems.OfMetadata(_storage) is { } corrupt)
+        {
+            problems.Add(corrupt);
+        }
+
+        NotReady(IsStopping, "the broker is stopping");
+        NotReady(!IsRegistered, "the broker is not registered with the cluster yet");
+        NotReady(
+            !IsRegistered && _metadata.Leader.IsNone && _time.GetElapsedTime(_startedAt) > TimeSpan.FromMinutes(1),
+            "no controller is known: if most brokers have lost their data, see 'clusterlog-server recover --help'");
+        NotReady(replicas.WithoutLeader > 0, $"{replicas.WithoutLeader} of {replicas.Groups} replicas have no leader");
+        Behind(replicas.CatchingUp, $"of {replicas.Groups} replicas are catching up");
+        Behind(CatchUp.Behind, "replicas have not caught up with their leaders since the broker started");
+        Behind(_outOfSync, "replicas are not in sync: do not stop another broker");
+        Add(problems, ProblemKind.CatchingUp, _outOfSync > 0 ? _progress.Description : null);
+        Behind(Repairing(), "replicas have lost data and are being replaced");
+        NotReady(replicas.Failed > 0, $"{replicas.Failed} of {replicas.Groups} replicas have stopped");
+        NotReady(IsServing && _readiness.IsReady && AwaitsStore(), "the broker is registering in the tiered store");
+        return problems;
+
+        void NotReady(bool holds, string text) => Add(problems, ProblemKind.NotReady, holds ? text : null);
+
+        void Behind(int count, string text) =>
+            Add(problems, ProblemKind.CatchingUp, count > 0 ? $"{count} {text}" : null);
+    }
+
+    private List<HealthProblem> FindWarnings()
+    {
+        List<HealthProblem> problems = [.. StorageProblems.Of(_storage)];
+        foreach (var partition in Lost().Order(StringComparer.Ordinal).Take(LostNamedMax))
+        {
+            var text = $"the only replica of {partition} was on this broker and is lost: the partition is unavailable";
+            Add(problems, ProblemKind.PartitionLost, text);
+        }
+
+        Add(problems, ProblemKind.KeyIndexDown, _keys.Problem);
+        problems.AddRange(CheckProblems());
+        Add(problems, ProblemKind.TooFewCopies, RecoveryWarning.Of(_metadata.Snapshot).FirstOrDefault());
+        if (IsSettled && Replicas.WithoutLeader > 0)
+        {
+            var text = $"{Replicas.WithoutLeader} of {Replicas.Groups} replicas have had no leader for "
+                + $"{WithoutLeaderFor.TotalSeconds:F0} s";
+            Add(problems, ProblemKind.NotReady, text);
+        }
+
+        return problems;
+    }
+
+    private static void Add(List<HealthProblem> problems, string kind, string? text)
+    {
+        if (text is not null)
+        {
+            problems.Add(new(kind, text));
+        }
     }
 
     private async Task RunAsync()
@@ -262,6 +271,7 @@ internal sealed class HealthMonitor : IBrokerHealth, IAsyncDisposable
         var snapshot = _metadata.Snapshot;
         _outOfSync = Sync.Table.FindBehind(snapshot).Union(_refilling ?? [])
             .Count(group => snapshot.ByGroup.GetValueOrDefault(group)?.Dispute is not { IsDecided: false });
+        _progress.Note(Sync.Table.FindOwnLag());
         _readiness.Note(IsServing, IsSettled, isBehind: _outOfSync > 0, IsDiverting());
     }
 

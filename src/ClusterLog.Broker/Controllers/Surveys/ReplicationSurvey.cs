@@ -49,7 +49,15 @@ internal sealed class ReplicationSurvey
             if (lag.IsMissing)
             {
                 away++;
-                OutOfSync.Add(new(leader.Group, broker, ReplicaHealth.Behind));
+                var entry = new SyncEntry(leader.Group, broker, ReplicaHealth.Behind);
+
+                // The figures are for the follower's own status, so they would be wasted on one that is away.
+                if (leader.Services.Peers.IsConnected(lag.Follower))
+                {
+                    entry = entry with { EntriesBehind = lag.Entries, BytesBehind = lag.Bytes };
+                }
+
+                OutOfSync.Add(entry);
             }
         }
 

@@ -150,8 +150,13 @@ internal sealed class SubscriptionReader(
             Produced = partition.Address.Config.DeletesAcked ? partition.ProducedLastMinute : 0,
             Parent = split?.Parent ?? -1,
             SplitOffset = split?.Offset ?? 0,
+            PostponedMs = FindPostponement(queue.Runs.NextDue, partition.Queues.UnixNow),
         };
     }
+
+    /// <summary>No lease or backoff lasts a day, unless the clocks were ahead when it was stored.</summary>
+    private static long FindPostponement(long nextDue, long now) =>
+        nextDue != long.MaxValue && nextDue - now > TimeSpan.MillisecondsPerDay ? nextDue - now : 0;
 
     private sealed record Asked(int Position, SubscriptionInfo Subscription, PartitionInfo Partition);
 }

@@ -10,7 +10,8 @@ namespace ClusterLog.Broker.Controllers.Surveys;
 /// What a broker tells its peers about itself, and about the replicas that it knows to be out of sync: its own, and the
 /// followers of the groups that it leads. A report replaces the sender's previous one. Readers skip appended fields.
 /// <code>
-/// request   [24, fitness, [[group, brokerId, health] ...], [[tenant, brokerId, isOnlyCopy, bytes, deleted] ...]]
+/// request   [24, fitness, [[group, brokerId, health, entriesBehind?, bytesBehind?] ...],
+///            [[tenant, brokerId, isOnlyCopy, bytes, deleted] ...]]
 /// response  empty
 /// </code>
 /// </summary>
@@ -28,4 +29,13 @@ internal sealed partial record SyncReport(
 /// <summary>A replica that is not in sync.</summary>
 [WireRecord]
 internal readonly partial record struct SyncEntry(
-    GroupId Group, int Broker, [WireField(Defined = true)] ReplicaHealth Health);
+    GroupId Group, int Broker, [WireField(Defined = true)] ReplicaHealth Health)
+{
+    /// <summary>The entries that it lacks. Only a leader knows, and it tells only of connected followers.</summary>
+    [WireOptional]
+    public long EntriesBehind { get; init; }
+
+    /// <summary>Their approximate size.</summary>
+    [WireOptional]
+    public long BytesBehind { get; init; }
+}

@@ -78,6 +78,25 @@ internal sealed class SyncTable(int self, Func<int, bool> isConnected)
             .Where(group => snapshot.ByGroup.GetValueOrDefault(group)?.IsMovingTo(self) != true);
     }
 
+    /// <summary>What this broker's replicas lack, of those that are behind.</summary>
+    public OwnLag FindOwnLag()
+    {
+        if (!_behindBrokers.Contains(self))
+        {
+            return OwnLag.None;
+        }
+
+        long entriesMax = 0, bytesMax = 0, bytes = 0;
+        foreach (var entry in Entries.Where(entry => entry.Broker == self))
+        {
+            entriesMax = Math.Max(entriesMax, entry.EntriesBehind);
+            bytesMax = Math.Max(bytesMax, entry.BytesBehind);
+            bytes += entry.BytesBehind;
+        }
+
+        return new(entriesMax, bytesMax, bytes);
+    }
+
     public bool IsUp(int broker) => broker == self || isConnected(broker);
 
     private IEnumerable<SyncEntry> Entries => _outOfSync.SelectMany(static entries => entries);

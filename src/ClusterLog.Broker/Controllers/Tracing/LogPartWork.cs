@@ -49,8 +49,8 @@ internal sealed class LogPartWork(PartitionInfo address, LogIndex from, long off
         {
             throw new BrokerException(
                 ErrorCode.OffsetOutOfRange,
-                $"{address} holds offsets {partition.FirstWorkOffset} to {partition.HighWatermark - 1}; offset "
-                + $"{offset} was requested.");
+                $"{address} starts at offset {partition.FirstWorkOffset} and ends before {partition.HighWatermark}; "
+                + $"offset {offset} was requested.");
         }
 
         if (partition.RemoteAt(offset) is not null)

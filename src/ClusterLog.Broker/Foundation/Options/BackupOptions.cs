@@ -8,7 +8,7 @@ internal sealed class BackupOptions
     [Setting("Turns on scheduled backups to this location, shared by all brokers.", Text = TextRewrite.Location)]
     public string Location { get; set; } = "";
 
-    [Setting("URL of an S3-compatible service. If empty: AWS_ENDPOINT_URL, or AWS.")]
+    [Setting("URL of the S3 or Azure Blob service. If empty: that in the environment, or the cloud's own.")]
     public string Endpoint { get; set; } = "";
 
     [Setting("S3 region. If empty: AWS_REGION.", Form = "a region")]

@@ -148,6 +148,12 @@ internal abstract class CoreOptions
     /// <summary>Lists the settings without secrets. Only the hosting process knows them all. Not a setting.</summary>
     internal Func<IReadOnlyList<Protocol.Reports.BrokerSetting>>? ListSettings { get; set; }
 
+    /// <summary>Describes the listeners that lack TLS or access control. Not a setting.</summary>
+    internal Func<IEnumerable<string>>? ListOpenListeners { get; set; }
+
+    /// <summary>Reads the broker's latest log lines, without secrets or records. Not a setting.</summary>
+    internal Func<string>? ReadRecentLog { get; set; }
+
     /// <summary>
     /// Where <see cref="Cluster"/> and <see cref="Join"/> are both given, a broker that is none of the first members joins.
     /// So one configuration serves every broker that there is and that will come.

@@ -9,7 +9,7 @@ internal sealed class TieredStorageOptions
         Flag = "--tiered-storage", Text = TextRewrite.Location)]
     public string Location { get; set; } = "";
 
-    [Setting("URL of an S3-compatible service. If empty: AWS_ENDPOINT_URL, or AWS.")]
+    [Setting("URL of the S3 or Azure Blob service. If empty: that in the environment, or the cloud's own.")]
     public string Endpoint { get; set; } = "";
 
     [Setting("S3 region. If empty: AWS_REGION.", Form = "a region")]
@@ -28,12 +28,27 @@ internal sealed class TieredStorageOptions
         Min = "0 B", Max = "64 GiB")]
     public long RewriteBytesPerSecond { get; set; } = 32 << 20;
 
-    /// <summary>Opens the store. The server replaces it to add S3. Not a setting.</summary>
+    /// <summary>Opens the store. The server replaces it to add S3 and Azure. Not a setting.</summary>
     internal Func<TieredStorageOptions, IObjectStore> Open { get; set; } = static options => new DirectoryObjectStore(options.Location);
 
     /// <summary>The number of segments in a manifest from which small ones are merged. Not a setting.</summary>
     internal int MergeFrom { get; set; } = 1024;
 
     /// <summary>A URL without any credentials in it.</summary>
-    public static string Shown(string url) => url.LastIndexOf('@') is >= 0 and var at ? "***" + url[at..] : url;
+    public static string Shown(string url)
+    {
+        // An Azure URL can end with a shared access signature.
+        if (url.IndexOf("sig=", StringComparison.OrdinalIgnoreCase) is >= 0 and var signature)
+        {
+            url = url[..signature] + "sig=***";
+        }
+
+        // A connection string has no place here, but may be pasted by mistake.
+        if (url.Contains("AccountKey=", StringComparison.OrdinalIgnoreCase))
+        {
+            return "***";
+        }
+
+        return url.LastIndexOf('@') is >= 0 and var at ? "***" + url[at..] : url;
+    }
 }

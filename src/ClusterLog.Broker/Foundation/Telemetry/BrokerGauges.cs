@@ -118,6 +118,8 @@ internal sealed record BrokerGauges
 
     public int BrokenPaths { get; init; }
 
+    public int PartitionsOffline { get; init; }
+
     public int GroupsDiverged { get; init; }
 
     public long DivergenceFound { get; init; }

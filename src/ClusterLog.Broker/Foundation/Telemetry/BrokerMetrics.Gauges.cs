@@ -139,6 +139,9 @@ internal partial class BrokerMetrics
             "upgrade.held", "", "1 while all brokers are upgraded and a hold keeps the feature level, else 0.",
             () => gauges.Read().IsUpgradeHeld ? 1 : 0);
         Gauge(
+            "partitions.offline", "{partition}", "Partitions with no replica here or on a connected broker.",
+            () => gauges.Read().PartitionsOffline);
+        Gauge(
             "paths.broken", "{path}", "Running brokers whose peer or client port this broker cannot reach.",
             () => gauges.Read().BrokenPaths);
         Gauge(

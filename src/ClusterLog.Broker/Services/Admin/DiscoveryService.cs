@@ -108,7 +108,7 @@ internal sealed class DiscoveryService(ClientServices services)
         ServiceRequest request, MetadataSnapshot snapshot, TopicInfo topic, IEnumerable<PartitionInfo> partitions) =>
         new(topic.Name, ErrorCode.None, topic.ReplicaCount, [.. partitions.Select(partition =>
         {
-            var (leader, term) = services.Leaders.LeaderOf(partition.Group);
+            var (leader, term) = services.Leaders.LeaderForClients(partition.Group);
             return new MetadataPartition(
                 partition.Partition, leader.Value, term.Value, [.. partition.Replicas.Select(replica => replica.Value)]);
         })])

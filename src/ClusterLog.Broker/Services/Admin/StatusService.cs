@@ -20,6 +20,12 @@ internal sealed class StatusService(ClientServices services)
         var replicas = await services.Shards.AskAllAsync(shard => Select(shard, selected, unhealthyMax).Select(Describe).ToArray());
         var snapshot = services.Metadata.Snapshot;
         var health = services.Health?.Describe();
+        if (health is not null && topics is null)
+        {
+            // Clients that ask for everything may be too old to skip a field that they do not know.
+            health = health with { Problems = [] };
+        }
+
         return new BrokerStatus(
             services.Metadata.Leader.Value,
             [.. snapshot.Brokers.Values.Select(request.Caller.Advertise).Select(Describe)],

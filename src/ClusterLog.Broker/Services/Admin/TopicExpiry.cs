@@ -49,7 +49,7 @@ internal static class TopicExpiry
 
         var id = snapshot.Topics[name].Id;
         var version = snapshot.FeatureLevel >= FeatureLevel.Failover ? entry.Version : 0;
-        await RequireNothingOwedAsync(services, snapshot.Topics[name], cancellationToken);
+        await RequireNothingOwedAsync(services, snapshot, snapshot.Topics[name], cancellationToken);
         try
         {
             await services.MetadataService.DeleteTopicAsync(
@@ -84,26 +84,16 @@ internal static class TopicExpiry
     }
 
     private static async Task RequireNothingOwedAsync(
-        ClientServices services, TopicInfo topic, CancellationToken cancellationToken)
+        ClientServices services, MetadataSnapshot snapshot, TopicInfo topic, CancellationToken cancellationToken)
     {
-        if (topic.Subscriptions.IsEmpty)
+        var queues = topic.Subscriptions.Where(static queue => queue.Settings.KeepsRejected);
+        var owing = await new OwedLetterProbe(services).FindOwingAsync(snapshot, queues, topic, cancellationToken);
+        if (owing.Count > 0)
         {
-            return;
-        }
-
-        var facts = await services.NewProbe(countsQueues: true).AskLeadersAsync(topic.Partitions, cancellationToken);
-        if (facts.Count < topic.Partitions.Length && topic.Subscriptions.Any(static one => one.Settings.KeepsRejected))
-        {
-            throw new BrokerException(
-                ErrorCode.LeaderNotAvailable,
-                $"Topic '{topic.Name}' has expired, but is kept until its leaders report no dead records.");
-        }
-
-        if (facts.Values.Sum(static partition => partition.DeadRecords) is > 0 and var dead)
-        {
+            var name = topic.Subscriptions.First(queue => owing.Contains(queue.Id)).Name;
             throw new BrokerException(
                 ErrorCode.TooManyRequests,
-                $"Topic '{topic.Name}' has expired, but is kept until {dead} dead records are dead-lettered. "
+                $"Topic '{topic.Name}' has expired, but is kept until '{name}' is known to owe no dead letters. "
                 + "If that lasts, clusterlog subscription describe says why.");
         }
     }

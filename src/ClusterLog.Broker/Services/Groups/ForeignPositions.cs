@@ -16,8 +16,7 @@ internal static class ForeignPositions
         List<(int Index, long Offset, PartitionInfo Partition)> withoutEpoch = [];
         foreach (var (index, offset, topic) in checks)
         {
-            // Offset 0 cannot skip a record, wherever it comes from.
-            if (topic.Epochs.Generation == 0 || offset.Offset <= 0)
+            if (topic.Epochs.Generation == 0 || !offset.CanSkipRecords)
             {
                 continue;
             }

@@ -24,26 +24,25 @@ internal sealed class KafkaOffsetService(ClientServices services)
     /// Returns an outcome per offset: InvalidArgument if its note is too long, and TopicIdMismatch if it is a position
     /// in an earlier topic of that name. A negative offset clears the stored one.
     /// </summary>
+    /// <param name="hasOldPositionsIn">Whether the caller was removed from the group before a topic was made.</param>
     public async Task<ErrorCode[]> CommitAsync(
-        ServiceRequest request, string group, MemberClaim claim, IReadOnlyList<CommittedOffset> offsets, ProducerEpoch? transaction = null)
+        ServiceRequest request,
+        string group,
+        MemberClaim claim,
+        IReadOnlyList<CommittedOffset> offsets,
+        ProducerEpoch? transaction = null,
+        Predicate<TopicInfo>? hasOldPositionsIn = null)
     {
         request.Access.Group(group, AclOperation.Read);
         GroupRouter.RequireShort([claim.MemberId, claim.InstanceId]);
         services.RequireCaughtUp();
         _router.FindWritable(group);
         var outcomes = new ErrorCode[offsets.Count];
-        var checks = new List<(int Index, CommittedOffset Offset, TopicInfo Topic)>();
-        foreach (var (i, offset) in offsets.Index())
+        var checks = CheckEach(request, offsets, outcomes);
+
+        if (checks.Exists(check => check.Offset.CanSkipRecords && hasOldPositionsIn?.Invoke(check.Topic) == true))
         {
-            outcomes[i] = Check(request, offset.Topic, offset.Partition, out var topic);
-            if (outcomes[i] == ErrorCode.None && Encoding.UTF8.GetByteCount(offset.Note) > NoteBytesMax)
-            {
-                outcomes[i] = ErrorCode.InvalidArgument;
-            }
-            else if (outcomes[i] == ErrorCode.None)
-            {
-                checks.Add((i, offset, topic!));
-            }
+            throw new BrokerException(ErrorCode.UnknownMember, "The member was removed, and must rejoin.");
         }
 
         foreach (var index in await ForeignPositions.FindAsync(request, checks))
@@ -112,6 +111,27 @@ internal sealed class KafkaOffsetService(ClientServices services)
         var result = await _router.ChangeAsync(group, _ => command);
         var byTopic = command.Topics.Select(static topic => topic.Topic).Zip(result.Partitions).ToDictionary();
         return [.. outcomes.Select((outcome, i) => outcome == ErrorCode.None ? byTopic[partitions[i].Topic] : outcome)];
+    }
+
+    /// <summary>Sets the outcome of each offset, and returns the valid ones with their topics.</summary>
+    private List<(int Index, CommittedOffset Offset, TopicInfo Topic)> CheckEach(
+        ServiceRequest request, IReadOnlyList<CommittedOffset> offsets, ErrorCode[] outcomes)
+    {
+        var checks = new List<(int Index, CommittedOffset Offset, TopicInfo Topic)>();
+        foreach (var (i, offset) in offsets.Index())
+        {
+            outcomes[i] = Check(request, offset.Topic, offset.Partition, out var topic);
+            if (outcomes[i] == ErrorCode.None && Encoding.UTF8.GetByteCount(offset.Note) > NoteBytesMax)
+            {
+                outcomes[i] = ErrorCode.InvalidArgument;
+            }
+            else if (outcomes[i] == ErrorCode.None)
+            {
+                checks.Add((i, offset, topic!));
+            }
+        }
+
+        return checks;
     }
 
     private ErrorCode Check(ServiceRequest request, string name, int partition, out TopicInfo? topic)

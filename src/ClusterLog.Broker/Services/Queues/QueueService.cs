@@ -105,6 +105,7 @@ internal sealed class QueueService(ClientServices services)
         AuthorizeDeletion(request, snapshot, name);
         request.AuditChange($"subscription:{name}", "delete the subscription and its topic");
         var queue = Find(snapshot, name);
+        await new QueueEndGuard(services).RequireDeletableAsync(queue, request.Caller.Closed);
 
         var hasConditions = snapshot.FeatureLevel >= FeatureLevel.Failover;
         var delete = new DeleteQueueCommand(name, queue.Id, IfIdle: false)
@@ -146,7 +147,12 @@ internal sealed class QueueService(ClientServices services)
         if (wanted.Role == AttachmentRole.None || snapshot.Catalog.Find(entry.Key)?.Writer != entry.Writer)
         {
             var attach = new AttachQueueCommand(new LogIndex((ulong)queueId), entry);
-            await new QueueEndGuard(services).RequireNothingOwedAsync(attach, request.Caller.Closed);
+            if (!await new QueueEndGuard(services).AllowsAsync(attach, waits: true, request.Caller.Closed))
+            {
+                // The client need not wait. Its heartbeats end, so the controller removes it when that is safe.
+                return queueId;
+            }
+
             return await _catalog.CommitAsync(request, attach, timeoutMs);
         }
 

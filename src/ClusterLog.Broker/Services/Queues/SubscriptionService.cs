@@ -88,8 +88,12 @@ internal sealed class SubscriptionService(ClientServices services)
         request.Access.Subscription(name, AclOperation.Delete);
         request.AuditChange($"subscription:{name}", "delete the subscription");
         var snapshot = services.Metadata.Snapshot;
-        if (snapshot.Subscriptions.TryGetValue(name, out var queue)
-            && await services.RetiredQueues.MustRetireAsync(snapshot, queue, request.Caller.Closed))
+        if (snapshot.Subscriptions.TryGetValue(name, out var queue))
+        {
+            await new QueueEndGuard(services).RequireDeletableAsync(queue, request.Caller.Closed);
+        }
+
+        if (queue is not null && await services.RetiredQueues.MustRetireAsync(snapshot, queue, request.Caller.Closed))
         {
             var retire = new DeleteQueueCommand(name, queue.Id, IfIdle: false) { Retires = true, KeepsTopic = true };
             await new CatalogService(services).CommitAsync(request, retire, timeoutMs);

@@ -22,4 +22,7 @@ internal readonly partial record struct CommittedOffset(
     int LeaderEpoch = GroupPartition.NoLeaderEpoch)
 {
     public bool HasLeaderEpoch => LeaderEpoch >= 0;
+
+    /// <summary>Whether it would skip records if it came from an earlier topic of this name. Offset 0 cannot.</summary>
+    public bool CanSkipRecords => Offset > 0;
 }

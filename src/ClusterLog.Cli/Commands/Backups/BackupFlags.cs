@@ -12,6 +12,8 @@ internal sealed class BackupFlags
 {
     public const int ParallelDefault = 2;
 
+    private const string Locations = "A directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX";
+
     public BackupFlags(CliHost host)
     {
         To.Required = From.Required = Keep.Required = true;
@@ -23,9 +25,9 @@ internal sealed class BackupFlags
         };
     }
 
-    public Option<string?> To { get; } = Options.Text("--to", "LOCATION", "A directory or s3://BUCKET/PREFIX");
+    public Option<string?> To { get; } = Options.Text("--to", "LOCATION", Locations);
 
-    public Option<string?> From { get; } = Options.Text("--from", "LOCATION", "A directory or s3://BUCKET/PREFIX");
+    public Option<string?> From { get; } = Options.Text("--from", "LOCATION", Locations);
 
     public Option<string?> Endpoint { get; } = Options.Text("--s3-endpoint", "URL", "An S3-compatible service. Default: AWS_ENDPOINT_URL, or AWS");
 

@@ -5,6 +5,7 @@ using ClusterLog.Backup;
 using ClusterLog.Backup.Scheduling;
 using ClusterLog.Cli.Output;
 using ClusterLog.Client;
+using ClusterLog.Client.Diagnosis;
 using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Cli.Commands;
@@ -59,7 +60,7 @@ internal static class BackupStatusCommand
     private static async Task<bool> HasSchedulerAsync(ClusterLogClient client, CancellationToken cancellationToken)
     {
         var status = await client.Admin.PollStatusAsync([], unhealthyMax: 0, cancellationToken);
-        return status.Brokers.Any(static broker => broker.IsReachable && !broker.HasNoBackupSchedule);
+        return BackupRules.IsScheduled(status);
     }
 
     private static string Describe(ScheduleState state, TimeSpan? age, bool isScheduled)

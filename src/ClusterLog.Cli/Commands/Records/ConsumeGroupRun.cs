@@ -76,9 +76,15 @@ internal sealed class ConsumeGroupRun : IDisposable
                 await cluster.DescribeTopicAsync(_options.Topics[0], cancellationToken);
             }
 
-            var goal = _isEndless ? null : await GroupGoal.SetAsync(cluster, _options.Group, _options.Topics[0], cancellationToken);
+            var topic = _options.Topics[0];
+            var held = _isEndless ? [] : await cluster.FindHeldOffsetsAsync(topic, null, cancellationToken);
+            var goal = _isEndless ? null : await GroupGoal.SetAsync(cluster, _options.Group, topic, cancellationToken);
             _member = cluster.JoinGroup(_options);
-            await ProcessAsync(_member, goal, cancellationToken);
+            if (await ProcessAsync(_member, goal, cancellationToken) < _recordsMax)
+            {
+                _context.WarnHeld(held);
+            }
+
             return ExitCode.Success;
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -96,14 +102,17 @@ internal sealed class ConsumeGroupRun : IDisposable
         }
     }
 
-    private async Task ProcessAsync(IGroupMember member, GroupGoal? goal, CancellationToken cancellationToken)
+    /// <summary>Returns how many records it has printed.</summary>
+    private async Task<long> ProcessAsync(IGroupMember member, GroupGoal? goal, CancellationToken cancellationToken)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await using var records = member.ConsumeAsync(ending.Token).GetAsyncEnumerator(ending.Token);
         try
         {
-            for (long count = 0; count < _recordsMax && await MoveNextAsync(member, records, goal, ending, cancellationToken); count++)
+            var count = 0L;
+            while (count < _recordsMax && await MoveNextAsync(member, records, goal, ending, cancellationToken))
             {
+                count++;
                 _records.Write(records.Current);
                 _output.Add(records.Current);
                 if (_output.IsFull)
@@ -113,6 +122,7 @@ internal sealed class ConsumeGroupRun : IDisposable
             }
 
             await _output.WriteAllAsync(member, isLast: true, cancellationToken);
+            return count;
         }
         catch (Exception error) when (error is OperationCanceledException or ClusterLogException)
         {

@@ -71,6 +71,11 @@ internal sealed class ConsumeRun
     private async Task ProcessAsync(ICluster cluster, RecordOutput output, CancellationToken cancellationToken)
     {
         await CheckStartAsync(cluster, cancellationToken);
+
+        // Before the read, which does not get the records of a transaction that ends meanwhile.
+        var held = _options.UntilEnd
+            ? await cluster.FindHeldOffsetsAsync(_options.Topic, _options.Partitions, cancellationToken)
+            : [];
         var tail = Last is { } last ? await TopicTail.FindAsync(cluster, _options, last, cancellationToken) : null;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var source = Read(cluster, tail, ending.Token);
@@ -82,8 +87,10 @@ internal sealed class ConsumeRun
         }
 
         await using var records = source.GetAsyncEnumerator(ending.Token);
-        for (long count = 0; count < _recordsMax && await MoveNextAsync(records, output, ending); count++)
+        var count = 0L;
+        while (count < _recordsMax && await MoveNextAsync(records, output, ending))
         {
+            count++;
             output.Write(records.Current);
             if (output.IsFull)
             {
@@ -92,6 +99,10 @@ internal sealed class ConsumeRun
         }
 
         await output.FlushAsync(cancellationToken);
+        if (count < _recordsMax)
+        {
+            _context.WarnHeld(held);
+        }
     }
 
     private IAsyncEnumerable<ConsumedRecord> Read(ICluster cluster, TopicTail? tail, CancellationToken token)

@@ -2,6 +2,7 @@ using System.CommandLine;
 using ClusterLog.Cli.Output;
 using ClusterLog.Client.Administration;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Catalog;
 
 namespace ClusterLog.Cli.Commands;
 
@@ -72,11 +73,13 @@ internal static class TopicDeleteCommand
         var subscriptions = existed
             ? await context.TryLookUpAsync(cluster.ListSubscriptionsAsync, cancellationToken)
             : [];
+        // A new topic of a buffer's name would not forward the letters to their exchange.
+        var recreation = DeadLetterRoute.QueueOf(name) is null ? "create the topic again or " : "";
         foreach (var subscription in subscriptions.Where(one => one.DeadLetterTopic == name))
         {
             context.Warn(
-                $"Subscription '{subscription.Name}' sends its dead letters to '{name}'. They wait until you create "
-                + $"the topic again or change {SubscriptionSetting.DeadLetterTopic}.");
+                $"Subscription '{subscription.Name}' sends its dead letters to '{name}'. They wait until you "
+                + $"{recreation}change {SubscriptionSetting.DeadLetterTopic}.");
         }
 
         return ExitCode.Success;

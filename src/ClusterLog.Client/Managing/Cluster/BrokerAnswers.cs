@@ -18,11 +18,25 @@ internal static class BrokerAnswers
         where TResponse : IWireFields<TResponse>
     {
         var snapshot = await access.Metadata.RefreshAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
-        var asked = snapshot.Brokers.OrderBy(static one => one.Key).Select(one => AskAsync(one.Key, one.Value));
-        var answers = await Task.WhenAll(asked).ConfigureAwait(false);
+        var answers = await AskEachAsync<TRequest, TResponse>(
+            access, snapshot.Brokers, request, timeout, cancellationToken).ConfigureAwait(false);
         return answers.Length > 0
             ? answers
             : throw new ClusterLogException(ErrorCode.MetadataNotAvailable, "No broker is registered yet.");
+    }
+
+    /// <summary>As <see cref="CollectAsync"/>, for brokers that the caller has found.</summary>
+    public static Task<BrokerAnswer<TResponse>[]> AskEachAsync<TRequest, TResponse>(
+        ClusterAccess access,
+        IReadOnlyDictionary<int, BrokerAddress> brokers,
+        TRequest request,
+        TimeSpan timeout,
+        CancellationToken cancellationToken)
+        where TRequest : IRequest<TRequest, TResponse>
+        where TResponse : IWireFields<TResponse>
+    {
+        var ordered = brokers.OrderBy(static broker => broker.Key);
+        return Task.WhenAll(ordered.Select(broker => AskAsync(broker.Key, broker.Value)));
 
         async Task<BrokerAnswer<TResponse>> AskAsync(int id, BrokerAddress address)
         {

@@ -1,5 +1,6 @@
 using ClusterLog.Client.Managing;
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Messages;
 
 namespace ClusterLog.Client;
 
@@ -49,4 +50,13 @@ public sealed record BrokerStatus(
 
     /// <summary>Its totals; null unless they were requested and its version reports them.</summary>
     internal BrokerTotals? Summary { get; init; }
+
+    /// <summary>The <see cref="Reasons"/> with their kinds. Empty unless polled from a broker that has them.</summary>
+    internal IReadOnlyList<HealthProblem> Problems { get; init; } = [];
+
+    /// <summary>Whether a broker that answered is connected to it, which shows that it runs.</summary>
+    internal bool HasPeers { get; init; }
+
+    /// <summary>Null unless they were requested and its version reports them.</summary>
+    internal StatusDetails? Details { get; init; }
 }

@@ -28,10 +28,22 @@ internal static class StatusCollector
         await (access.Metadata.Current.Brokers.Count == 0
             ? refresh.WaitAsync(cancellationToken).ConfigureAwait(false)
             : refresh.WaitAsync(timeout, access.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing));
-        var snapshot = access.Metadata.Current;
-        var answers = await Task.WhenAll(snapshot.Brokers.Select(
-            broker => AskAsync(access, broker.Key, broker.Value, request, timeout, cancellationToken))).ConfigureAwait(false);
-        return Combine(access, snapshot, answers, []);
+        return await AskEachAsync(access, access.Metadata.Current.Brokers, request, timeout, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>As <see cref="PollAsync"/>, for brokers that the caller has found.</summary>
+    public static async Task<ClusterStatus> AskEachAsync(
+        ClusterAccess access,
+        IReadOnlyDictionary<int, BrokerAddress> brokers,
+        ClusterStatusRequest request,
+        TimeSpan timeout,
+        CancellationToken cancellationToken)
+    {
+        var asked = brokers.Select(
+            broker => AskAsync(access, broker.Key, broker.Value, request, timeout, cancellationToken));
+        var answers = await Task.WhenAll(asked).ConfigureAwait(false);
+        return Combine(access, access.Metadata.Current, answers, []);
     }
 
     private static ClusterStatus Combine(ClusterAccess access, ClusterSnapshot snapshot, BrokerAnswer[] answers, IReadOnlyList<MetadataTopic> all)
@@ -46,7 +58,7 @@ internal static class StatusCollector
             ? snapshot.ControllerId
             : reached.Select(response => response.ControllerId).FirstOrDefault(id => id != 0);
         return new ClusterStatus(
-            snapshot.ClusterId,
+            snapshot.ClusterId.Length > 0 ? snapshot.ClusterId : reached[0].ClusterId,
             controller == 0 ? null : new BrokerId(controller),
             Merge(answers, reached),
             MergeGroups(reached))
@@ -128,6 +140,9 @@ internal static class StatusCollector
                 HasNoBackupSchedule = answer.Response?.Health?.HasNoBackupSchedule ?? false,
                 IdleReason = answer.Response?.Health?.IdleReason ?? string.Empty,
                 Summary = BrokerTotals.Of(answer.Response?.Summary),
+                Problems = answer.Response?.Health?.Problems ?? [],
+                HasPeers = reached.SelectMany(static other => other.Brokers)
+                    .Any(peer => peer.Id == answer.Id && peer.Connected),
             };
         });
 

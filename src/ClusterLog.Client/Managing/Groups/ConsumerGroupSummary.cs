@@ -17,4 +17,13 @@ public sealed record ConsumerGroupSummary(string Name, GroupState State, int Mem
     /// their partitions.
     /// </summary>
     public bool IsPaused { get; init; }
+
+    /// <summary>
+    /// The unprocessed records in the partitions that have a committed offset. Set by
+    /// <see cref="Admin.MeasureGroupsAsync"/>. Null if the group has committed nothing, or a leader did not answer.
+    /// </summary>
+    public long? Lag { get; init; }
+
+    /// <summary>Whether <see cref="Lag"/> is null because a leader did not answer.</summary>
+    internal bool IsLagUnknown { get; init; }
 }

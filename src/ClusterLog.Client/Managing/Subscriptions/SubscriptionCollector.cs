@@ -42,11 +42,7 @@ internal static class SubscriptionCollector
         }
 
         var now = access.Time.GetUtcNow();
-        var subscriptions = answers.SelectMany(static answer => answer.Response?.Subscriptions ?? [])
-            .GroupBy(static subscription => subscription.Name)
-            .OrderBy(static same => same.Key, StringComparer.Ordinal)
-            .Select(same => ToDescription([.. same], now))
-            .ToArray();
+        var subscriptions = Merge(answers.Select(static answer => answer.Response), now);
         if (subscriptions.Length == 0)
         {
             return [];
@@ -58,6 +54,16 @@ internal static class SubscriptionCollector
         var wanted = Array.FindAll(subscriptions, one => names.Count == 0 || names.Contains(one.Name));
         return await ProducedLately.AddAsync(access, topics, wanted, now, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Combines the brokers' answers, without what takes further requests.</summary>
+    public static SubscriptionDescription[] Merge(
+        IEnumerable<DescribeSubscriptionsResponse?> answers, DateTimeOffset now) =>
+    [
+        .. answers.SelectMany(static answer => answer?.Subscriptions ?? [])
+            .GroupBy(static subscription => subscription.Name)
+            .OrderBy(static same => same.Key, StringComparer.Ordinal)
+            .Select(same => ToDescription([.. same], now)),
+    ];
 
     private static async Task<(DescribeSubscriptionsResponse? Response, ClusterLogException? Error)> AskAsync(
         ClusterAccess access, int brokerId, BrokerAddress broker, IReadOnlyList<string> names, CancellationToken cancellationToken)
@@ -124,6 +130,7 @@ internal static class SubscriptionCollector
             Topic = topic,
             Aside = partition.Aside,
             Uncounted = partition.Uncounted,
+            Postponed = TimeSpan.FromMilliseconds(partition.PostponedMs),
             Delayed = partition.Delayed,
             Uninspected = partition.Uninspected,
             Parked = partition.Parked,

@@ -70,4 +70,7 @@ public sealed record SubscriptionProgress(
     /// Offsets from <see cref="Next"/> on that hold no record for a worker, such as transaction markers.
     /// </summary>
     internal long Uncounted { get; init; }
+
+    /// <summary>The time until the first lease or retry delay ends, if that is over a day. Otherwise zero.</summary>
+    internal TimeSpan Postponed { get; init; }
 }

@@ -13,6 +13,10 @@ internal sealed partial record ClusterStatusRequest
     /// <summary>Also list up to this many failed, leaderless or under-replicated replicas per shard.</summary>
     [WireOptional(WithPrevious = true)]
     public int UnhealthyMax { get; init; }
+
+    /// <summary>Also add <c>details</c>, which can take 2 s.</summary>
+    [WireOptional]
+    public bool WantsDetails { get; init; }
 }
 
 /// <summary>One broker's view of the cluster.</summary>
@@ -41,6 +45,10 @@ internal sealed partial record ClusterStatusResponse(
     public IReadOnlyList<string> TopicsLackingReplicas { get; init; } = [];
 
     /// <summary>Only if the request has <c>topics</c>.</summary>
-    [WireOptional]
+    [WireOptional(IfNull = NullField.OmitRest)]
     public StatusSummary? Summary { get; init; }
+
+    /// <summary>Only if the request has <c>wantsDetails</c>.</summary>
+    [WireOptional]
+    public StatusDetails? Details { get; init; }
 }

@@ -16,4 +16,8 @@ internal sealed partial record StatusHealth(bool IsReady, IReadOnlyList<string> 
     /// <summary>Why it leads no partition although it has no problem; otherwise empty.</summary>
     [WireOptional]
     public string IdleReason { get; init; } = string.Empty;
+
+    /// <summary>The <c>reasons</c> with their kinds. Only if the request has <c>topics</c>.</summary>
+    [WireOptional]
+    public IReadOnlyList<HealthProblem> Problems { get; init; } = [];
 }

@@ -77,5 +77,9 @@ internal sealed partial record SubscriptionPartition(
     [WireOptional]
     public bool WaitsPerKey { get; init; }
 
+    /// <summary>The time until the first lease or retry delay ends, if that is over a day. Otherwise 0.</summary>
+    [WireOptional]
+    public long PostponedMs { get; init; }
+
     private bool HasActivity => Delivered + Acked + Failed > 0;
 }

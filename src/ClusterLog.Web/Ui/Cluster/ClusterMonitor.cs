@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Diagnosis;
 using ClusterLog.Gateways;
 using ClusterLog.Web.History;
 using ClusterLog.Web.Ui.Controls;
@@ -44,7 +45,7 @@ internal sealed class ClusterMonitor(ConsoleSession session, RecentHistory histo
     private async Task PollAsync()
     {
         // It has its own timeout, and must outlive the page that happened to start it.
-        var status = await session.Client.Admin.PollStatusAsync([], 0, CancellationToken.None);
+        var status = await session.Client.Admin.PollStatusAsync([], FactCollector.UnhealthyMax, CancellationToken.None);
         var readings = Traffic.ReadingsOf(status);
         if (readings.Length > 0)
         {
@@ -57,7 +58,8 @@ internal sealed class ClusterMonitor(ConsoleSession session, RecentHistory histo
             Add(time.GetUtcNow(), readings);
         }
 
-        (Status, Health) = (status, HealthReport.Of(status));
+        Status = status;
+        Health = new(Doctor.Diagnose(status));
     }
 
     private void Add(DateTimeOffset now, BrokerReading[] brokers)

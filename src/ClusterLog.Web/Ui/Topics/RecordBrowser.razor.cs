@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Managing;
 using ClusterLog.Protocol;
 using ClusterLog.Web.Records;
 using ClusterLog.Web.Ui.Controls;
@@ -18,6 +19,7 @@ public sealed partial class RecordBrowser
     private bool _wantsRestart;
     private bool _wantsPage;
     private int _offline;
+    private string? _heldWarning;
     private string? _downloadFrom;
 
     [Parameter, EditorRequired] public string Topic { get; set; } = "";
@@ -122,6 +124,7 @@ public sealed partial class RecordBrowser
     private async Task StartAsync(Query query, CancellationToken cancellationToken)
     {
         (_wantsRestart, _wantsPage, _search, _tail, _rows) = (false, true, null, null, []);
+        _heldWarning = null;
         StateHasChanged();
         var (reader, spans) = await DescribeAsync(cancellationToken);
         var filter = new RecordFilter(query.Key, query.Header, query.Text, query.Where, query.Type);
@@ -131,6 +134,8 @@ public sealed partial class RecordBrowser
             return;
         }
 
+        var held = await TopicReader.FindHeldAsync(Client.Admin, Topic, spans, cancellationToken);
+        _heldWarning = HeldOffsets.Warning(held);
         var isNewestFirst = query.From.Trim() is "" or "newest" or "latest";
         spans = isNewestFirst ? spans : await reader.FromAsync(
             spans, await FindStartAsync(query.From, spans, cancellationToken), cancellationToken);

@@ -70,7 +70,8 @@ public sealed class MoveWatchTests
 
         Assert.Equal(other, Assert.Single(scene.Round(movesMax: 1).Moves).Partition.Group);
         var findings = new MoveFindings(scene.Snapshot, scene.Observe(), [], []);
-        Assert.Equal(["the move of t00/0 is stuck: broker 4 is down"], findings.Warnings);
+        var problem = Assert.Single(findings.Problems);
+        Assert.Equal(("t00", "the move of t00/0 is stuck: broker 4 is down"), (problem.Topic, problem.Text));
         Assert.Equal(1, findings.StuckCount);
 
         scene.Finish(other);

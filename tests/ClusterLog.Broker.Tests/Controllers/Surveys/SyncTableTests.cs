@@ -15,6 +15,21 @@ public sealed class SyncTableTests
     public SyncTableTests() => _table = new SyncTable(self: 1, _connected.Contains);
 
     [Fact]
+    public void FindOwnLag_SeveralLeaders_SumsOnlyThisBrokersReplicas()
+    {
+        _table.Update(2, new(BrokerFitness.Healthy, [Behind(7, broker: 1, 10, 500), Behind(7, broker: 3, 99, 9000)]));
+        _table.Update(3, new(BrokerFitness.Healthy, [Behind(8, broker: 1, 20, 100)]));
+        Assert.Equal(new OwnLag(EntriesMax: 20, BytesMax: 500, Bytes: 600), _table.FindOwnLag());
+
+        _table.Update(2, Healthy);
+        _table.Update(3, Healthy);
+        Assert.Equal(OwnLag.None, _table.FindOwnLag());
+
+        static SyncEntry Behind(ulong group, int broker, long entries, long bytes) =>
+            new(new(group), broker, ReplicaHealth.Behind) { EntriesBehind = entries, BytesBehind = bytes };
+    }
+
+    [Fact]
     public void HealthOf_ReportsDisagree_IsTheWorstOfTheConnectedSenders()
     {
         _table.Update(3, new(BrokerFitness.Unwritable, [new(Info.Group, 1, ReplicaHealth.Offline)]));

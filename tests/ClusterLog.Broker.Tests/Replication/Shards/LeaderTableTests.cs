@@ -28,6 +28,50 @@ public sealed class LeaderTableTests
         Assert.Equal((ReplicaId.None, new Term(4)), _table.LeaderOf(Group));
     }
 
+    [Fact]
+    public void OnOwnReplicaStopped_AsACandidate_GoesBackToTheLeaderOfTheOthers()
+    {
+        Update(3, 1);
+        Update(4, 0);
+        List<GroupId> changed = [];
+        _table.OnChanged = changed.Add;
+
+        _table.OnOwnReplicaStopped(Group, new ReplicaId(2));
+
+        Assert.Equal((new ReplicaId(1), new Term(3)), _table.LeaderOf(Group));
+        Assert.Equal([Group], changed);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void OnOwnReplicaStopped_AfterTheEarlierLeaderHasGone_KnowsNoneUntilItIsBack(bool isOwn)
+    {
+        Update(3, 1);
+        Update(4, 0);
+        if (!isOwn)
+        {
+            _table.ForgetLeader(new ReplicaId(1));
+        }
+
+        _table.OnOwnReplicaStopped(Group, new ReplicaId(isOwn ? 1 : 2));
+        Assert.Equal((ReplicaId.None, new Term(3)), _table.LeaderOf(Group));
+
+        Update(3, 1);
+        Assert.Equal((new ReplicaId(1), new Term(3)), _table.LeaderOf(Group));
+    }
+
+    [Fact]
+    public void LeaderForClients_DuringAnElection_HasNoLeaderAndNoCandidatesTerm()
+    {
+        Update(3, 1);
+        Update(4, 0);
+        Assert.Equal((ReplicaId.None, new Term(3)), _table.LeaderForClients(Group));
+
+        Update(4, 2);
+        Assert.Equal((new ReplicaId(2), new Term(4)), _table.LeaderForClients(Group));
+    }
+
     [Theory]
     [InlineData(2, 2)] // an earlier term
     [InlineData(3, 0)] // the same term, by one who has not heard yet

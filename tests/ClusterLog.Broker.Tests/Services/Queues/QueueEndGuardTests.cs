@@ -6,7 +6,7 @@ using static ClusterLog.Broker.Tests.Services.Queues.TestQueue;
 
 namespace ClusterLog.Broker.Tests.Services.Queues;
 
-/// <summary>Queues that end by themselves at a feature level where none can be retired.</summary>
+/// <summary>Queues that end at a feature level where none can be retired.</summary>
 public sealed class QueueEndGuardTests : IAsyncLifetime
 {
     private const int Level = FeatureLevel.Letters - 1;
@@ -18,13 +18,7 @@ public sealed class QueueEndGuardTests : IAsyncLifetime
 
     private MetadataSnapshot Metadata => _cluster[1].Metadata.Snapshot;
 
-    public async ValueTask InitializeAsync()
-    {
-        _cluster = await TestCluster.StartAsync(1, Cancelled, static options => options.FeatureLevelMax = Level);
-        await _cluster.WaitUntilLevelAsync(Level, Cancelled);
-        _client = _cluster.CreateClient();
-        await Admin.CreateTopicAsync("letters", 1, cancellationToken: Cancelled);
-    }
+    public ValueTask InitializeAsync() => StartAsync(brokers: 1);
 
     public async ValueTask DisposeAsync()
     {
@@ -57,17 +51,98 @@ public sealed class QueueEndGuardTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Sweep")]
+    public async Task IdleTimeout_BehindMoreWaitingQueuesThanARoundTakes_StillEndsAQueue()
+    {
+        var names = Enumerable.Range(0, 70).Select(static number => $"jobs-{number}").ToList();
+        await Task.WhenAll(names.Select(name => CreateAsync(name, "dead.letter.topic=letters")));
+        await Admin.DeleteTopicAsync("letters", Cancelled);
+        await Task.WhenAll(names.Select(RejectOneAsync));
+        var expiring = Parse("idle.timeout=1s");
+        await Task.WhenAll(names.Select(name => Admin.AlterSubscriptionAsync(name, expiring, Cancelled)));
+
+        await WaitUntilALaterQueueHasExpiredAsync();
+
+        Assert.All(names, name => Assert.Contains(name, Metadata.Subscriptions.Keys));
+    }
+
+    [Fact(Timeout = 300_000)]
+    [Trait("Category", "Sweep")]
     public async Task AutoDelete_WithAnUnsentLetter_WaitsUntilItIsStored()
     {
         await CreateAsync("jobs", "dead.letter.topic=letters auto.delete=true");
         var consumer = await Admin.Queues.AttachAsync("jobs", false, Cancelled);
         await RejectWithoutALetterTopicAsync("jobs");
 
-        var leaving = consumer.DisposeAsync();
+        await consumer.DisposeAsync();
         await WaitUntilALaterQueueHasExpiredAsync();
 
-        await AssertEndsWithItsLetterStoredAsync("jobs");
-        await leaving;
+        // The controller removes the consumer only when its heartbeats have been missing for 30 s.
+        Assert.Contains("jobs", Metadata.Subscriptions.Keys);
+        await Admin.CreateTopicAsync("letters", 1, cancellationToken: Cancelled);
+        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        while (Metadata.Subscriptions.ContainsKey("jobs"))
+        {
+            await poll.WaitForNextTickAsync(Cancelled);
+        }
+
+        await AssertOneLetterAsync();
+    }
+
+    [Theory]
+    [Trait("Category", "Sweep")]
+    [InlineData(1, true)]
+    [InlineData(1, false)]
+    [InlineData(3, true)]
+    public async Task Delete_WithAnUnsentLetter_IsRefusedUntilItIsStored(int brokers, bool withTopic)
+    {
+        // Among three, each broker takes the others for an older release, which cannot say what it owes.
+        await DisposeAsync();
+        await StartAsync(brokers);
+        await CreateAsync("jobs", "dead.letter.topic=letters");
+        await RejectWithoutALetterTopicAsync("jobs");
+
+        var refusal = await Assert.ThrowsAsync<ClusterLogException>(DeleteAsync);
+
+        Assert.False(refusal.IsTransient);
+        Assert.Contains("may have unsent dead letters", refusal.Message, StringComparison.Ordinal);
+        await AssertEndsWithItsLetterStoredAsync("jobs", DeleteAsync);
+
+        Task DeleteAsync() => withTopic
+            ? Admin.Queues.DeleteAsync("jobs", Cancelled)
+            : Admin.DeleteSubscriptionAsync("jobs", Cancelled);
+    }
+
+    [Fact]
+    public async Task Delete_AfterItsLettersWereGivenUp_Succeeds()
+    {
+        await CreateAsync("jobs", "dead.letter.topic=letters");
+        await RejectWithoutALetterTopicAsync("jobs");
+        await Admin.AlterSubscriptionAsync("jobs", Parse("dead.letter.topic=none failures.max=0"), Cancelled);
+
+        await Admin.Queues.DeleteAsync("jobs", Cancelled);
+
+        Assert.DoesNotContain("jobs", Metadata.Subscriptions.Keys);
+    }
+
+    [Fact]
+    public async Task Delete_WhileAnotherSubscriptionOwesALetter_Succeeds()
+    {
+        await CreateAsync("jobs", "dead.letter.topic=letters");
+        await Admin.CreateSubscriptionAsync("audit", "jobs", cancellationToken: Cancelled);
+        await RejectWithoutALetterTopicAsync("jobs");
+
+        await Admin.DeleteSubscriptionAsync("audit", Cancelled);
+
+        Assert.DoesNotContain("audit", Metadata.Subscriptions.Keys);
+    }
+
+    private async ValueTask StartAsync(int brokers)
+    {
+        _cluster = await TestCluster.StartAsync(brokers, Cancelled, static options => options.FeatureLevelMax = Level);
+        await _cluster.WaitUntilLevelAsync(Level, Cancelled);
+        _client = _cluster.CreateClient();
+        await Admin.CreateTopicAsync("letters", 1, cancellationToken: Cancelled);
     }
 
     private async Task CreateAsync(string queue, string settings) =>
@@ -82,6 +157,11 @@ public sealed class QueueEndGuardTests : IAsyncLifetime
     private async Task RejectWithoutALetterTopicAsync(string queue)
     {
         await Admin.DeleteTopicAsync("letters", Cancelled);
+        await RejectOneAsync(queue);
+    }
+
+    private async Task RejectOneAsync(string queue)
+    {
         await ProduceAsync(queue);
         await using var worker = _client.OpenWorker(queue);
         await worker.RejectAsync(await worker.ReceiveAsync(1, TimeSpan.FromSeconds(30), Cancelled), "no", Cancelled);
@@ -93,11 +173,21 @@ public sealed class QueueEndGuardTests : IAsyncLifetime
         await UntilAsync(() => Task.FromResult(!Metadata.Subscriptions.ContainsKey("later")));
     }
 
-    private async Task AssertEndsWithItsLetterStoredAsync(string queue)
+    private async Task AssertEndsWithItsLetterStoredAsync(string queue, Func<Task>? delete = null)
     {
         Assert.Contains(queue, Metadata.Subscriptions.Keys);
         await Admin.CreateTopicAsync("letters", 1, cancellationToken: Cancelled);
+        if (delete is not null)
+        {
+            await UntilAsync(async () => await Record.ExceptionAsync(delete) is null);
+        }
+
         await UntilAsync(() => Task.FromResult(!Metadata.Subscriptions.ContainsKey(queue)));
+        await AssertOneLetterAsync();
+    }
+
+    private async Task AssertOneLetterAsync()
+    {
         var options = new ConsumeOptions { Topic = "letters", From = StartPosition.Earliest, UntilEnd = true };
         Assert.Single(await _client.ConsumeAsync(options, Cancelled).ToListAsync(Cancelled));
     }

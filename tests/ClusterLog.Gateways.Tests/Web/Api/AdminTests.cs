@@ -43,7 +43,7 @@ public sealed class AdminTests(SecureCluster secure)
         await _admin.OkAsync($"POST {group}/reset", "{'topic':'grouped','to':'earliest','create':true}");
         (await _admin.OkAsync($"POST {group}/reset", "{'shiftBy':1,'dryRun':true}")).Has("changes/to", "1").Has("isDone", "false");
         (await _admin.OkAsync($"GET {group}")).Has("name", Name).Has("partitions/lag", "2");
-        (await _admin.OkAsync("GET groups")).Has("items/name", Name);
+        (await _admin.OkAsync("GET groups")).Has("items/name", Name).Has("items/lag", "2");
         await _admin.OkAsync($"DELETE {group}");
         (await _admin.SendAsync($"GET {group}")).IsProblem(404, "UnknownGroup");
     }

@@ -27,7 +27,7 @@ public sealed class SchemaRecordTests(SecureCluster secure)
 
         var lines = await _admin.Http.GetStringAsync(Search + "value.item='é'&progress=true", Token);
         Assert.Contains("\"valueJson\"", lines, StringComparison.Ordinal);
-        Assert.EndsWith("{\"searched\":4,\"total\":4,\"found\":1}}\n", lines, StringComparison.Ordinal);
+        Assert.EndsWith("{\"searched\":4,\"total\":4,\"found\":1,\"heldBack\":0}}\n", lines, StringComparison.Ordinal);
         var csv = await _admin.Http.GetStringAsync(Search + "key IS NOT NULL&format=csv", Token);
         Assert.Contains(",\"'=1+1\",\"a;'@b\",", csv, StringComparison.Ordinal);
         (await _admin.SendAsync($"GET {Search}value.")).IsProblem(400, "InvalidArgument");

@@ -1,4 +1,5 @@
 using ClusterLog.Client;
+using ClusterLog.Client.Diagnosis;
 using ClusterLog.Client.Managing;
 using ClusterLog.Web.Ui.Cluster;
 
@@ -9,19 +10,22 @@ public sealed class ClusterFiguresTests
     private static readonly BrokerTotals Idle = new(1, 4, 4, 2, 0, 0, 0, 500, 1000, 0, 0, 0, 0, [100, 200], [0, 0, 0]);
 
     [Fact]
-    public void Health_WithEveryPartitionLed_HasNoProblems() => Assert.Empty(HealthReport.Of(Status(Broker(1, Idle), Broker(2, Idle))).Problems);
+    public void Health_WithEveryPartitionLed_HasNoProblems() =>
+        Assert.Empty(Report(Status(Broker(1, Idle), Broker(2, Idle))).Findings);
 
     [Fact]
     public void Health_WithABrokerDown_NamesCriticalProblemsFirst()
     {
         var status = Status(Broker(1, Idle with { UnderReplicated = 1, DiskFreeBytes = 99 }), Broker(2, null) with { IsReachable = false });
 
-        Assert.Equal("Broker 2 is down; 2 partitions are without a leader; broker 1 is low on disk space; and 1 more.", HealthReport.Of(status).Sentence);
+        Assert.Equal(
+            "Broker 2 is down; 2 partitions are without a leader; broker 1 is low on disk space; and 1 more.",
+            Report(status).Sentence);
     }
 
     [Fact]
     public void Health_WithAnOlderBroker_DoesNotCountItsPartitionsAsLeaderless() =>
-        Assert.Equal("Broker 2 runs an older version.", HealthReport.Of(Status(Broker(1, Idle), Broker(2, null))).Sentence);
+        Assert.Equal("Broker 2 runs an older version.", Report(Status(Broker(1, Idle), Broker(2, null))).Sentence);
 
     [Fact]
     public void Rates_AfterARestart_LeaveThatBrokerOut()
@@ -46,6 +50,8 @@ public sealed class ClusterFiguresTests
 
         Assert.Equal(expected, traffic.LatencyMicroseconds(quantile), 6);
     }
+
+    private static HealthReport Report(ClusterStatus status) => new(Doctor.Diagnose(status));
 
     private static ClusterStatus Status(params BrokerStatus[] brokers) => new("test", new(1), brokers, []);
 

@@ -39,15 +39,13 @@ internal static class RetirementRules
         return Applied.Done(after.With(after.Subscriptions.AddRange(moved)));
     }
 
-    /// <summary>Whether a queue can owe dead letters. The other site sends those of a read-only topic.</summary>
+    /// <summary>Whether a queue can owe dead letters, and the feature level allows retiring it.</summary>
     public static bool CanRetire(MetadataSnapshot snapshot, SubscriptionInfo queue) =>
-        snapshot.FeatureLevel >= FeatureLevel.Letters
-        && queue.Settings is { IsRetired: false, ShareGroup: "", KeepsRejected: true }
-        && snapshot.Topics.GetValueOrDefault(queue.Topic)?.Config is null or { IsReadOnly: false, IsRestoring: false };
+        snapshot.FeatureLevel >= FeatureLevel.Letters && CanOweLetters(snapshot, queue);
 
     /// <summary>Whether a queue can owe dead letters, but the feature level is too low to retire it.</summary>
     public static bool WouldLoseLetters(MetadataSnapshot snapshot, SubscriptionInfo queue) =>
-        snapshot.FeatureLevel < FeatureLevel.Letters && queue.Settings.KeepsRejected;
+        snapshot.FeatureLevel < FeatureLevel.Letters && CanOweLetters(snapshot, queue);
 
     /// <summary>
     /// Moves a queue to a new name, where it has no consumers and no catalog entries. It keeps its id, and so its
@@ -142,6 +140,11 @@ internal static class RetirementRules
     /// <summary>The same for a subscription.</summary>
     public static string AclNameOfSubscription(MetadataSnapshot snapshot, string name) =>
         RetiredTopics.IsName(name) && snapshot.Subscriptions.TryGetValue(name, out var found) ? found.FormerName : name;
+
+    // The other site sends the letters of a read-only topic.
+    private static bool CanOweLetters(MetadataSnapshot snapshot, SubscriptionInfo queue) =>
+        queue.Settings is { IsRetired: false, ShareGroup: "", KeepsRejected: true }
+        && snapshot.Topics.GetValueOrDefault(queue.Topic)?.Config is null or { IsReadOnly: false, IsRestoring: false };
 
     // The others find their topic by its name: patterns, queues, share groups and the progress of redrives.
     private static bool OutlivesTopic(MetadataSnapshot snapshot, SubscriptionInfo subscription) =>
