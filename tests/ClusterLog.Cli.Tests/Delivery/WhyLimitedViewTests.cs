@@ -55,15 +55,19 @@ public sealed class WhyLimitedViewTests : IDisposable
         await using var client = cluster.CreateClient();
         var topic = await client.Admin.CreateTopicAsync("t", new() { Partitions = 3, Replicas = 1 }, Token);
         await client.Admin.CreateSubscriptionAsync("q", "t", null, Token);
-        var lost = topic.Partitions.First(static partition => partition.Replicas[0].Value == 3).Partition;
-        await cluster.StopBrokerAsync(3);
+
+        // Placement avoids a broker that is slow at that moment, so not every broker may have a partition.
+        var down = topic.Partitions[0].Replicas[0];
+        var lost = topic.Partitions.Where(partition => partition.Replicas[0] == down);
+        await cluster.StopBrokerAsync(down.Value);
 
         var answer = Parse((await ClusterCli.RunAsync(cluster, "why q -o json", ExitCode.Success, Token)).Output);
 
         var reason = Assert.Single(answer.Reasons);
         Assert.Equal("no-leader", reason.Kind);
-        Assert.Equal([$"No leader answered for t/{lost}."], reason.Evidence);
-        Assert.Contains(answer.Unchecked, line => line.Contains("consumers of broker 3", StringComparison.Ordinal));
+        Assert.Equal(lost.Select(static one => $"No leader answered for t/{one.Partition}."), reason.Evidence);
+        Assert.Contains(
+            answer.Unchecked, line => line.Contains($"consumers of broker {down.Value}", StringComparison.Ordinal));
     }
 
     private static WhyJson Parse(string json) => JsonSerializer.Deserialize<WhyJson>(json, JsonSerializerOptions.Web)!;

@@ -15,7 +15,7 @@ internal static class ClusterCli
         var host = new CliHost
         {
             Console = new CliConsole { Input = Stream.Null, Output = output, Error = error },
-            Variable = name => name == "CLUSTERLOG_BOOTSTRAP" ? cluster.Bootstrap[0] : null,
+            Variable = name => name == "CLUSTERLOG_BOOTSTRAP" ? string.Join(',', cluster.Bootstrap) : null,
         };
         var code = await new CommandLine(host).RunAsync(line.Split(' '), cancellationToken);
         Assert.True(code == exitCode, $"`{line}` exited with {code}: {error}");
