@@ -1,5 +1,6 @@
 using System.Text;
 using ClusterLog.Protocol;
+using static ClusterLog.Client.Testing.Tests.RedriveJobTests;
 
 namespace ClusterLog.Client.Testing.Tests;
 
@@ -16,62 +17,91 @@ public sealed class ParkedRedriveTests
         (false, "depth.records=2 overflow=drop-oldest"),
     ];
 
+    // A delegate keeps the run in this process. At this rate a batch has one letter, so the first needs a copy.
+    private static readonly RedriveOptions OneByOne = new() { Rate = 10, Where = static _ => true };
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact(Timeout = TimeoutMs)]
-    public async Task Redrive_NoRoomForCopies_ReleasesTheKeysAndDeliversEveryRecord()
+    public async Task Redrive_NoRoomForAnEarlierCopy_RequeuesTheParkedOriginalsFirst()
     {
         await using var cluster = await TestCluster.StartAsync(cancellationToken: Token);
-        await using var client = cluster.CreateClient(
-            static options => options.RequestTimeout = TimeSpan.FromSeconds(10));
+        await using var client = cluster.CreateClient(Impatient);
 
         // Side by side, because each first waits for a request timeout.
-        var plain = Task.WhenAll(Limits.Select((limit, i) => RedriveAsync(client, $"plain{i}", limit, copies: false)));
-        var copied = Task.WhenAll(Limits.Select((limit, i) => RedriveAsync(client, $"copied{i}", limit, copies: true)));
+        await Task.WhenAll(Limits.Select(async (limit, i) =>
+        {
+            var name = $"plain{i}";
+            await CreateWithParkedKeyAsync(client, name);
+            await FillAsync(client, name, limit);
 
-        Assert.All(await plain, static received => Assert.Equal("parked second third deleted", received));
-        Assert.All(await copied, static received => Assert.Equal("second third deleted parked", received));
+            Assert.Equal("parked second third deleted", await RedriveAndWorkAsync(client, name));
+        }));
     }
 
     [Fact(Timeout = TimeoutMs)]
-    public async Task Redrive_NoWorkerMakesRoomAfterTheRelease_KeepsTheLettersAndSaysThatItChangedSomething()
+    public async Task Redrive_NoRoomForRequestedCopies_ChangesNothingAndNamesTheRemedy()
     {
         await using var cluster = await TestCluster.StartAsync(cancellationToken: Token);
-        await using var client = cluster.CreateClient();
-        await CreateWithParkedKeyAsync(client, "idle");
-        await client.Admin.AlterSubscriptionAsync("idle", Parse("depth.records=2"), Token);
-        await using var impatient = cluster.CreateClient(
-            static options => options.RequestTimeout = TimeSpan.FromSeconds(5));
-        var options = new RedriveOptions { Copies = true, Where = static _ => true };
+        await using var client = cluster.CreateClient(Impatient);
 
-        var error = await Assert.ThrowsAsync<ClusterLogException>(
-            () => impatient.Admin.RedriveAsync("idle", options, Token));
+        await Task.WhenAll(Limits.Select(async (limit, i) =>
+        {
+            var name = $"copied{i}";
+            await CreateWithParkedKeyAsync(client, name);
+            await FillAsync(client, name, limit);
 
-        Assert.Equal((ErrorCode.QueueFull, true), (error.Code, error.IsOutcomeUnknown));
-        Assert.Equal(2, await client.Admin.ReadDeadLettersAsync("idle", Token).CountAsync(Token));
+            var error = await Assert.ThrowsAsync<ClusterLogException>(
+                () => client.Admin.RedriveAsync(name, OneByOne with { Copies = true }, Token));
+
+            Assert.Equal((ErrorCode.QueueFull, false), (error.Code, error.IsOutcomeUnknown));
+            Assert.Contains("Redrive the originals instead of copies", error.Message, StringComparison.Ordinal);
+            Assert.Equal(1, (await client.Admin.DescribeSubscriptionAsync(name, Token)).Partitions[0].Parked);
+            Assert.Equal(2, await client.Admin.ReadDeadLettersAsync(name, Token).CountAsync(Token));
+        }));
+    }
+
+    [Fact(Timeout = TimeoutMs)]
+    public async Task Redrive_ALetterThatWasMadePendingAgainWaitsForRoom_IsCopiedAgain()
+    {
+        await using var cluster = await TestCluster.StartAsync(cancellationToken: Token);
+        await using var client = cluster.CreateClient(Impatient);
+        await CreateWithParkedKeyAsync(client, "again");
+        await client.Admin.RedriveAsync("again", OneByOne with { RecordsMax = 1 }, Token);
+        await using (var worker = client.OpenWorker("again"))
+        {
+            await worker.AckAsync(await worker.ReceiveAsync(1, TimeSpan.FromMinutes(2), Token), Token);
+        }
+
+        await client.Admin.DeleteSubscriptionAsync("again.redrive", Token);
+        await FillAsync(client, "again", Limits[1]);
+
+        var received = await RedriveAndWorkAsync(client, "again");
+
+        Assert.Equal(["deleted", "parked", "second", "third"], received.Split(' ').Order());
+    }
+
+    private static void Impatient(ClusterLogClientOptions options) => options.RequestTimeout = TimeSpan.FromSeconds(10);
+
+    private static async Task FillAsync(ClusterLogClient client, string name, (bool IsOfTopic, string Settings) limit)
+    {
+        if (!limit.IsOfTopic)
+        {
+            await client.Admin.AlterSubscriptionAsync(name, Parse(limit.Settings), Token);
+            return;
+        }
+
+        await client.Admin.AlterTopicAsync(name, Parse(limit.Settings), Token);
+        await using var producer = client.CreateProducer(new() { DeliveryTimeout = TimeSpan.FromSeconds(1) });
+        var probe = new ProducerRecord(name, "probe"u8.ToArray());
+        await UntilAsync(async () => await Record.ExceptionAsync(() => producer.ProduceAsync(probe, Token))
+            is ClusterLogException { Code: ErrorCode.QueueFull });
     }
 
     /// <returns>The values in the order of their deliveries.</returns>
-    private static async Task<string> RedriveAsync(
-        ClusterLogClient client, string name, (bool IsOfTopic, string Settings) limit, bool copies)
+    private static async Task<string> RedriveAndWorkAsync(ClusterLogClient client, string name)
     {
-        await CreateWithParkedKeyAsync(client, name);
-        if (limit.IsOfTopic)
-        {
-            await client.Admin.AlterTopicAsync(name, Parse(limit.Settings), Token);
-            await using var producer = client.CreateProducer(new() { DeliveryTimeout = TimeSpan.FromSeconds(1) });
-            await UntilAsync(
-                async () => await Record.ExceptionAsync(() => producer.ProduceAsync(Probe(name), Token)),
-                static error => error is ClusterLogException { Code: ErrorCode.QueueFull });
-        }
-        else
-        {
-            await client.Admin.AlterSubscriptionAsync(name, Parse(limit.Settings), Token);
-        }
-
-        // A delegate keeps the run in this process. At this rate a batch has one letter, so the first needs a copy.
-        var options = new RedriveOptions { Copies = copies, Rate = 10, Where = static _ => true };
-        var redrive = client.Admin.RedriveAsync(name, options, Token);
+        var redrive = client.Admin.RedriveAsync(name, OneByOne, Token);
         await using var worker = client.OpenWorker(name);
         List<string> received = [];
         while (received.Count < 4 && !redrive.IsFaulted)
@@ -100,34 +130,17 @@ public sealed class ParkedRedriveTests
 
         await producer.ProduceAsync(new ProducerRecord(name, "deleted"u8.ToArray()), Token);
         await worker.RejectAsync(await worker.ReceiveAsync(1, TimeSpan.FromMinutes(2), Token), "no", Token);
-        await UntilAsync(
-            () => client.Admin.DescribeTopicAsync(name, Token),
-            static described => described.Partitions[0].EarliestOffset?.Value > 0);
+        await UntilAsync(async () =>
+            (await client.Admin.DescribeTopicAsync(name, Token)).Partitions[0].EarliestOffset?.Value > 0);
 
         await ProduceKeyedAsync("parked");
         await worker.RejectAsync(await worker.ReceiveAsync(1, TimeSpan.FromMinutes(2), Token), "no", Token);
         await ProduceKeyedAsync("second");
         await ProduceKeyedAsync("third");
-        await UntilAsync(
-            () => client.Admin.DescribeSubscriptionAsync(name, Token),
-            static queue => queue.Partitions is [{ Parked: 1, Ready: 2 }]);
+        await UntilAsync(async () =>
+            (await client.Admin.DescribeSubscriptionAsync(name, Token)).Partitions is [{ Parked: 1, Ready: 2 }]);
 
         async Task ProduceKeyedAsync(string value) => await producer.ProduceAsync(
             new ProducerRecord(name, Encoding.UTF8.GetBytes(value)) { Key = "k"u8.ToArray() }, Token);
     }
-
-    private static ProducerRecord Probe(string topic) => new(topic, "probe"u8.ToArray());
-
-    private static async Task UntilAsync<T>(Func<Task<T>> read, Func<T, bool> condition)
-    {
-        while (!condition(await read()))
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, Token);
-        }
-    }
-
-    private static Dictionary<string, string> Parse(string settings) => settings
-        .Split(' ')
-        .Select(static setting => setting.Split('=', 2))
-        .ToDictionary(static parts => parts[0], static parts => parts[1]);
 }

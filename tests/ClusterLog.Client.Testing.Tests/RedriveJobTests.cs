@@ -202,7 +202,7 @@ public sealed class RedriveJobTests : IAsyncLifetime
         Assert.Empty(await Jobs.ListAsync(Name, Token));
     }
 
-    private static Dictionary<string, string> Parse(string settings) => settings
+    internal static Dictionary<string, string> Parse(string settings) => settings
         .Split(' ', StringSplitOptions.RemoveEmptyEntries)
         .Select(static setting => setting.Split('=', 2))
         .ToDictionary(static parts => parts[0], static parts => parts[1]);
@@ -210,7 +210,7 @@ public sealed class RedriveJobTests : IAsyncLifetime
     private static string Join(IEnumerable<ConsumedRecord> records) =>
         string.Join(' ', records.Select(static record => Encoding.UTF8.GetString(record.Value!.Value.Span)));
 
-    private static async Task UntilAsync(Func<Task<bool>> condition)
+    internal static async Task UntilAsync(Func<Task<bool>> condition)
     {
         while (!await condition())
         {

@@ -56,22 +56,6 @@ internal sealed class LetterCopies(ClusterAccess access, string subscription, Re
         return batch;
     }
 
-    /// <summary>The letters that have their record's content, and a topic that their copy may go to.</summary>
-    public async Task<IReadOnlyList<LeasedRecord>> FindCopyableAsync(
-        IEnumerable<LeasedRecord> letters, CancellationToken cancellationToken)
-    {
-        List<LeasedRecord> copyable = [];
-        foreach (var topic in letters.GroupBy(TopicOf))
-        {
-            if (await FindTargetAsync(topic.Key, cancellationToken).ConfigureAwait(false) is not null)
-            {
-                copyable.AddRange(topic.Where(letter => LetterOrigin.FindDefect(subscription, letter.Record) is null));
-            }
-        }
-
-        return copyable;
-    }
-
     /// <summary>Whether a Kafka producer may have stored the original only because it compressed it.</summary>
     private bool IsLarge(ProducerRecord original, CopyTarget target)
     {

@@ -23,13 +23,15 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
 
     // An interrupted run counted these letters, and may not have removed them.
     private readonly HashSet<long> _counted = [.. options.Counted];
+
+    // The remaining letters that no run had leased before this one.
+    private readonly HashSet<long> _firstLeased = [];
     private IReadOnlyList<LetterTopic> _topics = [];
     private long _redriven;
     private long _gone;
 
-    // The letters that ReleaseKeysAsync has left to the next pass. They count toward the limit.
+    // The letters that RequeueOnlyAsync has left to the next pass. They count toward the limit.
     private long _deferred;
-    private bool _hasReleasedKeys;
 
     private delegate Task BatchStep(
         ILetterSource source, IReadOnlyList<LeasedRecord> letters, CancellationToken cancellationToken);
@@ -55,7 +57,7 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
             var held = new WaitingLetters(access, subscription).CountHeldAsync(_topics, cancellationToken);
             return result with { Held = await held.ConfigureAwait(false) };
         }
-        catch (ClusterLogException error) when (_redriven > 0 || _copies.Sender.HasCopied || _hasReleasedKeys)
+        catch (ClusterLogException error) when (_redriven > 0 || _copies.Sender.HasCopied)
         {
             throw DeadLetterQueue.AfterProgress(error);
         }
@@ -76,8 +78,19 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
                 throw;
             }
 
-            // The records behind parked ones can fill the queue, and they wait for this redrive.
-            await RunPassAsync(ReleaseKeysAsync, cancellationToken).ConfigureAwait(false);
+            // The records behind parked ones can fill the queue, and they wait for this redrive. Requeuing an
+            // original needs no room. One that a copy replaces stays parked until that copy is stored.
+            var before = _redriven;
+            if (!options.Copies)
+            {
+                await RunPassAsync(RequeueOnlyAsync, cancellationToken).ConfigureAwait(false);
+            }
+
+            if (_redriven == before)
+            {
+                throw BlockedByParkedKeys(error);
+            }
+
             _deferred = 0;
             _gone = 0;
             _copies.Sender.RestartWait();
@@ -88,6 +101,15 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
             ? throw new ClusterLogException(
                 refusal.Code, $"{_redriven} dead letters were redriven, {_gone} were not. {refusal.Message}", refusal)
             : new RedriveResult(_redriven, _gone);
+    }
+
+    private ClusterLogException BlockedByParkedKeys(ClusterLogException full)
+    {
+        var remedy = options.Copies ? "Redrive the originals instead of copies, or raise" : "Raise";
+        return new ClusterLogException(
+            ErrorCode.QueueFull,
+            $"{full.Message} Records that wait behind parked keys may fill it. {remedy} the queue's depth limits.",
+            full);
     }
 
     /// <summary>Hands the selected letters to a step, from the oldest on, within the limit and the rate.</summary>
@@ -155,7 +177,18 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
             _counted.Clear();
         }
 
-        return isAtLimit ? counted : letters;
+        return [.. (isAtLimit ? counted : letters).Select(WithoutOwnLeases)];
+    }
+
+    /// <summary>Each pass leases a letter again, which the sender must not take for an interrupted run.</summary>
+    private LeasedRecord WithoutOwnLeases(LeasedRecord letter)
+    {
+        if (letter.Deliveries == 1)
+        {
+            _firstLeased.Add(PositionOf(letter));
+        }
+
+        return _firstLeased.Contains(PositionOf(letter)) ? letter with { Deliveries = 1 } : letter;
     }
 
     /// <summary>A letter's partition and offset in one number.</summary>
@@ -205,19 +238,13 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
         return batch.Failure is { } failure ? throw failure : batch.Postponed;
     }
 
-    /// <summary>
-    /// Releases the keys of a batch's parked records without needing room: it requeues the originals, or drops those
-    /// that copies will replace. The letters of those stay until their copies are stored.
-    /// </summary>
-    private async Task ReleaseKeysAsync(
+    /// <summary>Requeues a batch's originals, and leaves the letters that need copies.</summary>
+    private async Task RequeueOnlyAsync(
         ILetterSource source, IReadOnlyList<LeasedRecord> letters, CancellationToken cancellationToken)
     {
         using var grace = new GracePeriod(access, cancellationToken);
-        letters = await RequeueAsync(source, letters, grace.Token).ConfigureAwait(false);
-        var copyable = await _copies.FindCopyableAsync(letters, grace.Token).ConfigureAwait(false);
-        _hasReleasedKeys |= copyable.Count > 0;
-        await _originals!.DropAsync(copyable, grace.Token).ConfigureAwait(false);
-        _deferred += copyable.Count;
+        var left = await RequeueAsync(source, letters, grace.Token).ConfigureAwait(false);
+        _deferred += left.Count;
     }
 
     /// <returns>The letters that need copies.</returns>
@@ -243,6 +270,7 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
         var positions = done.Select(PositionOf).ToList();
         _redriven += positions.Count(position => !_counted.Contains(position));
         _counted.ExceptWith(positions);
+        _firstLeased.ExceptWith(positions);
         _gone += gone;
         if (done.Count > 0)
         {
