@@ -10,6 +10,10 @@ internal static class SnsSender
 {
     public static async Task SendAsync(Sender sender, CancellationToken cancellationToken)
     {
+        // As on AWS, a topic confirms messages for a queue that does not exist, such as one whose creation was refused.
+        using var sqs = SqsClients.Connect(sender.PickBroker());
+        await sqs.GetQueueUrlAsync(sender.Topic, cancellationToken);
+
         var config = AwsConnection.Configure(new AmazonSimpleNotificationServiceConfig(), sender.PickBroker().Aws);
         using var sns = new AmazonSimpleNotificationServiceClient(AwsConnection.AnyCredentials, config);
         var topicArn = await SubscribeAsync(sns, sender.Topic, cancellationToken);

@@ -74,6 +74,6 @@ internal static class SqsClients
         }
     }
 
-    private static AmazonSQSClient Connect(Site.Broker broker) =>
+    public static AmazonSQSClient Connect(Site.Broker broker) =>
         new(AwsConnection.AnyCredentials, AwsConnection.Configure(new AmazonSQSConfig(), broker.Aws));
 }
