@@ -29,6 +29,12 @@ internal sealed class LogApplier(Replica replica, Shard shard, RaftCore core, Re
     /// </summary>
     public bool HasCaughtUp => _appliedTerm == core.Term;
 
+    /// <summary>
+    /// Whether this replica proposed the entry that it is applying, or has applied last. That holds for at most one
+    /// replica, also if the entry is committed after a leader change, and never in a replay after a restart.
+    /// </summary>
+    public bool AppliesOwnEntries { get; private set; }
+
     public ReplicaCheckpoints Checkpoints => field ??= new(replica, this);
 
     /// <summary>Continues behind a snapshot that the state machine has restored.</summary>
@@ -69,6 +75,7 @@ internal sealed class LogApplier(Replica replica, Shard shard, RaftCore core, Re
         var hadCaughtUp = HasCaughtUp;
         replica.Machine.Restore(snapshot);
         ResumeAfter(snapshot);
+        AppliesOwnEntries = false;
         replica.Services.Logger.SnapshotInstalled(
             replica.Group, replica.Name, snapshot.Index, snapshot.Term, snapshot.State.Length);
         _installs++;
@@ -118,6 +125,11 @@ internal sealed class LogApplier(Replica replica, Shard shard, RaftCore core, Re
             {
                 throw new InvalidOperationException(
                     $"Cannot apply entry {entry.Index} of {replica.Name}: expected entry {Applied.Next}.");
+            }
+
+            if (entry.Term != _appliedTerm)
+            {
+                AppliesOwnEntries = replica.Leads && entry.Term == core.Term;
             }
 
             replica.Machine.Apply(entry);

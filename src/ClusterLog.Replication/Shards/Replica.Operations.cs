@@ -14,6 +14,9 @@ internal sealed partial class Replica
     /// <inheritdoc cref="LogApplier.HasCaughtUp"/>
     public bool HasCaughtUp => _applier.HasCaughtUp;
 
+    /// <inheritdoc cref="LogApplier.AppliesOwnEntries"/>
+    public bool AppliesOwnEntries => _applier.AppliesOwnEntries;
+
     /// <inheritdoc cref="LeaderTracker.LeaderKnownForMilliseconds"/>
     public long LeaderKnownForMilliseconds => _leaderTracker.LeaderKnownForMilliseconds;
 

@@ -273,10 +273,10 @@ internal sealed partial class PartitionQueues : IPartitionFeature
         maxTimestamp: 0,
         new QueueCommand(UnixNow, changes) { Notes = TakeNotes() }.Encode());
 
-    // The leader alone, so that the cluster's sum is that of the records. A mirror trims what its source has finished.
+    // One replica alone, so that the cluster's sum is that of the records. A mirror trims what its source has finished.
     private void Count()
     {
-        if (Replica is { IsReadyToServe: true } && !_partition.Address.Config.IsMirror)
+        if (Replica is { AppliesOwnEntries: true } && !_partition.Address.Config.IsMirror)
         {
             Replica.Host().Metrics.QueuesChanged(Table.Counts);
         }

@@ -30,9 +30,9 @@ internal readonly struct UnopenedWork
 
     private long CountRecords()
     {
-        // As for open queues, only the leader counts, and a mirror deletes what its source has finished.
+        // As for open queues, only one replica counts, and a mirror deletes what its source has finished.
         var address = _partition.Address;
-        if (!_partition.Replica.IsReadyToServe || address.Config.IsMirror)
+        if (!_partition.Replica.AppliesOwnEntries || address.Config.IsMirror)
         {
             return 0;
         }

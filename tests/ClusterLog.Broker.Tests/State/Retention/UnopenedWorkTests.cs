@@ -1,4 +1,6 @@
 using System.Diagnostics.Metrics;
+using ClusterLog.Broker.State.Partitions;
+using ClusterLog.Broker.Tests.ByHand;
 using static ClusterLog.Broker.Tests.State.Retention.TimedTopic;
 
 namespace ClusterLog.Broker.Tests.State.Retention;
@@ -54,5 +56,35 @@ public sealed class UnopenedWorkTests : IDisposable
 
         _topic.Receive();
         Assert.Equal(deleted, _trimmed);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Trim_CommittedByTheNextLeader_CountsEachRecordOnce(bool hadWorker)
+    {
+        _topic.Send();
+        _topic.Send();
+        if (hadWorker)
+        {
+            _topic.Receive();
+        }
+
+        var (cluster, info, end) = (_topic.Hand.Cluster, _topic.Hand.Info, _topic.Partition.HighWatermark);
+        var former = cluster.AwaitLeader(info.Group);
+        former.Post(info.Group, new TrimWork(info, end) { DeadlineMilliseconds = long.MaxValue });
+        former.Turn();
+        cluster.Deliver();
+        cluster.Cut(former.Id);
+        cluster.TickUntil(() => !former.Replica(info.Group).Leads);
+        Assert.Equal(0, former.Partition(info).StartOffset);
+
+        cluster.AwaitLeader(info.Group);
+        cluster.Heal(former.Id);
+        cluster.TickUntil(() => HandSurvivors.All.All(id => cluster[id].Partition(info).StartOffset == end));
+        Assert.Equal(end, _trimmed);
+
+        _topic.Hand.RestartAll();
+        Assert.Equal(end, _trimmed);
     }
 }
