@@ -86,6 +86,10 @@ internal sealed class Audit(LedgerView ledger, Observation seen)
     public long CountTrimmedWork() => ledger.Queues.Where(queue => !CanDiscardWork(queue))
         .Sum(queue => ledger.Confirmed.LongCount(entry => MustBeCounted(entry, queue)));
 
+    /// <summary>The records behind the minimum of <see cref="CountDeletedWork"/>.</summary>
+    public IEnumerable<Entry> FindDeletedWork() =>
+        ledger.Confirmed.Where(entry => ledger.Queues.Any(queue => MustBeCounted(entry, queue)));
+
     private bool MustBeCounted(Entry entry, Account queue)
     {
         // A forwarded record may not have arrived yet. Without a worker, only a record that is gone has surely expired.

@@ -17,6 +17,9 @@ internal sealed record LaneResult(IReadOnlyList<Violation> Violations, IReadOnly
     /// <inheritdoc cref="Audit.CountTrimmedWork"/>
     public long TrimmedWork { get; init; }
 
+    /// <summary>The stories of the records that the brokers must have counted as deleted.</summary>
+    public IReadOnlyList<string> DeletedWorkStories { get; init; } = [];
+
     /// <summary>Its commands, refusals and clients' errors.</summary>
     public IReadOnlyList<string> Timeline { get; init; } = [];
 }

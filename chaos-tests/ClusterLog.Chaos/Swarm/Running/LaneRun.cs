@@ -219,12 +219,14 @@ internal sealed class LaneRun : IAsyncDisposable
                 account => account.Client == choice.Name && account.Refusal is not null),
             _ => false,
         });
+        var deletedWork = audit.FindDeletedWork().SelectMany(entry => Story.Tell(entry, ledger, seen));
         return new LaneResult(violations, [.. _refused, .. silent])
         {
             Confirmed = ledger.Confirmed.Count(),
             Deliveries = ledger.Entries.Sum(static entry => entry.Receipts.Count),
             DeletedWork = audit.CountDeletedWork(),
             TrimmedWork = audit.CountTrimmedWork(),
+            DeletedWorkStories = [.. deletedWork.Select(line => $"{_lane.Topic}: {line}")],
             Timeline = [.. ledger.Notes.Select(note => Story.Line(note.At, $"{_lane.Topic}: {note.Text}"))],
         };
     }

@@ -93,7 +93,10 @@ internal sealed class SwarmRun(Situation situation, SwarmSettings settings, Time
             Say(figures);
             if (!agrees)
             {
-                _violations.Add(new Violation(Violation.Miscounted, figures));
+                var path = Path.Combine(settings.Folder, "deleted-work.txt");
+                var stories = _results.SelectMany(static lane => lane.DeletedWorkStories);
+                await File.WriteAllLinesAsync(path, stories, cancellationToken);
+                _violations.Add(new Violation(Violation.Miscounted, $"{figures}. The expected records: {path}"));
             }
         }
 
