@@ -63,6 +63,8 @@ public sealed class UnopenedWorkTests : IDisposable
     [InlineData(true)]
     public void Trim_CommittedByTheNextLeader_CountsEachRecordOnce(bool hadWorker)
     {
+        const long Deleted = 2;
+        _topic.Send();
         _topic.Send();
         _topic.Send();
         if (hadWorker)
@@ -70,9 +72,10 @@ public sealed class UnopenedWorkTests : IDisposable
             _topic.Receive();
         }
 
-        var (cluster, info, end) = (_topic.Hand.Cluster, _topic.Hand.Info, _topic.Partition.HighWatermark);
+        var cluster = _topic.Hand.Cluster;
+        var info = _topic.Hand.Info;
         var former = cluster.AwaitLeader(info.Group);
-        former.Post(info.Group, new TrimWork(info, end) { DeadlineMilliseconds = long.MaxValue });
+        former.Post(info.Group, new TrimWork(info, Deleted) { DeadlineMilliseconds = long.MaxValue });
         former.Turn();
         cluster.Deliver();
         cluster.Cut(former.Id);
@@ -81,10 +84,10 @@ public sealed class UnopenedWorkTests : IDisposable
 
         cluster.AwaitLeader(info.Group);
         cluster.Heal(former.Id);
-        cluster.TickUntil(() => HandSurvivors.All.All(id => cluster[id].Partition(info).StartOffset == end));
-        Assert.Equal(end, _trimmed);
+        cluster.TickUntil(() => HandSurvivors.All.All(id => cluster[id].Partition(info).StartOffset == Deleted));
+        Assert.Equal(Deleted, _trimmed);
 
         _topic.Hand.RestartAll();
-        Assert.Equal(end, _trimmed);
+        Assert.Equal(Deleted, _trimmed);
     }
 }
