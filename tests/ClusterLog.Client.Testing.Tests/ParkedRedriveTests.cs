@@ -55,7 +55,7 @@ public sealed class ParkedRedriveTests
                 () => client.Admin.RedriveAsync(name, OneByOne with { Copies = true }, Token));
 
             Assert.Equal((ErrorCode.QueueFull, false), (error.Code, error.IsOutcomeUnknown));
-            Assert.Contains("Redrive the originals instead of copies", error.Message, StringComparison.Ordinal);
+            Assert.Contains("Raise the queue's depth limits", error.Message, StringComparison.Ordinal);
             Assert.Equal(1, (await client.Admin.DescribeSubscriptionAsync(name, Token)).Partitions[0].Parked);
             Assert.Equal(2, await client.Admin.ReadDeadLettersAsync(name, Token).CountAsync(Token));
         }));

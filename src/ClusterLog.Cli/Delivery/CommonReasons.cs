@@ -211,7 +211,8 @@ internal static class CommonReasons
         {
             var original = PositionOf(letter)?.ToString() ?? "a record";
             var reason = PrintableText.Shorten(letter.GetHeader(LetterHeaders.Reason) ?? "");
-            yield return $"The dead letter of {original} is in {letter.Topic}. Its reason: {reason}";
+            var place = $"The dead letter of {original} is in {letter.Topic}.";
+            yield return reason.Length == 0 ? place : $"{place} Its reason: {reason}";
         }
     }
 

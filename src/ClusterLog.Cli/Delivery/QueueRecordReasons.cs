@@ -267,7 +267,7 @@ internal static class QueueRecordReasons
 
         return new(
             ReasonKind.Skipped,
-            "The subscription started after the record, or the record was purged or cancelled.",
+            "The subscription started after the record, or it was purged, cancelled or dropped at a depth limit.",
             [done, "The record's history has no acknowledgement."],
             SeekAdvice,
             Seek(facts, position));

@@ -1,3 +1,4 @@
+using ClusterLog.Protocol;
 using ClusterLog.Protocol.Naming;
 using ClusterLog.Protocol.Text;
 
@@ -9,14 +10,27 @@ namespace ClusterLog.Client.Administration;
 /// </summary>
 internal static class DeletionNotice
 {
+    /// <summary>The feature level from which a broker keeps the dead letters of a queue that it deletes.</summary>
+    private const int KeepingLevel = 38;
+
     /// <summary>A deletion must also work while partitions have no leader.</summary>
     private static readonly TimeSpan LookupMax = TimeSpan.FromSeconds(3);
 
     public static Task<string?> ForSubscriptionAsync(
         Func<CancellationToken, Task<SubscriptionDescription>> describe,
+        Func<CancellationToken, Task<IReadOnlyList<BrokerDescription>>> listBrokers,
         TimeProvider time,
         CancellationToken cancellationToken) =>
-        TryAsync(async token => Describe(await describe(token).ConfigureAwait(false)), time, cancellationToken);
+        TryAsync(
+            async token =>
+            {
+                var subscription = await describe(token).ConfigureAwait(false);
+                var mayLoseLetters = subscription.Partitions.Any(static partition => partition.Dead > 0)
+                    && await HasOlderBrokerAsync(listBrokers, token).ConfigureAwait(false);
+                return Describe(subscription, mayLoseLetters);
+            },
+            time,
+            cancellationToken);
 
     public static Task<string?> ForTopicAsync(
         string topic,
@@ -45,7 +59,23 @@ internal static class DeletionNotice
         }
     }
 
-    private static string? Describe(SubscriptionDescription subscription)
+    private static async Task<bool> HasOlderBrokerAsync(
+        Func<CancellationToken, Task<IReadOnlyList<BrokerDescription>>> listBrokers,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            var brokers = await listBrokers(cancellationToken).ConfigureAwait(false);
+            return brokers.Any(static broker => broker.HighestFeatureLevel < KeepingLevel);
+        }
+        catch (ClusterLogException error) when (error.Code == ErrorCode.AccessDenied)
+        {
+            // The counts are still worth telling to a caller who may not see the brokers.
+            return false;
+        }
+    }
+
+    private static string? Describe(SubscriptionDescription subscription, bool mayLoseLetters)
     {
         var unfinished = subscription.Partitions.Sum(CountUnfinished);
         var dead = subscription.Partitions.Sum(static partition => partition.Dead);
@@ -57,7 +87,10 @@ internal static class DeletionNotice
 
         if (dead > 0)
         {
-            sentences.Add(DescribeLetters(subscription, HumanFormat.Count(dead, "dead letter")));
+            var letters = HumanFormat.Count(dead, "dead letter");
+            sentences.Add(mayLoseLetters
+                ? $"{letters} not yet stored may be lost, because not all brokers are upgraded."
+                : DescribeLetters(subscription, letters));
         }
 
         if (subscription.Unanswered.Count > 0)

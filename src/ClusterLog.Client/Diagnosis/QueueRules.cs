@@ -83,13 +83,25 @@ internal static class QueueRules
             return Stalled("queue-paused", "is paused", "Resume it.", "queue resume");
         }
 
+        // Workers that have nothing else to do are not at fault, although one has just failed the parked record.
+        var inFlight = partitions.Sum(static partition => partition.InFlight);
+        var isParked = waiting.TrueForAll(static partition => partition is { Parked: > 0, Retrying: 0 });
+        if (isParked && inFlight == 0 && queue.Described.Consumers > 0)
+        {
+            evidence += $"; {HumanFormat.Count(partitions.Sum(static partition => partition.Parked))} parked";
+            return Stalled(
+                "queue-parked",
+                "waits behind parked records",
+                "Redrive or purge the parked records, which hold back the rest of their keys.",
+                "why");
+        }
+
         if (failed > 0)
         {
             evidence += $", but {HumanFormat.Count(failed, "failure")}";
             return Stalled("queue-failing", "fails every delivery", "See why, and correct its workers.", "queue peek");
         }
 
-        var inFlight = partitions.Sum(static partition => partition.InFlight);
         if (inFlight == 0 && queue.Described.Consumers == 0)
         {
             return DescribeUnconsumed(queue, evidence, age.Value - stalledAfter);

@@ -103,14 +103,11 @@ internal sealed class Redriver(ClusterAccess access, string subscription, Redriv
             : new RedriveResult(_redriven, _gone);
     }
 
-    private ClusterLogException BlockedByParkedKeys(ClusterLogException full)
-    {
-        var remedy = options.Copies ? "Redrive the originals instead of copies, or raise" : "Raise";
-        return new ClusterLogException(
-            ErrorCode.QueueFull,
-            $"{full.Message} Records that wait behind parked keys may fill it. {remedy} the queue's depth limits.",
-            full);
-    }
+    private static ClusterLogException BlockedByParkedKeys(ClusterLogException full) => new(
+        ErrorCode.QueueFull,
+        $"{full.Message} Records that wait behind parked keys may fill it. Raise the queue's depth limits, or first "
+        + "release those keys: redrive their originals if they still exist, or purge their letters.",
+        full);
 
     /// <summary>Hands the selected letters to a step, from the oldest on, within the limit and the rate.</summary>
     private async Task RunPassAsync(BatchStep step, CancellationToken cancellationToken)

@@ -10,7 +10,10 @@ internal static class Deletions
         ApiCall call, HttpResponse response, string name, Func<string, CancellationToken, Task> delete)
     {
         var notice = await DeletionNotice.ForSubscriptionAsync(
-            token => call.Admin.DescribeSubscriptionAsync(name, token), call.Time, call.Aborted);
+            token => call.Admin.DescribeSubscriptionAsync(name, token),
+            call.Admin.ListBrokersAsync,
+            call.Time,
+            call.Aborted);
         await delete(name, call.Aborted);
         return Report(response, notice);
     }

@@ -28,6 +28,8 @@ public sealed class DeliveryRuleTests
         Assert.Equal("queue-stalled", Codes(Queue(Backlog) with { Consumers = 1 }));
         Assert.Equal("queue-stalled", Codes(Queue(Backlog with { InFlight = 1 })));
         Assert.Equal("queue-failing", Codes(Queue(Backlog with { LastMinute = new(3, 3, 0, 3) })));
+        var parked = Backlog with { Parked = 1, LastMinute = new(0, 1, 0, 1) };
+        Assert.Equal("queue-parked", Codes(Queue(parked) with { Consumers = 1 }));
         Assert.Equal("queue-paused", Codes(Queue(Backlog) with { Settings = [new("paused", "true")] }));
     }
 

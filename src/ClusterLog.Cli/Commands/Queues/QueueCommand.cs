@@ -154,7 +154,10 @@ internal static class QueueCommand
             }
 
             var notice = await DeletionNotice.ForSubscriptionAsync(
-                token => run.Client.Admin.DescribeSubscriptionAsync(queue, token), run.Context.Time, run.Cancel);
+                token => run.Client.Admin.DescribeSubscriptionAsync(queue, token),
+                run.Client.Admin.ListBrokersAsync,
+                run.Context.Time,
+                run.Cancel);
             var existed = await Existence.TryAsync(
                 () => run.Client.Admin.Queues.DeleteAsync(queue, run.Cancel), ErrorCode.UnknownSubscription, run.Parse.GetValue(ifExists));
             if (existed && notice is not null)

@@ -44,7 +44,10 @@ internal static class SubscriptionDeleteCommand
 
         await using var cluster = context.Connect();
         var notice = await DeletionNotice.ForSubscriptionAsync(
-            token => cluster.DescribeSubscriptionAsync(name, token), context.Time, cancellationToken);
+            token => cluster.DescribeSubscriptionAsync(name, token),
+            cluster.ListBrokersAsync,
+            context.Time,
+            cancellationToken);
         var existed = await Existence.TryAsync(
             () => cluster.DeleteSubscriptionAsync(name, cancellationToken), ErrorCode.UnknownSubscription, ifExists);
         var text = context.Format == OutputFormat.Json

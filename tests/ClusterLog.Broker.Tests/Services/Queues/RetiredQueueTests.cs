@@ -80,6 +80,9 @@ public sealed class RetiredQueueTests(DefaultBroker broker) : IClassFixture<Defa
         await Admin.DeleteTopicAsync(Letters, Cancelled);
         await RejectAsync("a");
         Assert.StartsWith("Kept 1 dead letter", await NoticeAsync(_name), StringComparison.Ordinal);
+        var older = (await Admin.ListBrokersAsync(Cancelled))[0] with { HighestFeatureLevel = 36 };
+        Assert.StartsWith(
+            "1 dead letter not yet stored may be lost", await NoticeAsync(_name, older), StringComparison.Ordinal);
 
         await Admin.Queues.DeleteAsync(_name, Cancelled);
 
@@ -92,8 +95,11 @@ public sealed class RetiredQueueTests(DefaultBroker broker) : IClassFixture<Defa
         Assert.False(Metadata.Topics.ContainsKey(retired));
         await UntilAsync(async () => await FindWarningAsync() is null);
 
-        Task<string?> NoticeAsync(string queue) => DeletionNotice.ForSubscriptionAsync(
-            token => Admin.DescribeSubscriptionAsync(queue, token), TimeProvider.System, Cancelled);
+        Task<string?> NoticeAsync(string queue, params BrokerDescription[] more) => DeletionNotice.ForSubscriptionAsync(
+            token => Admin.DescribeSubscriptionAsync(queue, token),
+            async token => [.. await Admin.ListBrokersAsync(token), .. more],
+            TimeProvider.System,
+            Cancelled);
     }
 
     [Theory]
