@@ -21,6 +21,7 @@ public sealed class DispatchTests(MessageCluster fixture) : IAsyncDisposable
     [InlineData(true)]
     public async Task SeveralHandlers_GetTheirOwnTypesInOrder_AndOthersBecomeLetters(bool isGroup)
     {
+        _service.QueueSettings["order"] = "key";
         await _service.StartAsync(builder =>
         {
             _service.Handle<Place>(builder, isGroup);
@@ -32,7 +33,7 @@ public sealed class DispatchTests(MessageCluster fixture) : IAsyncDisposable
         await _service.SendRawAsync(PlaceJson);
         await _service.SendAsync(new Place("o", 1), "o");
         await _service.SendAsync<object>(new Cancel("o", "late"), "o");
-        await _service.SendRawAsync(PlaceJson, "order.create");
+        await _service.SendRawAsync(PlaceJson, "order.create", "o");
         await _service.SendAsync(new Tombstone(), "o");
 
         Assert.Equal(

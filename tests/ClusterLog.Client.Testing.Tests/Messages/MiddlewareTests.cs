@@ -57,6 +57,7 @@ public sealed class MiddlewareTests(MessageCluster fixture) : IAsyncDisposable
 
         // Whatever the host's start has set must not be shared between handlers.
         Baggage.SetBaggage("startup", "1");
+        _service.QueueSettings["order"] = "key";
         await _service.StartAsync(builder => _service.Handle<Invoice>(builder, isGroup, async (invoice, _) =>
         {
             await _service.NoteAsync($"{Activity.Current?.GetBaggageItem("user")}|{Baggage.GetBaggage("tenant")}");
@@ -66,11 +67,11 @@ public sealed class MiddlewareTests(MessageCluster fixture) : IAsyncDisposable
         using (new Activity("request").AddBaggage("user", "a, b=ü").Start())
         {
             Baggage.SetBaggage("tenant", "7");
-            await _service.SendAsync(new Invoice(1));
+            await _service.SendAsync(new Invoice(1), "k");
             Baggage.ClearBaggage();
         }
 
-        await _service.SendAsync(new Invoice(2));
+        await _service.SendAsync(new Invoice(2), "k");
 
         Assert.Equal(["a, b=ü|7", "|"], await _service.HandledAsync(2));
         Assert.Equal(0, Baggage.Current.Count);

@@ -31,6 +31,8 @@ internal sealed class Service(TestCluster cluster) : IAsyncDisposable
 
     public Dictionary<string, string> Configuration { get; } = [];
 
+    public Dictionary<string, string> QueueSettings { get; } = new() { ["backoff"] = "1ms" };
+
     public IMessageSender Sender => _hosts[^1].Services.GetRequiredService<IMessageSender>();
 
     public async Task<IHost> StartAsync(Action<ClusterLogBuilder> configure)
@@ -43,9 +45,8 @@ internal sealed class Service(TestCluster cluster) : IAsyncDisposable
         }
 
         builder.Services.AddSingleton<ILoggerFactory>(Logs);
-        var settings = new Dictionary<string, string> { ["backoff"] = "1ms" };
         configure(builder.AddClusterLog().Declare(resources => resources
-            .Topic(Name, partitions: 1).Topic(Out, partitions: 1).Queue(Name, topic: Name, settings: settings)));
+            .Topic(Name, partitions: 1).Topic(Out, partitions: 1).Queue(Name, topic: Name, settings: QueueSettings)));
         var host = builder.Build();
         try
         {
@@ -83,11 +84,12 @@ internal sealed class Service(TestCluster cluster) : IAsyncDisposable
     public Task SendAsync<T>(T message, string? key = null) => Sender.SendAsync(Name, message, key, Token);
 
     /// <summary>As another stack does.</summary>
-    public async Task SendRawAsync(string json, string? type = null)
+    public async Task SendRawAsync(string json, string? type = null, string? key = null)
     {
         await using var producer = Client.CreateProducer();
         RecordHeader[] headers = type is null ? [] : [RecordHeader.Text("ce_type", type)];
-        await producer.ProduceAsync(new(Name, Encoding.UTF8.GetBytes(json)) { Headers = headers }, Token);
+        var record = new ProducerRecord(Name, Encoding.UTF8.GetBytes(json)) { Headers = headers };
+        await producer.ProduceAsync(key is null ? record : record with { Key = Encoding.UTF8.GetBytes(key) }, Token);
     }
 
     public async Task<List<string>> LetterReasonsAsync(int count)

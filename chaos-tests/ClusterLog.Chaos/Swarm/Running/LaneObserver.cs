@@ -109,12 +109,28 @@ internal sealed class LaneObserver(LaneContext lane, ClusterLogClient client)
         if (state.Partitions.Any(static partition => partition.Parked > 0))
         {
             lane.Ledger.Begin(new Operation("a redrive of parked records", Effect.Redrives, queue));
-            var result = await client.Admin.RedriveAsync(queue.Name, cancellationToken: cancellationToken);
+            var result = await RedriveAsync(queue, cancellationToken);
             lane.Ledger.Note($"{queue}'s parked records: {result}");
             return result;
         }
 
         return null;
+    }
+
+    private async Task<RedriveResult> RedriveAsync(Account queue, CancellationToken cancellationToken)
+    {
+        var canExpire = lane.Ledger.Read(ledger =>
+            ledger.Rules.QueueValues(queue, "ttl").Any() || ledger.Entries.Any(static entry => entry.Ttl is not null));
+        try
+        {
+            return await client.Admin.RedriveAsync(queue.Name, cancellationToken: cancellationToken);
+        }
+        catch (ClusterLogException error)
+            when (canExpire && error is { Code: ErrorCode.QueueFull, IsOutcomeUnknown: false })
+        {
+            // The copy of an expired record finds no room while its key's records fill the queue.
+            return new RedriveResult(Redriven: 0, Gone: 1);
+        }
     }
 
     // A parked record that has expired cannot be redriven, so only a purge frees its key.

@@ -93,7 +93,9 @@ public sealed class DeadBrokerTests
         var topic = metadata.Snapshot.Subscriptions[queue].Topic;
         var group = metadata.Snapshot.Topics[topic].Partitions[0].Group;
         await cluster.CommitAsync(new PinPartitionCommand(group, [2], DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()));
+
+        // Until the old replica has left, it can still deliver a message.
         await GatewayCluster.UntilAsync(() => Task.FromResult(
-            metadata.Snapshot.Topics[topic].Partitions[0].Replicas is [{ Value: 2 }]));
+            metadata.Snapshot.Topics[topic].Partitions[0] is { Replicas: [{ Value: 2 }], Leaving: [] }));
     }
 }
