@@ -113,7 +113,7 @@ internal sealed class ClientCluster : ICluster
     /// <inheritdoc/>
     public Task<IReadOnlyList<HeldOffsets>> FindHeldOffsetsAsync(
         string topic, IReadOnlyList<int>? partitions, CancellationToken cancellationToken) =>
-        _client.Admin.FindHeldOffsetsAsync(topic, partitions, cancellationToken);
+        _client.Admin.FindHeldOffsetsAsync(topic, partitions, skipsUnavailable: true, cancellationToken);
 
     /// <inheritdoc/>
     public Task<ConsumerGroupDescription> DescribeGroupAsync(string name, CancellationToken cancellationToken) =>

@@ -78,7 +78,10 @@ internal interface ICluster : IAsyncDisposable
     Task<IReadOnlyList<PartitionOffset>> ListOffsetsAsync(
         string topic, StartPosition position, CancellationToken cancellationToken);
 
-    /// <summary>What open transactions keep from the readers of these partitions, or of all.</summary>
+    /// <summary>
+    /// What open transactions keep from the readers of these partitions, or of all. It leaves out those that are
+    /// unavailable: a read reports them itself, after it has printed the others.
+    /// </summary>
     Task<IReadOnlyList<HeldOffsets>> FindHeldOffsetsAsync(
         string topic, IReadOnlyList<int>? partitions, CancellationToken cancellationToken);
 

@@ -128,7 +128,8 @@ internal sealed class FactReader(ClusterLogClient client, Explanation answer, Ca
             // A partition without a leader is a reason of its own, and must not be waited for.
             var answering = topic.Partitions.Where(static partition => partition.LatestOffset is not null)
                 .Select(static partition => partition.Partition);
-            held.AddRange(await Admin.FindHeldOffsetsAsync(topic.Name, [.. answering], cancellationToken));
+            held.AddRange(await Admin.FindHeldOffsetsAsync(
+                topic.Name, [.. answering], skipsUnavailable: false, cancellationToken));
         }
 
         return held;

@@ -12,9 +12,14 @@ internal static class DeliveryCalls
 {
     /// <inheritdoc cref="HeldOffsetLookup.FindAsync"/>
     public static Task<IReadOnlyList<HeldOffsets>> FindHeldOffsetsAsync(
-        this Admin admin, string topic, IReadOnlyCollection<int>? partitions, CancellationToken cancellationToken) =>
+        this Admin admin,
+        string topic,
+        IReadOnlyCollection<int>? partitions,
+        bool skipsUnavailable,
+        CancellationToken cancellationToken) =>
         admin.Access.RetryAsync(
-            token => HeldOffsetLookup.FindAsync(admin.Access, topic, partitions, token), cancellationToken);
+            token => HeldOffsetLookup.FindAsync(admin.Access, topic, partitions, skipsUnavailable, token),
+            cancellationToken);
 
     /// <summary>
     /// The steps that the caller may not take. Null if the broker is older than 0.5.0 and cannot tell, where

@@ -26,7 +26,8 @@ internal sealed class TopicReader(ClusterLogClient client, ResponseShare memory,
     /// <summary>What open transactions hold back at the ends of the spans.</summary>
     public static Task<IReadOnlyList<HeldOffsets>> FindHeldAsync(
         Admin admin, string topic, OffsetSpan[] spans, CancellationToken cancellationToken) =>
-        admin.FindHeldOffsetsAsync(topic, Array.ConvertAll(spans, static span => span.Partition), cancellationToken);
+        admin.FindHeldOffsetsAsync(
+            topic, Array.ConvertAll(spans, static span => span.Partition), skipsUnavailable: false, cancellationToken);
 
     /// <summary>The parts of the spans from a position on.</summary>
     public async Task<OffsetSpan[]> FromAsync(OffsetSpan[] spans, StartPosition position, CancellationToken cancellationToken)

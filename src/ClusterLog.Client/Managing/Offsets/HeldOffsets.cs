@@ -1,4 +1,5 @@
 using ClusterLog.Protocol;
+using ClusterLog.Protocol.Text;
 
 namespace ClusterLog.Client.Managing;
 
@@ -18,8 +19,7 @@ internal readonly record struct HeldOffsets(TopicPartition Partition, long Start
             return null;
         }
 
-        var places = held.Take(NamedMax).Select(static range => $"{range.Partition} from offset {range.Start}");
-        var more = held.Count > NamedMax ? $" and {held.Count - NamedMax} more" : "";
-        return $"The result is incomplete: an open transaction holds back {string.Join(", ", places)}{more}.";
+        var places = held.Select(static range => $"{range.Partition} from offset {range.Start}").ToList();
+        return $"The result is incomplete: an open transaction holds back {HumanFormat.List(places, NamedMax)}.";
     }
 }
