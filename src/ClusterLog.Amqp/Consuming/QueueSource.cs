@@ -19,6 +19,9 @@ internal sealed class QueueSource(
     /// </summary>
     private static readonly TimeSpan StopWaitMax = TimeSpan.FromSeconds(2);
 
+    /// <summary>Whether closing has waited in vain. By then the leases have ended, so nobody waits again.</summary>
+    private bool _hasGivenUp;
+
     /// <summary>With the current definition, which a policy can change. A stream's reader keeps its own.</summary>
     public Queue Queue =>
         host.FindQueue(queue.Name) is { Definition.IsStream: false } now && now.Id == queue.Id ? now : queue;
@@ -42,11 +45,14 @@ internal sealed class QueueSource(
     public Task StopAsync() => WaitAsync(Receiver.StopReceivingAsync(), StopWaitMax);
 
     /// <summary>Waits up to the request timeout for the settlements so far.</summary>
-    public Task DrainAsync() => WaitAsync(Receiver.DrainAsync(), host.Client.Options.RequestTimeout);
+    public Task DrainAsync() =>
+        _hasGivenUp ? Task.CompletedTask : WaitAsync(Receiver.DrainAsync(), host.Client.Options.RequestTimeout);
 
     public async ValueTask DisposeAsync()
     {
-        await DrainAsync();
+        var draining = Receiver.DrainAsync();
+        await WaitAsync(draining, host.Client.Options.RequestTimeout);
+        _hasGivenUp = !draining.IsCompleted;
         await Receiver.CloseAsync(StopWaitMax);
     }
 
