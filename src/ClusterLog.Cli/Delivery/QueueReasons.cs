@@ -30,6 +30,7 @@ internal static class QueueReasons
         }
 
         AddStops(facts, answer);
+        DepthReasons.Explain(facts, answer);
         CommonReasons.AddNoLeader(subscription.Unanswered, answer);
         CommonReasons.AddOpenTransaction(facts.Common, facts.Common.Held ?? [], answer);
         if (subscription.Partitions.FirstOrDefault(static one => one is { Wait: not null, Ready: > 0 }) is { } child)

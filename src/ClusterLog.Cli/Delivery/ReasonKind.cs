@@ -10,6 +10,7 @@ internal enum ReasonKind
     NoLeader,
     Paused,
     ReadOnlyTopic,
+    Full,
     NoConsumer,
     OpenTransaction,
     ParentPartition,

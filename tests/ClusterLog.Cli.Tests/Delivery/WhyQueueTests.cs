@@ -47,6 +47,28 @@ public sealed class WhyQueueTests : WhyTestBase
     }
 
     [Theory]
+    [InlineData("overflow=reject", "producers cannot add records")]
+    [InlineData("overflow=drop-oldest", "pushes out the oldest")]
+    public async Task Why_AtTheDepthLimit_NamesItWhichItsCommandLifts(string overflow, string summary)
+    {
+        await using var worker = await CreateWithIdleWorkerAsync(overflow);
+        await RunAsync("subscription alter q --config depth.records=2 --config depth.bytes=1MiB");
+        await ProduceAsync(Record());
+        await ExpectAsync("q", "backlog");
+        var unsure = Assert.Single((await WhyAsync("q")).Unchecked);
+        Assert.Contains("depth.bytes", unsure, StringComparison.Ordinal);
+
+        await ProduceAsync(Record());
+
+        var full = await ExpectAsync("q", "full");
+        Assert.Contains(summary, full.Summary, StringComparison.Ordinal);
+        AssertEvidence("t/0 has 2 records waiting", full);
+        await FollowAsync(full);
+        await ProduceAsync(Record());
+        AssertEvidence("Ready: 3 records", await ExpectAsync("q", "backlog"));
+    }
+
+    [Theory]
     [InlineData("filter=tenant='7'", "The record has the header tenant=8")]
     [InlineData("routing.keys=eu.*", "The record has the routing key us.paid")]
     public async Task Why_FilteredRecord_NamesTheFilterWhichItsCommandsLift(string setting, string evidence)
