@@ -25,9 +25,10 @@ internal static class DeletionNotice
             async token =>
             {
                 var subscription = await describe(token).ConfigureAwait(false);
-                var mayLoseLetters = subscription.Partitions.Any(static partition => partition.Dead > 0)
-                    && await HasOlderBrokerAsync(listBrokers, token).ConfigureAwait(false);
-                return Describe(subscription, mayLoseLetters);
+                var hasOlderBroker = subscription.Partitions.Any(static partition => partition.Dead > 0)
+                    ? await HasOlderBrokerAsync(listBrokers, token).ConfigureAwait(false)
+                    : false;
+                return Describe(subscription, hasOlderBroker);
             },
             time,
             cancellationToken);
@@ -59,7 +60,8 @@ internal static class DeletionNotice
         }
     }
 
-    private static async Task<bool> HasOlderBrokerAsync(
+    /// <summary>Null if the caller may not list the brokers.</summary>
+    private static async Task<bool?> HasOlderBrokerAsync(
         Func<CancellationToken, Task<IReadOnlyList<BrokerDescription>>> listBrokers,
         CancellationToken cancellationToken)
     {
@@ -70,12 +72,11 @@ internal static class DeletionNotice
         }
         catch (ClusterLogException error) when (error.Code == ErrorCode.AccessDenied)
         {
-            // The counts are still worth telling to a caller who may not see the brokers.
-            return false;
+            return null;
         }
     }
 
-    private static string? Describe(SubscriptionDescription subscription, bool mayLoseLetters)
+    private static string? Describe(SubscriptionDescription subscription, bool? hasOlderBroker)
     {
         var unfinished = subscription.Partitions.Sum(CountUnfinished);
         var dead = subscription.Partitions.Sum(static partition => partition.Dead);
@@ -88,9 +89,13 @@ internal static class DeletionNotice
         if (dead > 0)
         {
             var letters = HumanFormat.Count(dead, "dead letter");
-            sentences.Add(mayLoseLetters
+            sentences.Add(hasOlderBroker is true
                 ? $"{letters} not yet stored may be lost, because not all brokers are upgraded."
                 : DescribeLetters(subscription, letters));
+            if (hasOlderBroker is null)
+            {
+                sentences.Add("Brokers before 0.5.0 discard such letters, and this login may not see their versions.");
+            }
         }
 
         if (subscription.Unanswered.Count > 0)

@@ -4,6 +4,7 @@ using ClusterLog.Client;
 using ClusterLog.Client.Administration;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
+using ClusterLog.Replication.Foundation.Features;
 using static ClusterLog.Broker.Tests.Services.Queues.TestQueue;
 
 namespace ClusterLog.Broker.Tests.Services.Queues;
@@ -79,10 +80,17 @@ public sealed class RetiredQueueTests(DefaultBroker broker) : IClassFixture<Defa
         await CreateWithDeadRecordsAsync(sharesTopic: false);
         await Admin.DeleteTopicAsync(Letters, Cancelled);
         await RejectAsync("a");
-        Assert.StartsWith("Kept 1 dead letter", await NoticeAsync(_name), StringComparison.Ordinal);
-        var older = (await Admin.ListBrokersAsync(Cancelled))[0] with { HighestFeatureLevel = 36 };
+        var keeping = (await Admin.ListBrokersAsync(Cancelled))[0] with { HighestFeatureLevel = FeatureLevel.Letters };
+        Assert.StartsWith("Kept 1 dead letter", await NoticeAsync(_name, keeping), StringComparison.Ordinal);
+        var older = keeping with { HighestFeatureLevel = FeatureLevel.Letters - 1 };
         Assert.StartsWith(
             "1 dead letter not yet stored may be lost", await NoticeAsync(_name, older), StringComparison.Ordinal);
+        var unsure = await DeletionNotice.ForSubscriptionAsync(
+            token => Admin.DescribeSubscriptionAsync(_name, token),
+            static _ => throw new ClusterLogException(ErrorCode.AccessDenied, "Denied."),
+            TimeProvider.System,
+            Cancelled);
+        Assert.Contains("Brokers before 0.5.0 discard such letters", unsure, StringComparison.Ordinal);
 
         await Admin.Queues.DeleteAsync(_name, Cancelled);
 
