@@ -21,25 +21,10 @@ internal static class DeliveryCalls
             token => HeldOffsetLookup.FindAsync(admin.Access, topic, partitions, skipsUnavailable, token),
             cancellationToken);
 
-    /// <summary>
-    /// The steps that the caller may not take. Null if the broker is older than 0.5.0 and cannot tell, where
-    /// <see cref="StepCalls.FindRefusalsAsync"/> would report none.
-    /// </summary>
-    public static async Task<IReadOnlyList<StepRefusal>?> TryFindRefusalsAsync(
-        this Admin admin, IReadOnlyList<ChangeStep> steps, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var response = await admin.Access.RetryAsync(
-                token => admin.Access.CallAnyOnceAsync<PreviewStepsRequest, PreviewStepsResponse>(new(steps), token),
-                cancellationToken).ConfigureAwait(false);
-            return response.Refusals;
-        }
-        catch (ClusterLogException error) when (error.Code is ErrorCode.UnknownApi or ErrorCode.UnsupportedVersion)
-        {
-            return null;
-        }
-    }
+    /// <inheritdoc cref="StepPreview.TryFindRefusalsAsync"/>
+    public static Task<IReadOnlyList<StepRefusal>?> TryFindRefusalsAsync(
+        this Admin admin, IReadOnlyList<ChangeStep> steps, CancellationToken cancellationToken) =>
+        StepPreview.TryFindRefusalsAsync(admin.Access, steps, cancellationToken);
 
     /// <summary>One partition's first records in a state, in delivery order and without their content.</summary>
     public static async Task<IReadOnlyList<PeekedRecords>> PeekOffsetsAsync(

@@ -38,6 +38,11 @@ internal static class StepPreview
 
     /// <summary>Steps that take several requests are checked without the effects of the earlier requests.</summary>
     public static async Task<IReadOnlyList<StepRefusal>> FindRefusalsAsync(
+        ClusterAccess access, IReadOnlyList<ChangeStep> steps, CancellationToken cancellationToken) =>
+        await TryFindRefusalsAsync(access, steps, cancellationToken).ConfigureAwait(false) ?? [];
+
+    /// <summary>As <see cref="FindRefusalsAsync"/>, but null if the broker is too old to tell.</summary>
+    public static async Task<IReadOnlyList<StepRefusal>?> TryFindRefusalsAsync(
         ClusterAccess access, IReadOnlyList<ChangeStep> steps, CancellationToken cancellationToken)
     {
         for (var start = 0; start < steps.Count;)
@@ -52,7 +57,7 @@ internal static class StepPreview
             }
             catch (ClusterLogException error) when (error.Code is ErrorCode.UnknownApi or ErrorCode.UnsupportedVersion)
             {
-                return [];
+                return null;
             }
 
             if (response.Refusals.Count > 0)
