@@ -27,6 +27,7 @@ PEERS = {"clusterlog": "ClusterLog", "nats": "NATS", "rabbitmq-quorum": "RabbitM
 KAFKA = {"clusterlog-kafka": "ClusterLog, Kafka client", "kafka": "Kafka"}
 COMPARE = "compare --rounds 5 --seconds 2 --warm-up 15 --load-warm-up 2 --only"
 COMPARE_KAFKA = "compare --rounds 5 --seconds 2 --warm-up 6 --only kafka"
+SCALE_POINTS = ("1,000 partitions", "1 broker", "5 brokers", "1 core")
 README_ROWS = ("produce 1,024 B, 12 partitions", "16 producers, random keys, 100 partitions",
                "consume 1,024 B, 12 partitions", "acknowledged, 1,000/s, p50", "acknowledged, 1,000/s, p99",
                "queue: receive and ack one by one", "queue: delivered, 1,000/s, p99")
@@ -124,8 +125,10 @@ BENCHMARKS = {
         "wait": "The longest wait for an acknowledgement at 2,000 records/s, ms"}),
     "scale": Benchmark(
         "scaling", "scale --rounds 5 --seconds 2 'as usual' '1,000 partitions' '1 broker' '5 brokers' '1 core'", {
-            f"{point}: {unit}": f"Produce, {point}, {unit}" for unit in ("MB/s", "CPU s/GB, each broker")
-            for point in ("as usual", "1,000 partitions", "1 broker", "5 brokers", "1 core")}),
+            f"{point}: ratio": f"Produce, {point}, relative to the standard load" for point in SCALE_POINTS
+        } | {
+            f"{point}: CPU s/GB, each broker": f"Produce, {point}, CPU s/GB, each broker"
+            for point in ("as usual", *SCALE_POINTS)}),
     "overload": Benchmark("overload", "overload 100 5", {
         "before the kill": "A new client writes one record to each of 50,000 partitions, s",
         "after the kill": "The same after a broker is killed",

@@ -70,6 +70,15 @@ def measure(point, rounds, seconds):
         os.sched_setaffinity(0, cores)
 
 
+def record_ratios(rates: dict[str, list[float]]) -> None:
+    """Relates each point's throughput to this run's usual one, because the standard load's figure is `compare`'s."""
+    if "as usual" not in rates:
+        return
+    usual = statistics.median(rates["as usual"])
+    for name, found in rates.items():
+        samples.record(f"{name}: ratio", [rate / usual for rate in found])
+
+
 def main():
     reader = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     reader.add_argument("--rounds", type=int, default=1)
@@ -85,6 +94,7 @@ def main():
         for title in found[0]:
             samples.record(f"{name}: {title}", [row[title] for row in found])
         say(f"{name}: " + ", ".join(f"{key} {value:.3g}" for key, value in found[-1].items()))
+    record_ratios({name: [row["MB/s"] for row in found] for name, found in rows.items()})
     titles = next(iter(rows.values()))[0]
     print(f"\n| | {' | '.join(titles)} |\n{'|---' * (len(titles) + 1)}|")
     for name, found in rows.items():
