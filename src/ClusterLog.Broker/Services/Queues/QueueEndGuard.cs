@@ -30,12 +30,12 @@ internal sealed class QueueEndGuard(ClientServices services)
         // After a transient error, the client would try the other brokers, and one of 0.4.0 would delete the queue.
         if (!await IsClearAsync(queue, RetriesMax, cancellationToken))
         {
+            // The text is short, because AMQP cuts it off at 255 bytes.
             throw new BrokerException(
                 ErrorCode.FeatureLevelTooLow,
-                $"Queue '{queue.Name}' may have unsent dead letters, which a deletion keeps only from feature level "
-                + $"{FeatureLevel.Letters}. Finish the upgrade, or purge the queue and let its letters reach "
-                + $"'{queue.Settings.DeadLetterTopic}'. To give them up, set dead.letter.topic=none and "
-                + "failures.max=0 with clusterlog subscription alter.");
+                $"Queue '{queue.Name}' may have unsent dead letters. Finish the upgrade, or purge it and let them "
+                + $"reach '{queue.Settings.DeadLetterTopic}'. To give them up, set its dead.letter.topic=none and "
+                + "failures.max=0.");
         }
     }
 
