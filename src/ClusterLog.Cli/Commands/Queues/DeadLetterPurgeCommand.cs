@@ -22,7 +22,7 @@ internal static class DeadLetterPurgeCommand
         };
         command.Details =
             "Purged dead letters are no longer listed or redriven, and their parked keys are released. They stay "
-            + "in their topic until retention deletes them.";
+            + "in a plain topic until retention deletes them, but are removed from a dead-letter queue.";
         command.SetAction((parse, cancellationToken) =>
             RunAsync(new CommandContext(host, parse), source, parse, parse.GetValue(yes), cancellationToken));
         return command;
