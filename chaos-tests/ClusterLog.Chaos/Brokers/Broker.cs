@@ -9,6 +9,8 @@ namespace ClusterLog.Chaos.Brokers;
 /// </summary>
 internal sealed class Broker : IAsyncDisposable
 {
+    private const string Isolate = "recover --isolate";
+
     /// <summary>How long a graceful stop may take, which the broker bounds at 30 s itself.</summary>
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(40);
 
@@ -23,6 +25,7 @@ internal sealed class Broker : IAsyncDisposable
     private Task _watching = Task.CompletedTask;
     private int _holdsDown = 1;
     private int _holdsStill;
+    private volatile bool _needsIsolating;
 
     /// <param name="place">Where it is.</param>
     /// <param name="wayIn">How it finds the others: <c>Cluster=…</c> or <c>Join=…</c>.</param>
@@ -104,12 +107,23 @@ internal sealed class Broker : IAsyncDisposable
 
     private async Task BeginAsync()
     {
-        var arguments = BrokerCommand.Arguments(Place, _wayIn, Settings);
-        var environment = BrokerCommand.Environment(Place, Settings.Seed);
-        var process = await ChildStarter.StartAsync(Place.Log, environment, arguments);
+        if (_needsIsolating)
+        {
+            // If this fails, the broker refuses to start again, and the cluster does not recover.
+            _needsIsolating = false;
+            using var isolating = await LaunchAsync(Isolate);
+            await isolating.WaitForExitAsync();
+        }
+
+        var process = await LaunchAsync("run");
         _process = process;
         _watching = Task.WhenAll(_watching, WatchAsync(process));
     }
+
+    private Task<Process> LaunchAsync(string verb) => ChildStarter.StartAsync(
+        Place.Log,
+        BrokerCommand.Environment(Place, Settings.Seed),
+        BrokerCommand.Arguments(verb, Place, _wayIn, Settings));
 
     private async Task EndAsync(bool inOrder)
     {
@@ -146,7 +160,9 @@ internal sealed class Broker : IAsyncDisposable
             return;
         }
 
-        _onExit(new BrokerExit(Id, _clock.Now, process.ExitCode, LastWords()));
+        var lastWords = LastWords();
+        _needsIsolating = Settings.IsolatesDamage && lastWords.EndsWith($"{Isolate}'.", StringComparison.Ordinal);
+        _onExit(new BrokerExit(Id, _clock.Now, process.ExitCode, lastWords));
         await Task.Delay(RestartAfter, _time);
         await ChangeAsync(() => _process = ReferenceEquals(_process, process) ? null : _process);
     }

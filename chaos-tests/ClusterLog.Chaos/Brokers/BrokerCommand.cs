@@ -50,14 +50,19 @@ internal static class BrokerCommand
         Path.GetRelativePath(Path.Combine(AppContext.BaseDirectory, "../../.."), AppContext.BaseDirectory),
         file));
 
+    /// <param name="verb">What comes before the settings, such as <c>run</c>.</param>
     /// <param name="place">Whose.</param>
     /// <param name="wayIn">How it finds the others: <c>Cluster=…</c> or <c>Join=…</c>.</param>
     /// <param name="cluster">The run's.</param>
-    public static IEnumerable<string> Arguments(BrokerPlace place, string wayIn, ClusterSettings cluster)
+    public static IEnumerable<string> Arguments(string verb, BrokerPlace place, string wayIn, ClusterSettings cluster)
     {
         yield return "dotnet";
         yield return cluster.Program ?? (cluster.IsReal ? Server : Program);
-        yield return "run";
+        foreach (var word in verb.Split(' '))
+        {
+            yield return word;
+        }
+
         string[] own =
         [
             $"BrokerId={place.Id}",

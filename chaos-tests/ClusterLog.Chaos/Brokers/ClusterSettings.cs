@@ -16,6 +16,11 @@ internal sealed record ClusterSettings(int Brokers, int PortBase, string Folder,
     /// <summary>Brokers log at debug level, which <see cref="ElectionLog"/> needs.</summary>
     public bool LogsElections { get; init; }
 
+    /// <summary>
+    /// Follows the advice of a broker that refuses its damaged directory, as all do until an upgrade is finalized.
+    /// </summary>
+    public bool IsolatesDamage { get; init; }
+
     public bool AutoBalances { get; init; }
 
     public bool HasPubSub { get; init; }

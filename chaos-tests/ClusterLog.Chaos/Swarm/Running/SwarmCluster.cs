@@ -168,6 +168,7 @@ internal sealed class SwarmCluster(Situation situation, SwarmSettings settings, 
         return new ClusterSettings(brokers, portBase, folder, situation.Seed)
         {
             Program = settings.Server,
+            IsolatesDamage = _upgrade is not null,
             HasKafka = true,
             HasGateways = true,
             HasRedis = true,
