@@ -122,6 +122,7 @@ internal sealed class QueueHistory(PlannedSubscription subscription, GroupId gro
                 record.FinishedToken = Math.Max(record.FinishedToken, item.Token);
             }
 
+            record.IsRejected |= item.Verb == SettleVerb.Reject && offset >= startOffset;
             if (item.Verb == SettleVerb.Ack && offset >= startOffset)
             {
                 record.Acks++;
@@ -155,9 +156,9 @@ internal sealed class QueueHistory(PlannedSubscription subscription, GroupId gro
     }
 
     /// <summary>An operator has the queue go on elsewhere. Once that is known to be done, what is returned wants to hear so.</summary>
-    public SoughtWork Seek(long first, long end, bool skipsEarlier)
+    public SoughtWork Seek(long first, long end, bool skipsEarlier, bool keepsLetters)
     {
-        var sought = new SoughtWork(first, end, skipsEarlier, _lastToken);
+        var sought = new SoughtWork(first, end, skipsEarlier, _lastToken) { KeepsLetters = keepsLetters };
         _sought.Add(sought);
         foreach (var (offset, record) in _records)
         {
@@ -190,7 +191,9 @@ internal sealed class QueueHistory(PlannedSubscription subscription, GroupId gro
         {
             var (record, dead) = (Find(offset), letters.GetValueOrDefault(offset));
             var again = _sought.Count(sought => offset >= sought.First);
-            var mayBeGivenUp = MayBeShed || _sought.Exists(sought => sought.SkipsEarlier && offset < sought.First);
+            var skips = _sought.FindAll(sought => sought.SkipsEarlier && offset < sought.First);
+            var isOwedALetter = record.IsRejected && again == 0 && skips.TrueForAll(static skip => skip.KeepsLetters);
+            var mayBeGivenUp = MayBeShed || (skips.Count > 0 && !isOwedALetter);
             if (!subscription.Filter.Matches(sent))
             {
                 if (dead > 0)
@@ -271,6 +274,9 @@ internal sealed class QueueHistory(PlannedSubscription subscription, GroupId gro
 
         /// <summary>Whether a worker has acknowledged it, and has heard nothing.</summary>
         public bool MayBeAcked { get; set; }
+
+        /// <summary>Whether a worker has heard that its reject is committed.</summary>
+        public bool IsRejected { get; set; }
 
         /// <summary>Whether an operator has seen to it after its death.</summary>
         public bool IsSeenTo { get; set; }

@@ -12,6 +12,9 @@ internal sealed record SoughtWork(long First, long End, bool SkipsEarlier, ulong
     private long _from;
     private FreedOffsets _freed = FreedOffsets.None;
 
+    /// <inheritdoc cref="SeekChange.KeepsLetters"/>
+    public bool KeepsLetters { get; init; }
+
     /// <summary>When it was known to be done, as the number of an event.</summary>
     public long DoneAt { get; private set; } = long.MaxValue;
 

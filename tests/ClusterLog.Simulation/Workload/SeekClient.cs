@@ -58,7 +58,8 @@ internal sealed class SeekClient : IScheduled
         }
 
         var first = machine.StartOffset + (choice % (machine.HighWatermark - machine.StartOffset + 1));
-        var sought = _workload.QueueOf(_plan.Subscription, partition.Group).Seek(first, machine.HighWatermark, skipsEarlier);
+        var sought = _workload.QueueOf(_plan.Subscription, partition.Group)
+            .Seek(first, machine.HighWatermark, skipsEarlier, machine.Queues.SeeksKeepLetters);
         _world.Trace.Note($"operator: {sought} of {partition} for '{subscription.Name}'");
         var work = new SeekWork(partition, subscription, first, skipsEarlier)
         {

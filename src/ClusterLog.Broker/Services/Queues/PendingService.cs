@@ -101,6 +101,9 @@ internal sealed class PendingService(ClientServices services, ReceiveService rec
 
         PendingChange Create(PartitionQueues queues, PendingBudget budget) => seeks
             ? new PositionChange(id, requestId, budget, change.Position, change.RecordsRead)
+            {
+                KeepsLetters = queues.SeeksKeepLetters,
+            }
             : new ConsumerChange(id, requestId, budget, change.Consumer, Deletes: !creates);
     }
 

@@ -24,17 +24,31 @@ internal sealed partial class PartitionQueue
     }
 
     /// <summary>A <see cref="Seek"/> that skips the unfinished records below the offset, and counts them.</summary>
-    public void SkipTo(long offset)
+    /// <param name="offset">As for <see cref="Seek"/>.</param>
+    /// <param name="keepsLetters">Whether the dead ones among them still get their letters.</param>
+    public void SkipTo(long offset, bool keepsLetters)
     {
-        var outstanding = Runs.Records;
+        var letters = keepsLetters ? FindLetters(offset, replayed: null) : [];
+        var outstanding = Runs.Records - letters.Sum(static run => run.Count);
         Runs.Remove(0, offset);
         var skipped = outstanding - Runs.Records + Aside.CountIn(0, offset) + CountRecords(Next, offset);
         _counts += new QueueCounts(Purged: skipped);
         Seek(offset, skipsEarlier: true);
+        letters.ForEach(Runs.Add);
+    }
+
+    /// <summary>The same for named consumers, which keep their records. Nothing is counted.</summary>
+    public void SetPosition(long offset, bool keepsLetters)
+    {
+        var letters = keepsLetters ? FindLetters(offset, replayed: null) : [];
+        Seek(offset, skipsEarlier: true, keepsPending: true);
+        letters.ForEach(Runs.Add);
     }
 
     /// <summary>Makes exactly the records that a queue of the partition has not finished new ones.</summary>
-    public void CopyUnfinished(PartitionQueue source)
+    /// <param name="source">That queue.</param>
+    /// <param name="keepsLetters">Whether the other records that are dead here still get their letters.</param>
+    public void CopyUnfinished(PartitionQueue source, bool keepsLetters)
     {
         var unfinished = source.Aside.Copy();
         foreach (var run in source.Runs.InOrder.Where(static run => run.State is RunState.Leased or RunState.Waiting))
@@ -49,7 +63,28 @@ internal sealed partial class PartitionQueue
             unfinished.Add(first, end);
         }
 
+        var letters = keepsLetters ? FindLetters(source.Next, replayed: unfinished) : [];
         Seek(source.Next, skipsEarlier: true);
         Aside.Add(unfinished);
+        letters.ForEach(Runs.Add);
+    }
+
+    /// <summary>
+    /// The dead records that a seek neither delivers again nor may drop. They come without their keys, because the seek
+    /// releases those.
+    /// </summary>
+    private List<QueueRun> FindLetters(long below, OffsetSet? replayed)
+    {
+        List<QueueRun> letters = [];
+        foreach (var run in Runs.InLetterOrder.Where(run => run.First < below))
+        {
+            var end = Math.Min(run.End, below);
+            foreach (var part in OffsetRanges.Except([(run.First, end)], replayed?.RangesIn(run.First, end) ?? []))
+            {
+                letters.Add(run.Cut(part.First, part.End) with { Key = 0 });
+            }
+        }
+
+        return letters;
     }
 }

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Machines;
+using ClusterLog.Replication.Foundation.Features;
 
 namespace ClusterLog.Broker.State.Queues;
 
@@ -12,6 +13,9 @@ internal sealed partial class PartitionQueues
 
     /// <summary>A queue with so many dead records is behind. Discards can cause twice as many.</summary>
     public long DeadMax => Math.Max(1, Replica.Host().QueueRecordsMax / SubscriptionCount / 4);
+
+    /// <inheritdoc cref="SeekChange.KeepsLetters"/>
+    public bool SeeksKeepLetters => Replica.Services.FeatureLevel() >= FeatureLevel.SkippedLetters;
 
     private void CallCourier()
     {

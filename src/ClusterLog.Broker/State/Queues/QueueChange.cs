@@ -155,4 +155,8 @@ internal sealed partial record SeekChange(
     /// <summary>A queue whose unfinished records replace this one's, if it exists. From feature level 30.</summary>
     [WireOptional]
     public LogIndex Source { get; init; }
+
+    /// <summary>Whether dead records that it skips still get their letters. From feature level 45.</summary>
+    [WireOptional]
+    public bool KeepsLetters { get; init; }
 }

@@ -122,10 +122,10 @@ internal sealed partial class QueueTable
                 queue.Copied(copied.Letter, copied.IsParked, copied.RetryAt, copied.Count);
                 break;
             case SeekChange seek when Find(seek.Source) is { } source:
-                queue.CopyUnfinished(source);
+                queue.CopyUnfinished(source, seek.KeepsLetters);
                 break;
             case SeekChange { SkipsEarlier: true } seek:
-                queue.SkipTo(Math.Clamp(seek.Offset, bounds.StartOffset, bounds.HighWatermark));
+                queue.SkipTo(Math.Clamp(seek.Offset, bounds.StartOffset, bounds.HighWatermark), seek.KeepsLetters);
                 break;
             case SeekChange seek:
                 queue.Seek(Math.Clamp(seek.Offset, bounds.StartOffset, bounds.HighWatermark), skipsEarlier: false);

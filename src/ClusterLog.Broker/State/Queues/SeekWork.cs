@@ -38,6 +38,14 @@ internal sealed class SeekWork(PartitionInfo address, SubscriptionInfo subscript
         {
             Fail(ErrorCode.UnknownSubscription, $"Subscription '{checkedOne.Name}' was deleted.");
         }
+        else if (WouldDropLetters(queues))
+        {
+            // Letters are usually stored within milliseconds, so the client's retry succeeds.
+            Fail(
+                ErrorCode.LeaderNotAvailable,
+                $"Subscription '{subscription.Name}' has unsent dead letters in {Address}, which this seek would drop. "
+                + "Let them reach their topic, or finish the upgrade.");
+        }
 
         return !IsAnswered;
     }
@@ -48,7 +56,8 @@ internal sealed class SeekWork(PartitionInfo address, SubscriptionInfo subscript
         AddOpening(queues, subscription, changes);
         if (Source is null)
         {
-            changes.Add(new SeekChange(subscription.Id, offset, skipsEarlier));
+            var keepsLetters = skipsEarlier && queues.SeeksKeepLetters;
+            changes.Add(new SeekChange(subscription.Id, offset, skipsEarlier) { KeepsLetters = keepsLetters });
             return;
         }
 
@@ -59,6 +68,7 @@ internal sealed class SeekWork(PartitionInfo address, SubscriptionInfo subscript
         changes.Add(new SeekChange(subscription.Id, queues.QueueOf(Source).LowWatermark, SkipsEarlier: true)
         {
             Source = isExact ? Source.Id : default,
+            KeepsLetters = queues.SeeksKeepLetters,
         });
     }
 
@@ -72,4 +82,14 @@ internal sealed class SeekWork(PartitionInfo address, SubscriptionInfo subscript
 
     protected override void OnFailed(ErrorCode code, string message) =>
         _answer.TrySetException(new BrokerException(code, message) { Leader = Leader });
+
+    private bool WouldDropLetters(PartitionQueues queues)
+    {
+        if (queues.SeeksKeepLetters || queues.Table.Find(subscription.Id) is not { Runs.Dead: > 0 } queue)
+        {
+            return false;
+        }
+
+        return Source is not null || (skipsEarlier && queue.Runs.InLetterOrder.Any(run => run.First < offset));
+    }
 }

@@ -66,6 +66,7 @@ namespace ClusterLog.Replication.Foundation.Features;
 /// 42     deferred outcomes (transaction verb 16, and its state); the receive ids of leases and runs
 /// 43     the owners of leases and runs
 /// 44     the names of deleted topics, and the leader epochs of re-created ones
+/// 45     seeks keep the unsent dead letters of the records that they skip
 /// </code>
 /// A new level needs a line here, a constant below and a new <see cref="Spoken"/>. The metadata commands that it adds
 /// name it in their <c>[Command]</c> attribute.
@@ -215,6 +216,9 @@ internal static class FeatureLevel
     /// <summary>Enables Kafka leader epochs that rise when a topic is re-created.</summary>
     public const int TopicEpochs = 44;
 
+    /// <summary>Enables seeks that keep the unsent dead letters of the records that they skip.</summary>
+    public const int SkippedLetters = 45;
+
     /// <summary>What this program speaks.</summary>
-    public static FeatureLevels Spoken { get; } = new(First, TopicEpochs);
+    public static FeatureLevels Spoken { get; } = new(First, SkippedLetters);
 }

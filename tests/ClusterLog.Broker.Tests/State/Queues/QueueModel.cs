@@ -201,8 +201,12 @@ internal sealed class QueueModel(LogIndex subscription)
         var offset = Math.Clamp(seek.Offset, bounds.StartOffset, bounds.HighWatermark);
         foreach (var record in _outstanding.Keys.Concat(_aside).Where(record => record >= offset || seek.SkipsEarlier).ToList())
         {
-            _outstanding.Remove(record);
             _aside.Remove(record);
+            if (_outstanding.Remove(record, out var run)
+                && seek is { SkipsEarlier: true, KeepsLetters: true } && record < offset && run.State == RunState.Dead)
+            {
+                _outstanding.Add(record, run with { Key = 0 });
+            }
         }
 
         _next = offset < _next || seek.SkipsEarlier ? offset : _next;

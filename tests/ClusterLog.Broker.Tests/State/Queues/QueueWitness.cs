@@ -60,14 +60,16 @@ internal sealed class QueueWitness(PartitionQueue queue)
 
     public void OnSought(SeekChange seek)
     {
-        foreach (var offset in _held.Keys.Concat(_letters.Keys).Where(offset => offset >= seek.Offset || seek.SkipsEarlier).ToList())
+        var owed = _letters.Keys.Where(offset => seek.KeepsLetters && offset < seek.Offset).ToList();
+        var concerned = _held.Keys.Concat(_letters.Keys).Where(offset => offset >= seek.Offset || seek.SkipsEarlier);
+        foreach (var offset in concerned.Except(owed).ToList())
         {
             _held.Remove(offset);
             _letters.Remove(offset);
         }
 
         _done.RemoveWhere(offset => offset >= seek.Offset);
-        _done.UnionWith(seek.SkipsEarlier ? Range(0, (int)seek.Offset) : []);
+        _done.UnionWith(seek.SkipsEarlier ? Range(0, (int)seek.Offset).Except(owed) : []);
     }
 
     /// <summary>After each command: looks at who has died, and that the queue's runs say the same.</summary>

@@ -173,7 +173,10 @@ public sealed class RandomQueuesTests
     }
 
     private SeekChange RandomSeek(Random random) =>
-        new(Subscription, random.NextInt64(_startOffset, _highWatermark + 1), random.Next(2) == 0);
+        new(Subscription, random.NextInt64(_startOffset, _highWatermark + 1), random.Next(2) == 0)
+        {
+            KeepsLetters = random.Next(2) == 0,
+        };
 
     private SortChange RandomSort(Random random)
     {

@@ -1,4 +1,5 @@
 using ClusterLog.Broker.State.Queues;
+using ClusterLog.Broker.State.Queues.Pending;
 using ClusterLog.Protocol;
 using ClusterLog.Raft;
 
@@ -55,6 +56,41 @@ public sealed class SeekingTests
         Assert.Equal(offset, Assert.Single(Apply(Lease(1)).Leases).First);
     }
 
+    [Theory]
+    [InlineData(15, "12")]
+    [InlineData(40, "12 16")]
+    public void Seek_ThatSkipsAndKeepsLetters_LeavesOnlyTheDeadBefore(long offset, string dead)
+    {
+        Apply(new SeekChange(Subscription, offset, SkipsEarlier: true) { KeepsLetters = true });
+
+        Assert.Equal(dead, ListOutstanding(RunState.Dead));
+        Assert.Equal(offset - 12 - Queue.Runs.Dead, _table.Counts.Purged);
+        Apply(new CopiedChange(Subscription, Letter: 0) { Count = 2 });
+        Assert.Equal((offset, 0, 0), (Queue.LowWatermark, Queue.Aside.Count, Queue.Runs.Records));
+    }
+
+    [Fact]
+    public void Seek_ToASnapshot_KeepsTheLettersOfRecordsThatItDoesNotReplay()
+    {
+        var snapshot = new LogIndex(8);
+        Apply(new OpenChange(snapshot, 0));
+        Apply(new SeekChange(snapshot, 0, SkipsEarlier: true) { Source = Subscription, KeepsLetters = true });
+        Assert.Equal(ErrorCode.None, Apply(Settle(13, 1, SettleVerb.Reject)).Error);
+
+        Apply(new SeekChange(Subscription, 0, SkipsEarlier: true) { Source = snapshot, KeepsLetters = true });
+
+        Assert.Equal("12 16", ListOutstanding(RunState.Dead));
+        Assert.Equal([(13, 16), (17, 30)], Queue.Aside.Ranges);
+    }
+
+    [Fact]
+    public void Position_ThatKeepsLetters_LeavesOnlyTheDeadBefore()
+    {
+        Apply(new PositionChange(Subscription, RequestId: 1, new(10, 10, 10), 15, -1) { KeepsLetters = true });
+
+        Assert.Equal(("12", 15), (ListOutstanding(RunState.Dead), Queue.Next));
+    }
+
     [Fact]
     public void Seek_ForwardWithoutSkipping_ChangesNothing()
     {
@@ -76,6 +112,12 @@ public sealed class SeekingTests
 
     private static SettleChange Settle(long first, int count, SettleVerb verb) =>
         new(Subscription, first, count, Token: 2, verb, At: 0, FailuresMax: 0, verb == SettleVerb.Reject ? "no" : string.Empty);
+
+    private string ListOutstanding(RunState expected)
+    {
+        Assert.All(Queue.Runs.InOrder, run => Assert.Equal((expected, 1), (run.State, run.Count)));
+        return string.Join(' ', Queue.Runs.InOrder.Select(static run => run.First));
+    }
 
     private QueueOutcome Apply(QueueChange change, long startOffset = 0)
     {

@@ -68,4 +68,9 @@ internal sealed partial record PositionChange(
     long RequestId,
     PendingBudget Budget,
     [WireField(Min = 0)] long Offset,
-    [WireField(Min = -1)] long RecordsRead) : PendingChange(Subscription, RequestId, Budget);
+    [WireField(Min = -1)] long RecordsRead) : PendingChange(Subscription, RequestId, Budget)
+{
+    /// <inheritdoc cref="SeekChange.KeepsLetters"/>
+    [WireOptional]
+    public bool KeepsLetters { get; init; }
+}

@@ -186,7 +186,7 @@ internal readonly struct PendingRules(PartitionQueue queue, QueueBounds bounds, 
     private QueueOutcome SetPosition(PositionChange change)
     {
         var offset = Math.Clamp(change.Offset, bounds.StartOffset, bounds.HighWatermark);
-        queue.Seek(offset, skipsEarlier: true, keepsPending: true);
+        queue.SetPosition(offset, change.KeepsLetters);
         _pending.RecordsRead = change.RecordsRead;
         return Answer(change, queue.Next, []);
     }
